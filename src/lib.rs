@@ -15,6 +15,7 @@ pub mod quantity;
 pub mod report;
 pub mod ring;
 pub mod scenario;
+pub mod search;
 pub mod service;
 pub mod session;
 pub mod setting;

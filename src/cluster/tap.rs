@@ -10,6 +10,9 @@ use super::role::Role;
 use crate::check::history::Operation;
 use crate::engine::world::InFlight;
 use crate::engine::{NodeId, SimTime, Ticket, World};
+use crate::event_log::batch::Batch;
+use crate::event_log::message::LogMessage;
+use crate::event_log::replica::ReplicaMessage;
 use crate::measure::recorder::operation;
 use crate::ring::message::RingMessage;
 use crate::ring::row::Row;
@@ -246,7 +249,8 @@ impl Tap {
                 about
             }
             Message::Front(message) => message.operation().into_iter().collect(),
-            Message::Topology(_) | Message::Log(_) | Message::Service(_) => Vec::new(),
+            Message::Log(message) => logged(message),
+            Message::Topology(_) | Message::Service(_) => Vec::new(),
         }
     }
 
@@ -276,6 +280,21 @@ fn about_sql(message: &SqlMessage) -> Vec<OperationId> {
         SqlMessage::Batch { entries, .. } => written(entries),
         _ => Vec::new(),
     }
+}
+
+/// The events that a message of a log carries.
+fn logged(message: &LogMessage) -> Vec<OperationId> {
+    let batches: Vec<&Batch> = match message {
+        LogMessage::Produce { batch, .. } => vec![batch],
+        LogMessage::Fetched { outcome: Ok(fetched), .. } => {
+            fetched.batches.iter().map(|stored| &*stored.batch).collect()
+        }
+        LogMessage::Replica { message: ReplicaMessage::Append(append), .. } => {
+            append.entries.iter().map(|entry| &*entry.stored.batch).collect()
+        }
+        _ => Vec::new(),
+    };
+    batches.iter().flat_map(|batch| batch.events.iter()).map(|event| event.id).take(ABOUT_MAX).collect()
 }
 
 /// The writes that a message of a ring carries.

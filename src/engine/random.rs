@@ -52,6 +52,8 @@ pub enum Purpose {
     Overlay = 17,
     /// How long after a write a client reads it.
     Probe = 18,
+    /// Faults that a search tries.
+    Search = 19,
 }
 
 /// A random stream.

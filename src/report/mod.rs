@@ -14,6 +14,7 @@ mod markup;
 pub mod outcome;
 pub mod page;
 pub mod plots;
+pub mod promises;
 pub mod questions;
 pub mod run_report;
 pub mod sentence;

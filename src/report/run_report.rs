@@ -326,7 +326,7 @@ impl RunReport {
             wall_ms,
             events_per_second: wall_ms.filter(|ms| *ms > 0.0).map(|ms| events as f64 / ms * 1_000.0),
             workload,
-            checks: judge(&scenario.checks, &clusters),
+            checks: judge(session, &clusters),
             faults: faults(session),
             clusters,
             prices: session.prices().name.clone(),

@@ -1,7 +1,10 @@
 //! Whether a run kept what its scenario asks for.
 
+use super::promises::{Standing, misfit};
 use super::run_report::{ClusterReport, Operations};
+use crate::scenario::promise::Promise;
 use crate::scenario::schema::ChecksSection;
+use crate::session::Session;
 use crate::texts::text;
 use serde::Serialize;
 use std::fmt;
@@ -16,19 +19,43 @@ pub struct Check {
     /// None if there was nothing to judge by: such a check is kept.
     pub found: Option<f64>,
     pub kept: bool,
+    /// The promise, and what was found in words.
+    #[serde(skip)]
+    said: Option<(Promise, String)>,
 }
 
 impl fmt::Display for Check {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Check { cluster, check, limit, found, kept } = self;
+        let Check { cluster, check, limit, found, kept, said } = self;
+        if let Some((promise, found)) = said {
+            return f.write_str(&text!("report.check.promise", cluster, promise, found, is_kept = kept));
+        }
         let found = found.map_or(text!("report.check.nothing").to_string(), |found| found.to_string());
         f.write_str(&text!("report.check", cluster, check, limit, found, is_kept = kept))
     }
 }
 
-/// Every limit that the scenario sets, for every cluster.
-pub fn judge(checks: &ChecksSection, clusters: &[ClusterReport]) -> Vec<Check> {
-    clusters.iter().flat_map(|cluster| judge_cluster(checks, cluster)).collect()
+/// Every limit and every promise of the scenario, for every cluster.
+pub fn judge(session: &Session, clusters: &[ClusterReport]) -> Vec<Check> {
+    let checks = &session.scenario().checks;
+    let mut judged = Vec::new();
+    for (cluster, run) in clusters.iter().zip(session.clusters()) {
+        judged.extend(judge_cluster(checks, cluster));
+        for promise in checks.promised() {
+            let fits = misfit(promise, &run.blueprint().design, &session.scenario().workload).is_none();
+            let standing = fits.then(|| Standing::of(promise, run, session.script()));
+            let standing = standing.filter(|standing| standing.is_decided);
+            judged.push(Check {
+                cluster: cluster.name.clone(),
+                check: promise.name(),
+                limit: promise.limit().map_or(0.0, |(limit, _)| limit),
+                found: standing.as_ref().map(|standing| standing.amount),
+                kept: standing.as_ref().is_none_or(|standing| !standing.is_broken),
+                said: standing.map(|standing| (promise, standing.said)),
+            });
+        }
+    }
+    judged
 }
 
 fn judge_cluster(checks: &ChecksSection, cluster: &ClusterReport) -> Vec<Check> {
@@ -54,7 +81,14 @@ fn judge_cluster(checks: &ChecksSection, cluster: &ClusterReport) -> Vec<Check> 
     ]
     .into_iter()
     .flatten()
-    .map(|(check, limit, found, kept)| Check { cluster: cluster.name.clone(), check, limit, found, kept })
+    .map(|(check, limit, found, kept)| Check {
+        cluster: cluster.name.clone(),
+        check,
+        limit,
+        found,
+        kept,
+        said: None,
+    })
     .collect()
 }
 

@@ -121,7 +121,7 @@ pub enum FaultSpec {
         #[setting(range = SLOWNESS)]
         factor: f64,
     },
-    /// Nothing passes between groups. Nodes in no group reach everybody.
+    /// Nothing passes between groups. Nodes in no group reach everybody. As the last group, `all` is everything else.
     Partition {
         #[setting(range = entries(2, 16, "groups"))]
         groups: Vec<Selector>,

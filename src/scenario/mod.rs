@@ -14,6 +14,7 @@ mod design_schema;
 pub mod document;
 pub mod error;
 pub mod fault;
+pub mod fault_model;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod json_schema;
 pub mod limits;
@@ -25,6 +26,7 @@ mod offered;
 pub mod parse;
 pub mod presets;
 pub mod prices;
+pub mod promise;
 pub mod requests;
 mod ring_schema;
 pub mod schema;

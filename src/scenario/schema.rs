@@ -10,6 +10,7 @@ use super::fault::ScheduledFault;
 use super::limits::*;
 pub use super::membership_schema::*;
 use super::names::{Seat, zone_of};
+use super::promise::Promise;
 pub use super::ring_schema::*;
 pub use super::service_schema::*;
 pub use super::sql_schema::*;
@@ -497,6 +498,17 @@ pub struct ChecksSection {
     #[setting(range = SHARE)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub success_share_min: Option<f64>,
+    /// Promises by name, such as `linearizable` or `back-within:10s`; `faultline break --help` lists them.
+    #[setting(range = entries(0, 16, "promises"))]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub promises: Vec<String>,
+}
+
+impl ChecksSection {
+    /// The promises that it names. A valid scenario has no other names.
+    pub fn promised(&self) -> impl Iterator<Item = Promise> + '_ {
+        self.promises.iter().filter_map(|name| name.parse().ok())
+    }
 }
 
 pub(super) fn lognormal(median_ms: f64, sigma: f64) -> Distribution {

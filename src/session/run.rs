@@ -15,6 +15,7 @@ use crate::engine::fault::ACTIVE_FAULTS_MAX;
 use crate::engine::{SimDuration, SimTime};
 use crate::scenario::error::ScenarioError;
 use crate::scenario::prices::PriceSheet;
+use crate::scenario::promise::Promise;
 use crate::scenario::schema::Scenario;
 use crate::scenario::validate::{validate, validate_command};
 use crate::texts::text;
@@ -110,7 +111,10 @@ impl Session {
             .iter()
             .map(|section| ClusterRun::new(&scenario, section, &traffic, &prices, seed, bucket))
             .collect();
-        let state = State::new(clusters);
+        let mut state = State::new(clusters);
+        if scenario.checks.promised().any(|promise| promise == Promise::Linearizable) {
+            state.clusters.iter_mut().for_each(ClusterRun::keep_history);
+        }
         let script = Script::new(&scenario.faults, &commands);
         let mut checkpoints = Checkpoints::default();
         checkpoints.push(state.clone());

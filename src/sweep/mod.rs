@@ -4,7 +4,7 @@
 //! line of a table; [`pool`] runs many at once and hands over their results in order.
 //!
 //! [`right_size`] searches a [`space`] of configurations for the cheapest that keeps a [`target`],
-//! and finds the [`frontier`] on its way. [`shrink`] looks for a smaller run that goes wrong in the same way.
+//! and finds the [`frontier`] on its way.
 
 pub mod frontier;
 pub mod limits;
@@ -14,6 +14,5 @@ pub mod plan;
 pub mod pool;
 pub mod right_size;
 pub mod row;
-pub mod shrink;
 pub mod space;
 pub mod target;

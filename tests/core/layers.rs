@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 /// Which of our modules each may name, itself aside. Top to bottom, never back up:
 /// `ui` and the binaries, which are not listed, may name all.
-const MAY_NAME: [(&str, &[&str]); 23] = [
+const MAY_NAME: [(&str, &[&str]); 24] = [
     ("texts", &[]),
     ("quantity", &[]),
     ("engine", &[]),
@@ -31,6 +31,10 @@ const MAY_NAME: [(&str, &[&str]); 23] = [
     ("session", &MIDDLE),
     ("report", &BELOW_REPORT),
     ("sweep", &BELOW_SWEEP),
+    (
+        "search",
+        &["texts", "quantity", "engine", "check", "scenario", "cluster", "session", "report", "sweep"],
+    ),
     ("learn", &BELOW_LEARN),
     ("interview", &BELOW_INTERVIEW),
     ("challenge", &BELOW_CHALLENGE),
@@ -68,11 +72,12 @@ const BELOW_REPORT: [&str; 14] = [
 ];
 const BELOW_SWEEP: [&str; 9] =
     ["texts", "board", "engine", "check", "measure", "scenario", "cluster", "session", "report"];
-const BELOW_LEARN: [&str; 7] = ["engine", "measure", "scenario", "cluster", "session", "report", "sweep"];
+const BELOW_LEARN: [&str; 8] =
+    ["search", "engine", "measure", "scenario", "cluster", "session", "report", "sweep"];
 const BELOW_INTERVIEW: [&str; 9] =
     ["quantity", "engine", "measure", "scenario", "cluster", "session", "report", "sweep", "learn"];
-const BELOW_CHALLENGE: [&str; 9] =
-    ["texts", "quantity", "engine", "measure", "scenario", "cluster", "session", "report", "sweep"];
+const BELOW_CHALLENGE: [&str; 10] =
+    ["search", "texts", "quantity", "engine", "measure", "scenario", "cluster", "session", "report", "sweep"];
 /// Modules at the top, and files beside the modules.
 const TOP: [&str; 5] = ["ui", "bin", "main", "worker", "lib"];
 

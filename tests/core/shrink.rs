@@ -3,8 +3,8 @@
 use crate::command_line::{Scratch, faultline, out};
 use faultline::scenario::presets;
 use faultline::scenario::validate::validate;
+use faultline::search::shrink::{Shrink, Size};
 use faultline::session::Session;
-use faultline::sweep::shrink::{Shrink, Size};
 
 /// The smallest run that was found for the violation of a kind, as JSON, and what it took.
 fn shrink(name: &str, wanted: &str) -> (String, Size, Size, u32) {

@@ -4,12 +4,14 @@
 //! 3 a check gave no answer within its steps. What was asked for goes to standard output; everything else
 //! that is said goes to standard error.
 
+mod breaking;
 mod challenge;
 mod check;
 mod explain;
 mod grade;
 mod input;
 mod interview;
+mod journal;
 mod ledger;
 mod lesson;
 mod right_size;
@@ -28,9 +30,10 @@ use faultline::scenario::presets::{self, PRESETS};
 use faultline::scenario::schema::PriceOverride;
 use faultline::scenario::settings::settings_table;
 use faultline::scenario::switches::switches_file;
+use faultline::search::shrink as smaller;
 use faultline::sweep::limits::JOBS_MAX;
 use faultline::sweep::plan::{Seeds, Slice};
-use faultline::sweep::{right_size as cheapest, shrink as smaller};
+use faultline::sweep::right_size as cheapest;
 use input::Unusable;
 use std::fs;
 use std::io::{self, ErrorKind, Write};
@@ -82,6 +85,8 @@ enum Command {
     Systems,
     /// Runs a scenario and prints what came of it.
     Run(RunOptions),
+    /// Looks for the fewest faults that break a promise of a design.
+    Break(breaking::BreakOptions),
     /// Runs a scenario with every combination of some values and seeds; prints a row of CSV for each.
     Sweep(SweepOptions),
     /// Searches for the cheapest configuration of a cluster that keeps a target.
@@ -512,6 +517,7 @@ pub fn main() -> ExitCode {
         }
         Command::Systems => print(&systems::page()).map(|()| ExitCode::SUCCESS),
         Command::Run(options) => run::run(&options),
+        Command::Break(options) => breaking::run(&options),
         Command::Sweep(options) => sweep::sweep(&options),
         Command::RightSize(options) => right_size::right_size(&options),
         Command::Check(options) => check::check(&options),

@@ -40,6 +40,8 @@ pub enum Unusable {
     Scenario { path: PathBuf, error: ScenarioError },
     #[error("{error}")]
     Link { error: LinkError },
+    #[error("{0}")]
+    Search(#[from] faultline::search::QuestError),
     #[error("{error}")]
     Options { error: ScenarioError },
     #[error("{}: {error}", path.display())]

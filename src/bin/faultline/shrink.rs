@@ -3,7 +3,7 @@
 use super::input::{self, Unusable};
 use super::sweep::progress;
 use super::{ShrinkOptions, VIOLATED, print};
-use faultline::sweep::shrink::{Shrink, Size, link_to};
+use faultline::search::shrink::{Shrink, Size, link_to};
 use std::fmt::Write;
 use std::fs;
 use std::process::ExitCode;

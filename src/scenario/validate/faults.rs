@@ -282,6 +282,11 @@ impl Known<'_> {
         for (index, group) in groups.iter().enumerate() {
             self.check(&format!("{path}[{index}]"), group)?;
         }
+        // As the last group, `all` is everything else.
+        let groups = match groups.split_last() {
+            Some((last, others)) if last.all && !others.iter().any(|other| other.all) => others,
+            _ => groups,
+        };
         let nodes = self.designs.iter().zip(&self.clusters);
         let nodes = nodes.flat_map(|(design, cluster)| cluster.iter().map(move |node| (design, node)));
         for (design, (name, seat, zone)) in nodes {

@@ -20,6 +20,7 @@ use super::design::Design;
 use super::error::ScenarioError;
 use super::fault::FaultSpec;
 use super::limits::*;
+use super::promise::Promise;
 use super::schema::{PayloadBytes, RingSection, Scenario, VersionsMode, WorkloadSection};
 use crate::setting::{Check, characters};
 
@@ -42,6 +43,14 @@ pub fn validate(scenario: &Scenario) -> Checked {
     clusters::check(scenario, &prices)?;
     requests::check(scenario)?;
     memory::check(scenario)?;
+    for (index, promise) in scenario.checks.promises.iter().enumerate() {
+        if let Err(problem) = promise.parse::<Promise>() {
+            return Err(ScenarioError::wrong(
+                format!("checks.promises[{index}]"),
+                format!("cannot be used: {problem}"),
+            ));
+        }
+    }
     faults::check_schedule(scenario)
 }
 

@@ -1,14 +1,13 @@
 //! Looks for a smaller run that still breaks the same promise.
 //!
-//! As delta debugging does with a program's input (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input",
-//! IEEE TSE 28, 2002): something is left out or made smaller, and if the promise is still broken it stays so. First whole
+//! It is the same [`Descent`] that makes the schedule of a search smaller, with more kinds of steps. First whole
 //! parts go (other clusters, faults, what comes after), then numbers get smaller (load, keys, nodes, how long a fault lasts).
 //! With another load or other nodes the same seed draws other numbers, so that the next seeds are tried as well.
 //!
 //! The same search tries the same runs. It is bounded by their number, and can be left after each.
 
+use super::descent::{Descent, smaller_schedules};
 use crate::check::violation::Broken;
-use crate::engine::random::name_hash;
 use crate::engine::{SimDuration, SimTime};
 use crate::scenario::design::Design;
 use crate::scenario::fault::ScheduledFault;
@@ -22,13 +21,14 @@ use crate::session::command::{Command, LoggedCommand};
 use crate::session::link::ShareLink;
 use crate::session::question::Shrinking;
 use crate::texts::text;
-use std::collections::BTreeSet;
 
 /// Runs that a search may take, unless it is told otherwise, and at most.
 pub const RUNS: u32 = 400;
 pub const RUNS_MAX: u32 = 10_000;
 /// Seeds that each change is tried with.
 const SEEDS: u64 = 3;
+/// No fault is made shorter than this.
+const FAULT_MS_MIN: f64 = 10.0;
 /// How often a run is asked whether it has broken its promise: so many times on its way.
 const LOOKS: u64 = 200;
 
@@ -70,16 +70,10 @@ impl Size {
 
 /// A search, between two of its runs.
 pub struct Shrink {
-    best: Scenario,
+    descent: Descent<Scenario>,
     wanted: Broken,
     /// When the best run breaks its promise.
     found: Found,
-    /// Everything that can be tried of the best run, the one that is tried next, and how many did not do since it was found.
-    changes: Vec<Scenario>,
-    next: usize,
-    in_vain: usize,
-    /// Hashes of what was tried.
-    tried: BTreeSet<u64>,
     runs: u32,
     runs_max: u32,
     first: Size,
@@ -105,44 +99,28 @@ impl Shrink {
         scenario.clusters = vec![scenario.clusters.swap_remove(cluster)];
         forget_missing_nodes(&mut scenario);
         let found = breaks(&scenario, &wanted, u64::MAX)?;
-        let mut shrink = Shrink {
-            best: scenario,
-            wanted,
-            found,
-            changes: Vec::new(),
-            next: 0,
-            in_vain: 0,
-            tried: BTreeSet::new(),
-            runs: 1,
-            runs_max: runs_max.min(RUNS_MAX),
-            first,
-        };
-        shrink.changes = smaller(&shrink.best);
-        Some(shrink)
+        let steps = smaller(&scenario);
+        let descent = Descent::new(scenario, steps);
+        Some(Shrink { descent, wanted, found, runs: 1, runs_max: runs_max.min(RUNS_MAX), first })
     }
 
     /// Takes one more run; false if there is nothing left to try.
     pub fn step(&mut self) -> bool {
-        while self.in_vain < self.changes.len() && self.runs < self.runs_max {
-            let scenario = self.changes[self.next % self.changes.len()].clone();
-            self.next += 1;
-            self.in_vain += 1;
-            let text = serde_json::to_string(&scenario).expect("a scenario is JSON");
-            if !self.tried.insert(name_hash(&text)) || validate(&scenario).is_err() {
-                continue;
+        let Some(scenario) = self.descent.steps().next().filter(|_| self.runs < self.runs_max) else {
+            return false;
+        };
+        self.runs += 1;
+        // One that has less load and goes on far longer is no smaller; one with fewer faults is.
+        let has_fewer_faults = scenario.faults.len() < self.descent.best().faults.len();
+        let more = if has_fewer_faults { self.found.events * 4 } else { self.found.events / 8 };
+        match breaks(scenario, &self.wanted, self.found.events + more) {
+            Some(found) => {
+                self.found = found;
+                self.descent.accept(smaller);
             }
-            self.runs += 1;
-            // One that has less load and goes on far longer is no smaller; one with fewer faults is.
-            let has_fewer_faults = scenario.faults.len() < self.best.faults.len();
-            let more = if has_fewer_faults { self.found.events * 4 } else { self.found.events / 8 };
-            if let Some(found) = breaks(&scenario, &self.wanted, self.found.events + more) {
-                // What did not do before will hardly do now: it goes on with what was not tried yet.
-                self.changes = smaller(&scenario);
-                (self.best, self.found, self.in_vain) = (scenario, found, 0);
-            }
-            return true;
+            None => self.descent.reject(),
         }
-        false
+        true
     }
 
     /// Takes one more run, and says for a page how far the search is.
@@ -165,12 +143,12 @@ impl Shrink {
     /// How large the first run was, and how large the smallest is so far.
     pub fn sizes(&self) -> (Size, Size) {
         let duration_ms = self.found.at.as_ms_f64();
-        (self.first, Size { duration_ms, ..Size::of(&self.best) })
+        (self.first, Size { duration_ms, ..Size::of(self.descent.best()) })
     }
 
     /// The smallest so far, as a scenario of its own that ends soon after the promise is broken.
     pub fn best(&self) -> Scenario {
-        let mut best = self.best.clone();
+        let mut best = self.descent.best().clone();
         for share in [1.02, 1.5] {
             // What is looked at now and then is looked at otherwise in a shorter run.
             let mut shorter = best.clone();
@@ -249,8 +227,11 @@ fn breaks(scenario: &Scenario, wanted: &Broken, events_max: u64) -> Option<Found
 fn smaller(scenario: &Scenario) -> Vec<Scenario> {
     let mut changes = Changes { scenario, all: Vec::new() };
     changes.add(|smaller| smaller.faults.clear());
-    for at in (0..scenario.faults.len()).rev() {
-        changes.add(|smaller| drop(smaller.faults.remove(at)));
+    let (fewer, simpler): (Vec<_>, Vec<_>) = smaller_schedules(&scenario.faults, FAULT_MS_MIN)
+        .into_iter()
+        .partition(|faults| faults.len() < scenario.faults.len());
+    for faults in fewer {
+        changes.add(|smaller| smaller.faults.clone_from(&faults));
     }
     let first_ms = scenario.faults.iter().map(|fault| fault.at_ms).fold(f64::INFINITY, f64::min);
     for share in [0.9, 0.5] {
@@ -276,11 +257,10 @@ fn smaller(scenario: &Scenario) -> Vec<Scenario> {
             }
         }
     }
-    for at in 0..scenario.faults.len() {
-        if let Some(for_ms) = scenario.faults[at].for_ms.filter(|for_ms| *for_ms >= 20.0) {
-            changes.add(|smaller| smaller.faults[at].for_ms = Some(libm::floor(for_ms / 2.0)));
-        }
+    for faults in simpler {
+        changes.add(|smaller| smaller.faults.clone_from(&faults));
     }
+    changes.all.retain(|smaller| validate(smaller).is_ok());
     changes.all
 }
 

@@ -1,0 +1,227 @@
+//! `faultline break`: looks for the fewest faults that break a promise.
+
+use super::input::{self, Unusable};
+use super::journal::Journal;
+use super::right_size::cluster_of;
+use super::{UNKNOWN, VIOLATED, jobs_parser, print};
+use clap::{Args, value_parser};
+use faultline::scenario::Scenario;
+use faultline::scenario::fault_model::{FAULTS_MAX, FaultModel, LONGEST_MS_MAX};
+use faultline::scenario::parse::read_file;
+use faultline::scenario::promise::Promise;
+use faultline::search::remedies::{Weighed, remedies};
+use faultline::search::rig::{Done, Job, Rig};
+use faultline::search::{
+    Break, Finding, Quest, QuestError, SCHEDULES, SCHEDULES_MAX, Search, likely_promise, threads,
+};
+use faultline::sweep::pool::in_order;
+use serde_json::json;
+use std::fmt::Write;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+
+#[derive(Args)]
+#[command(after_help = help())]
+pub struct BreakOptions {
+    /// A scenario by name, a file, or a share link in quotes. Its own faults are left out.
+    #[arg(value_name = "NAME|FILE|LINK", default_value = "video-views")]
+    scenario: String,
+    /// What has to hold; the first of the scenario's checks if not given, or else that no data is lost.
+    #[arg(long)]
+    promise: Option<Promise>,
+    /// What may happen: a fault model by name, a list of kinds such as crash,cut, or a JSON file.
+    #[arg(long, value_name = "MODEL", default_value = "usual")]
+    faults: String,
+    /// Faults at the same moment, at most.
+    #[arg(long, value_name = "N", allow_negative_numbers = true, value_parser = value_parser!(u32).range(1..=i64::from(FAULTS_MAX)))]
+    at_a_time: Option<u32>,
+    /// Faults in one schedule, at most.
+    #[arg(long, value_name = "N", allow_negative_numbers = true, value_parser = value_parser!(u32).range(1..=i64::from(FAULTS_MAX)))]
+    in_all: Option<u32>,
+    /// The longest that a fault lasts; 15000 if not given.
+    #[arg(long, value_name = "MS", allow_negative_numbers = true, value_parser = value_parser!(u32).range(1..=LONGEST_MS_MAX as i64))]
+    longest_ms: Option<u32>,
+    /// Parts, roles or nodes that no fault is aimed at.
+    #[arg(long, value_name = "NAMES", value_delimiter = ',')]
+    spare: Vec<String>,
+    /// One design of the scenario; if not given, each in turn until one breaks.
+    #[arg(long, value_name = "NAME")]
+    cluster: Option<String>,
+    /// Schedules that are tried against each design, at most.
+    #[arg(long, value_name = "N", default_value_t = SCHEDULES, allow_negative_numbers = true, value_parser = value_parser!(u32).range(1..=i64::from(SCHEDULES_MAX)))]
+    schedules: u32,
+    /// The seed of the traffic and of the search, in place of the scenario's.
+    #[arg(long, value_name = "N", allow_negative_numbers = true)]
+    seed: Option<u64>,
+    /// Runs at once; as many as there are cores if not given. The answer is the same.
+    #[arg(long, value_name = "N", allow_negative_numbers = true, value_parser = jobs_parser())]
+    jobs: Option<usize>,
+    /// Also says what would have held, and what that costs.
+    #[arg(long)]
+    remedies: bool,
+    /// Notes every run in a file. Started again with the same file, the search goes on where it was.
+    #[arg(long, value_name = "FILE")]
+    journal: Option<PathBuf>,
+    /// Prints one JSON object in place of text.
+    #[arg(long)]
+    json: bool,
+    /// Writes the design with the faults that break it, as a scenario. Nothing is written if the promise held.
+    #[arg(long, value_name = "FILE.json")]
+    out: Option<PathBuf>,
+}
+
+fn help() -> String {
+    let mut out = String::from("Promises (write your own limit behind the colon):\n");
+    for promise in Promise::ALL {
+        let _ = writeln!(out, "  {:<28}{}", promise.to_string(), promise.describe());
+    }
+    out += "\nFault models:\n";
+    for (name, title, model) in FaultModel::ready_made() {
+        let _ = writeln!(out, "  {name:<28}{title} ({} at a time, {} in all)", model.at_a_time, model.in_all);
+    }
+    out + "\nKinds: crash, pause, cut, one-way-cut, loss, slow, clock, spike, disk-lost.\n\n\
+           Exit codes: 0 held, 1 broken, 2 unusable input, 3 no run could be judged."
+}
+
+pub fn run(options: &BreakOptions) -> Result<ExitCode, Unusable> {
+    let link = input::run(&options.scenario)?;
+    let scenario = Scenario { seed: options.seed.unwrap_or(link.seed), ..link.scenario };
+    let searches = searches(&scenario, options)?;
+    if !(scenario.faults.is_empty() && link.commands.is_empty()) {
+        eprintln!(
+            "The scenario's own faults are left out: the search begins with a run in which nothing breaks."
+        );
+    }
+    let jobs = options.jobs.unwrap_or_else(|| std::thread::available_parallelism().map_or(1, usize::from));
+    let mut journal = Journal::open(options.journal.as_deref())?;
+    let (mut findings, mut weighed) = (Vec::new(), Vec::new());
+    for mut search in searches {
+        journal.begin(search.quest());
+        threads::finish(&mut search, jobs, &mut journal);
+        journal.end();
+        let finding = search.finding();
+        if let Some(broken) = finding.broken.as_ref().filter(|_| options.remedies) {
+            weighed = weigh(&search, broken, jobs);
+        }
+        findings.push(finding);
+        if search.has_found() {
+            break;
+        }
+    }
+    let broken = findings.iter().find_map(|finding| finding.broken.as_ref());
+    let (verdict, code) = match broken {
+        Some(_) => ("broken", VIOLATED),
+        None if findings.iter().any(|finding| finding.undecided == finding.schedules) => ("unknown", UNKNOWN),
+        None => ("held", 0),
+    };
+    let names = scenario.clusters.iter().map(|cluster| cluster.name());
+    let not_searched: Vec<&str> =
+        names.filter(|name| findings.iter().all(|finding| finding.design != *name)).collect();
+    if options.json {
+        let answer = json!({
+            "scenario": scenario.name, "verdict": verdict, "sentence": findings.last().map(Finding::sentence),
+            "designs": findings, "not_searched": not_searched, "remedies": weighed,
+        });
+        print(&format!("{answer:#}\n"))?;
+    } else {
+        let mut paragraphs: Vec<String> = findings.iter().map(|finding| told(finding, &weighed)).collect();
+        if options.cluster.is_none() && !not_searched.is_empty() {
+            paragraphs
+                .push(format!("Not searched: {}. Name a design with --cluster.\n", not_searched.join(", ")));
+        }
+        print(&paragraphs.join("\n"))?;
+    }
+    if let (Some(path), Some(broken)) = (&options.out, broken) {
+        let text = serde_json::to_string_pretty(&broken.scenario).expect("a scenario is JSON") + "\n";
+        fs::write(path, text).map_err(|error| Unusable::Unwritable { path: path.clone(), error })?;
+    }
+    Ok(ExitCode::from(code))
+}
+
+/// A search for each design that can make the promise; an error if none can.
+fn searches(scenario: &Scenario, options: &BreakOptions) -> Result<Vec<Search>, Unusable> {
+    let model = model(options)?;
+    let clusters: Vec<usize> = match &options.cluster {
+        Some(name) => vec![cluster_of(scenario, Some(name))?],
+        None => (0..scenario.clusters.len()).collect(),
+    };
+    let (mut searches, mut misfits) = (Vec::new(), Vec::new());
+    for cluster in clusters {
+        let promise = options.promise.unwrap_or_else(|| likely_promise(scenario, cluster));
+        let quest = Quest::new(scenario.clone(), cluster, promise, model.clone());
+        match Search::new(Quest { schedules: options.schedules, ..quest }) {
+            Ok(search) => searches.push(search),
+            Err(misfit @ QuestError::Misfit { .. }) => misfits.push(misfit),
+            Err(error) => return Err(error.into()),
+        }
+    }
+    if searches.is_empty() {
+        return Err(misfits.swap_remove(0).into());
+    }
+    misfits.iter().for_each(|misfit| eprintln!("{misfit}"));
+    Ok(searches)
+}
+
+fn model(options: &BreakOptions) -> Result<FaultModel, Unusable> {
+    let (asked, path) = (&options.faults, Path::new(&options.faults));
+    let mut model = match (FaultModel::named(asked), FaultModel::of_kinds(asked)) {
+        (Ok(model), _) | (_, Ok(model)) => model,
+        _ if path.exists() || asked.ends_with(".json") => read_file(&input::text(path)?, |_| Vec::new())
+            .map_err(|error| Unusable::Scenario { path: path.to_path_buf(), error })?,
+        (Err(no_name), Err(no_kind)) => {
+            return Err(QuestError::Model(if asked.contains(',') { no_kind } else { no_name }).into());
+        }
+    };
+    model.at_a_time = options.at_a_time.unwrap_or(model.at_a_time);
+    model.in_all = options.in_all.unwrap_or(model.in_all.max(options.at_a_time.unwrap_or(0)));
+    model.longest_ms = options.longest_ms.map_or(model.longest_ms, f64::from);
+    model.shortest_ms = model.shortest_ms.min(model.longest_ms);
+    model.spare.extend(options.spare.iter().cloned());
+    Ok(model)
+}
+
+fn weigh(search: &Search, broken: &Break, jobs: usize) -> Vec<Weighed> {
+    let (quest, count) = (search.quest(), remedies(search.stage(), &broken.faults).len());
+    let work = |number: u64| {
+        let job = Job::Remedy { faults: broken.faults.clone(), number: number as usize };
+        Rig::new(quest).expect("the search has checked it").work(&job)
+    };
+    let mut all = Vec::new();
+    in_order(jobs, count, 0..count as u64, work, |_, done| {
+        if let Done::Weighed(weighed) = done {
+            all.push(*weighed);
+        }
+        true
+    });
+    all
+}
+
+fn told(finding: &Finding, remedies: &[Weighed]) -> String {
+    let Finding { design, promise, fault_model, seed, run_ms, .. } = finding;
+    let mut out = format!("{design}, seed {seed}, runs of {} s\n", run_ms / 1e3);
+    let _ = writeln!(out, "Promise: {}.\n{}\n", promise.describe(), fault_model.describe());
+    let _ = writeln!(out, "{}\n{}", finding.sentence(), finding.caveat());
+    if let Some(closest) = &finding.closest {
+        let _ = writeln!(out, "{}", closest.sentence);
+    }
+    let Some(broken) = &finding.broken else { return out };
+    out.push('\n');
+    for (ms, line) in &broken.story {
+        let _ = writeln!(out, "{:>8.3} s  {line}", ms / 1e3);
+    }
+    if let Some(evidence) = &broken.evidence {
+        let _ = writeln!(out, "\n{}", evidence.sentence);
+    }
+    if let Some(unchanged) = remedies.first() {
+        out += "\nWhat would have held? (Latency and cost are without faults.)\n";
+        for remedy in remedies {
+            let figures = remedy.figures(unchanged).map(|(title, figure)| format!("{title} {figure}"));
+            let _ = writeln!(out, "  {}\n    {}\n    {}", remedy.label, remedy.verdict, figures.join(", "));
+        }
+    }
+    if let Some(address) = &broken.address {
+        let _ = writeln!(out, "\nIn the page: {address}");
+    }
+    out.replace("**", "")
+}

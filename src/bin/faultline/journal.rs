@@ -1,0 +1,89 @@
+//! Follows a search: shows how far it is, and notes results in a file so that a search that was stopped can go on.
+//!
+//! The file has a first line that says what it is, then one line of JSON for each run: a hash of everything that the
+//! result depends on, and the result. Lines of other searches, and a last line that was cut off, are passed over.
+
+use super::input::Unusable;
+use super::sweep::progress;
+use faultline::search::descent::fingerprint;
+use faultline::search::rig::{Done, Job, Tried};
+use faultline::search::threads::Follower;
+use faultline::search::{Quest, Search};
+use faultline::session::behaviour::BEHAVIOUR;
+use indicatif::ProgressBar;
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::io::{self, BufRead, BufReader, Read, Write};
+use std::path::Path;
+
+const HEAD: &str = "faultline break, journal 1";
+/// Bytes that are read of a journal; runs beyond them are done again.
+const BYTES_MAX: u64 = 1 << 30;
+
+pub struct Journal {
+    file: Option<File>,
+    known: BTreeMap<u64, Tried>,
+    /// The hash of the current search, whatever its bound on schedules.
+    quest: u64,
+    bar: ProgressBar,
+}
+
+impl Journal {
+    pub fn open(path: Option<&Path>) -> Result<Journal, Unusable> {
+        let mut journal =
+            Journal { file: None, known: BTreeMap::new(), quest: 0, bar: ProgressBar::hidden() };
+        if let Some(path) = path {
+            journal.read(path).map_err(|error| Unusable::Unwritable { path: path.to_path_buf(), error })?;
+        }
+        Ok(journal)
+    }
+
+    fn read(&mut self, path: &Path) -> io::Result<()> {
+        let mut file = File::options().read(true).append(true).create(true).open(path)?;
+        let mut lines = BufReader::new((&file).take(BYTES_MAX)).split(b'\n').map_while(Result::ok);
+        match lines.next() {
+            None => file.write_all(HEAD.as_bytes())?,
+            Some(head) if head.trim_ascii() == HEAD.as_bytes() => {
+                self.known = lines.filter_map(|line| serde_json::from_slice(&line).ok()).collect();
+            }
+            Some(_) => {
+                return Err(io::Error::other(
+                    "it is no journal of a search, and is left as it is; name another file",
+                ));
+            }
+        }
+        self.file = Some(file);
+        Ok(())
+    }
+
+    pub fn begin(&mut self, quest: &Quest) {
+        self.quest =
+            fingerprint(&(BEHAVIOUR, env!("CARGO_PKG_VERSION"), Quest { schedules: 0, ..quest.clone() }));
+        self.bar = progress(&(0..u64::from(quest.schedules)));
+    }
+
+    pub fn end(&self) {
+        self.bar.finish_and_clear();
+    }
+}
+
+impl Follower for Journal {
+    fn knows(&mut self, job: &Job) -> Option<Done> {
+        let tried = self.known.get(&fingerprint(&(self.quest, job)))?;
+        // A break is always run: no break rests on the file alone.
+        (!tried.standing.is_broken).then(|| Done::Tried(tried.clone()))
+    }
+
+    fn hear(&mut self, search: &Search, job: &Job, done: &Done) {
+        self.bar.set_position(u64::from(search.schedules()));
+        let (Some(file), Done::Tried(tried)) = (&mut self.file, done) else { return };
+        let key = fingerprint(&(self.quest, job));
+        let line = format!("\n{}", serde_json::json!([key, tried]));
+        if !self.known.contains_key(&key)
+            && let Err(error) = file.write_all(line.as_bytes())
+        {
+            eprintln!("faultline: cannot write the journal: {error}; the search goes on without it");
+            self.file = None;
+        }
+    }
+}
