@@ -12,7 +12,9 @@ use faultline::cluster::further::{self, FURTHER, Further, has_further_nodes};
 use faultline::report::for_page;
 use faultline::report::outcome::outcome;
 use faultline::report::questions;
+use faultline::scenario::parse::read_file;
 use faultline::scenario::{self, ScenarioError};
+use faultline::search::rig::Rig;
 use faultline::search::shrink::{self, Shrink};
 use faultline::session::driver::Driver;
 use faultline::session::extras::{EXTRAS, Extras};
@@ -103,6 +105,7 @@ fn ask(driver: &Driver, question: &[u8]) -> Result<Asked, String> {
             questions::check(&text, model.as_deref(), &initial, failed_cas_compared)
                 .map_err(|error| format!("{file_name}: {error}"))?
         }
+        Question::Work { quest, job } => Answer::Worked(work(quest, &job)?),
         Question::Shrink { link, cluster, broken } => {
             let run = ShareLink::decode(&link).map_err(|error| error.to_string())?;
             let wanted = (usize::from(cluster), broken);
@@ -132,6 +135,23 @@ fn ask(driver: &Driver, question: &[u8]) -> Result<Asked, String> {
         }
     };
     Ok(Asked::Answered(answer.to_bytes()))
+}
+
+/// Does a job of a search. The rig stays for the next job of the same quest.
+fn work(quest: String, job: &str) -> Result<String, String> {
+    thread_local! {
+        static RIG: RefCell<Option<(String, Rig)>> = const { RefCell::new(None) };
+    }
+    let said = |error: ScenarioError| error.to_string();
+    let mut rig = match RIG.take() {
+        Some((known, rig)) if known == quest => rig,
+        _ => {
+            Rig::new(&read_file(&quest, |_| Vec::new()).map_err(said)?).map_err(|error| error.to_string())?
+        }
+    };
+    let done = rig.work(&read_file(job, |_| Vec::new()).map_err(said)?);
+    RIG.set(Some((quest, rig)));
+    serde_json::to_string(&done).map_err(|error| error.to_string())
 }
 
 fn needs_report(message: &ToWorker) -> bool {

@@ -6,7 +6,7 @@
 //! that says otherwise is refused, with the place.
 
 use super::file::{Challenge, Run};
-use super::verdict::Verdict;
+use super::verdict::{Judged, Verdict};
 use crate::report::run_report::RunReport;
 use crate::scenario::design::{Content, Design};
 use crate::scenario::document::{parse_tree, read};
@@ -15,6 +15,7 @@ use crate::scenario::names::{CLIENT, node_names, seats, zone_of};
 use crate::scenario::parse::from_tree;
 use crate::scenario::schema::{ClusterSection, DesignSection, PartSection, SCENARIO_VERSION};
 use crate::scenario::{Scenario, ScenarioError};
+use crate::search::Alone;
 use crate::session::Session;
 use serde_json::{Map, Value, json};
 
@@ -201,30 +202,64 @@ pub struct Attempt {
     /// The last comes first.
     to_run: Vec<Scenario>,
     reports: Vec<Value>,
+    /// The scenario of the first run: searches begin with it.
+    first: Scenario,
+    search: Option<Alone>,
+    searched: Vec<Judged>,
+    runs: usize,
 }
 
 impl Attempt {
     pub fn new(challenge: Challenge, design: &Value) -> Result<Attempt, ScenarioError> {
         let mut to_run = challenge.scenarios(design)?;
+        let first = to_run[0].clone();
         to_run.reverse();
-        Ok(Attempt { challenge, to_run, reports: Vec::new() })
+        Ok(Attempt {
+            challenge,
+            to_run,
+            reports: Vec::new(),
+            first,
+            search: None,
+            searched: Vec::new(),
+            runs: 0,
+        })
     }
 
     /// Runs that are over.
     pub fn runs(&self) -> usize {
-        self.reports.len()
+        self.runs
     }
 
     /// Takes one more run, and judges all after the last one.
     pub fn run_next(&mut self) -> Result<Option<Verdict>, ScenarioError> {
-        if let Some(scenario) = self.to_run.pop() {
-            self.reports.push(report(scenario)?);
+        self.runs += 1;
+        match self.to_run.pop() {
+            Some(scenario) => self.reports.push(report(scenario)?),
+            None => self.search_on(),
         }
-        if !self.to_run.is_empty() {
+        let searches = self.challenge.goals.iter().filter(|goal| goal.survives.is_some()).count();
+        if !self.to_run.is_empty() || self.searched.len() < searches {
             return Ok(None);
         }
-        let verdict = Verdict::of(&self.challenge, &self.reports);
+        let verdict = Verdict::of(&self.challenge, &self.reports, &self.searched);
         verdict.map(Some).map_err(|error| ScenarioError::wrong("goals", error.to_string()))
+    }
+
+    /// Takes one run of the first search that is not over.
+    fn search_on(&mut self) {
+        let mut attacks =
+            self.challenge.goals.iter().filter_map(|goal| Some((goal, goal.survives.as_ref()?)));
+        let Some((goal, attack)) = attacks.nth(self.searched.len()) else { return };
+        let mut search = self.search.take().map_or_else(|| Alone::new(attack.on(self.first.clone(), 0)), Ok);
+        if search.as_mut().is_ok_and(Alone::step) {
+            self.search = search.ok();
+        } else {
+            self.searched.push(Judged::searched(
+                goal,
+                self.first.seed,
+                search.map(|alone| alone.search.finding()),
+            ));
+        }
     }
 }
 

@@ -27,6 +27,7 @@ pub const CHALLENGES: &[Bundled] = challenges![
     "half-the-money",
     "nobody-takes-over",
     "writes-that-vanish",
+    "any-one-crash",
     "retry-storm",
     "a-region-is-lost",
 ];

@@ -7,6 +7,7 @@ use crate::scenario::ScenarioError;
 use crate::scenario::document::{Step, line_of, parse_tree, read};
 use crate::scenario::error::UnknownName;
 use crate::scenario::parse::read_file;
+use crate::search::Attack;
 use crate::sweep::path::resolve;
 use serde::Deserialize;
 use serde_json::{Map, Value};
@@ -77,7 +78,7 @@ pub struct Run {
     pub faults: Vec<Value>,
 }
 
-/// A number that every run has to keep.
+/// A number that every run has to keep, or a promise that a search must not break.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Goal {
@@ -86,7 +87,11 @@ pub struct Goal {
     /// What is measured, as people read it.
     pub label: String,
     /// An expression; `it` is the report of the player's design.
+    #[serde(default)]
     pub figure: String,
+    /// In place of a figure: the search that the design must hold against.
+    #[serde(default)]
+    pub survives: Option<Attack>,
     #[serde(default)]
     pub unit: Unit,
     #[serde(default)]
@@ -255,6 +260,16 @@ impl Checker<'_> {
                     &format!("goals[{at}].name"),
                     format!("is `{}` a second time; each goal needs a name of its own", goal.name),
                 );
+            }
+            if goal.survives.is_some() {
+                if goal.at_most.or(goal.at_least).is_some() || !goal.figure.is_empty() {
+                    let problem = "has `survives`; it must then have no `figure`, `at_most` or `at_least`";
+                    return self.wrong(&format!("goals[{at}]"), problem);
+                }
+                continue;
+            }
+            if goal.figure.is_empty() {
+                return self.wrong(&format!("goals[{at}]"), "must have either a `figure` or `survives`");
             }
             if goal.at_most.is_some() == goal.at_least.is_some() {
                 return self.wrong(&format!("goals[{at}]"), "must have either `at_most` or `at_least`");

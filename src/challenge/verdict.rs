@@ -2,6 +2,7 @@
 
 use super::file::{Challenge, Goal};
 use crate::report::expression::{Expression, ExpressionError};
+use crate::search::{Finding, QuestError};
 use crate::texts::text;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -27,6 +28,9 @@ pub struct Judged {
     pub runs: Vec<Measured>,
     /// What a missed goal means for the people who use the system.
     pub missed: Option<String>,
+    /// The address of the run in which a search broke the goal.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub address: Option<String>,
 }
 
 /// What one run has of a goal.
@@ -42,11 +46,18 @@ pub struct Measured {
 
 impl Verdict {
     /// Of the reports of all runs, in their order: each a [`RunReport`](crate::report::run_report::RunReport) as JSON.
-    pub fn of(challenge: &Challenge, reports: &[Value]) -> Result<Verdict, ExpressionError> {
+    /// `searched` are the goals that a search has judged.
+    pub fn of(
+        challenge: &Challenge,
+        reports: &[Value],
+        searched: &[Judged],
+    ) -> Result<Verdict, ExpressionError> {
         let facts: Vec<Value> = reports.iter().map(|report| json!({"it": report["clusters"][0]})).collect();
-        let goals: Result<Vec<Judged>, ExpressionError> =
-            challenge.goals.iter().map(|goal| Judged::of(challenge, goal, &facts)).collect();
-        let goals = goals?;
+        let judged = |goal: &Goal| match searched.iter().find(|judged| judged.name == goal.name) {
+            Some(judged) => Ok(judged.clone()),
+            None => Judged::of(challenge, goal, &facts),
+        };
+        let goals = challenge.goals.iter().map(judged).collect::<Result<Vec<Judged>, _>>()?;
         let is_won = goals.iter().all(|goal| goal.is_met);
         let idea = is_won.then(|| challenge.idea.clone());
         Ok(Verdict { challenge: challenge.name.clone(), is_won, goals, idea })
@@ -67,21 +78,39 @@ impl Judged {
             let is_met = goal.is_kept(number);
             runs.push(Measured { seed: run.seed, is_met, number, said: said(goal, number, is_met) });
         }
+        Ok(Judged::by(goal, runs, None))
+    }
+
+    /// By what a search found. A design that cannot make the promise misses the goal.
+    pub(super) fn searched(goal: &Goal, seed: u64, found: Result<Finding, QuestError>) -> Judged {
+        let said = found.as_ref().map_or_else(ToString::to_string, Finding::sentence);
+        let is_met = found.as_ref().is_ok_and(Finding::has_held);
+        let broken = found.ok().and_then(|finding| finding.broken);
+        let number = broken.as_ref().map(|broken| broken.amount);
+        let measured = Measured { seed, is_met, number, said: said.trim_end_matches('.').to_string() };
+        Judged::by(goal, vec![measured], broken.and_then(|broken| broken.address))
+    }
+
+    fn by(goal: &Goal, runs: Vec<Measured>, address: Option<String>) -> Judged {
         let is_met = !runs.is_empty() && runs.iter().all(|run| run.is_met);
         let missed = (!is_met).then(|| goal.missed.clone());
-        Ok(Judged {
+        Judged {
             name: goal.name.clone(),
             label: goal.label.clone(),
             asked: asked(goal),
             is_met,
             runs,
             missed,
-        })
+            address,
+        }
     }
 }
 
 /// What a goal asks for, such as `at least 99 %`.
 pub fn asked(goal: &Goal) -> String {
+    if let Some(attack) = &goal.survives {
+        return text!("challenge.survives", count = attack.schedules);
+    }
     match (goal.at_most, goal.at_least) {
         (Some(most), _) => text!("challenge.at-most", number = goal.unit.written(most)),
         (None, least) => text!("challenge.at-least", number = goal.unit.written(least.unwrap_or_default())),

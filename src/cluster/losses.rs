@@ -126,6 +126,11 @@ impl ClusterRun {
         self.losses.found = self.losses.found.max(lost);
     }
 
+    /// Writes that were sent after a promotion and acknowledged by an earlier primary. An answer that was only slow is not among them.
+    pub fn writes_of_deposed(&self) -> u64 {
+        self.watcher.writes_of_deposed
+    }
+
     /// Acknowledged writes that are lost, as far as is known now.
     pub fn lost_acknowledged_writes(&self) -> u64 {
         self.watcher.recorder.counts.lost_writes + self.losses.found()

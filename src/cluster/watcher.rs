@@ -15,6 +15,7 @@ use crate::ring::place::Move;
 use crate::scenario::fault::Undertaking;
 use crate::scenario::names::Post;
 use crate::service::message::ServiceEvent;
+use crate::sql::binlog::Position;
 use crate::sql::event::SqlEvent;
 use crate::workload::client_event::{ClientEvent, Completed};
 use crate::workload::operation::Cause;
@@ -140,6 +141,10 @@ pub(super) struct Watcher {
     /// Ring nodes that were believed dead since the last bucket, once for each that came to believe it.
     convicted: Vec<NodeId>,
     notable: VecDeque<(SimTime, Notable)>,
+    /// Shard, epoch and time of each promotion.
+    promotions: Vec<(usize, u32, SimTime)>,
+    /// Writes that were sent after a promotion, and that an earlier primary acknowledged.
+    pub writes_of_deposed: u64,
     /// By kind of finding: when evidence of one was last kept, how many there are, and how many are told.
     last_kept: [Option<SimTime>; Findings::KINDS],
     found: [u64; Findings::KINDS],
@@ -154,6 +159,8 @@ impl Watcher {
             incidents: IncidentWatch::default(),
             convicted: Vec::new(),
             notable: VecDeque::new(),
+            promotions: Vec::new(),
+            writes_of_deposed: 0,
             last_kept: [None; Findings::KINDS],
             found: [0; Findings::KINDS],
             told: [0; Findings::KINDS],
@@ -233,6 +240,7 @@ impl Watcher {
                 let counted = |shard: u8| usize::from(first) + usize::from(shard);
                 match event {
                     SqlEvent::Promoted { shard, epoch, base, .. } => {
+                        self.promotions.push((counted(shard), epoch, now));
                         let (lost, violation) = self.recorder.promoted(counted(shard), epoch, base);
                         if lost > 0 {
                             self.incidents.count(Incident::LostWrites);
@@ -318,6 +326,13 @@ impl Watcher {
             Finding::LostWrite if self.recorder.is_of_shards(&operation) => Findings::LateWrites,
             Finding::LostWrite => Findings::OvertakenWrites,
         };
+        if what == Findings::LateWrites {
+            let own = Position::of_version(operation.result.version).epoch;
+            let had_deposed = |(shard, epoch, at): &(usize, u32, SimTime)| {
+                *shard == usize::from(operation.shard) && *epoch > own && *at <= operation.invoked
+            };
+            self.writes_of_deposed += u64::from(self.promotions.iter().any(had_deposed));
+        }
         let kind = what as usize;
         self.found[kind] += 1;
         if self.last_kept[kind].is_none_or(|last| now.since(last) >= FINDINGS_EVERY) {

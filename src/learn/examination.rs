@@ -150,17 +150,23 @@ fn judge(claim: &Claim, outcome: &Outcome) -> Option<Finding> {
     Some(Finding { line: claim.line, what })
 }
 
+fn is_won(task: &Task, outcome: &Outcome) -> Result<bool, Problem> {
+    let survives =
+        || task.is_survived(&outcome.scenario).map_err(|error| Problem::field("survives", error.to_string()));
+    Ok(task.is_reached(&outcome.report)? && survives()?)
+}
+
 /// Won with the idea applied, lost without it.
 fn held(task: &Task, outcomes: &BTreeMap<String, Outcome>) -> Option<Finding> {
-    let reached = |run: &str| outcomes.get(run).map(|outcome| task.is_reached(&outcome.report));
+    let reached = |run: &str| outcomes.get(run).map(|outcome| is_won(task, outcome));
     let what = match reached(&task.id)? {
-        Err(error) => unusable(error),
-        Ok(false) => What::NotReached(task.reached.clone()),
+        Err(problem) => What::Unusable(problem),
+        Ok(false) => What::NotReached(task.asked()),
         Ok(true) if reached(&task.figure) == Some(Ok(true)) => {
-            What::TooEasy(task.reached.clone(), "without doing anything")
+            What::TooEasy(task.asked(), "without doing anything")
         }
         Ok(true) if reached(&naive_of(task)) == Some(Ok(true)) => {
-            What::TooEasy(task.reached.clone(), "by the naive attempt too")
+            What::TooEasy(task.asked(), "by the naive attempt too")
         }
         Ok(true) => return None,
     };
@@ -170,10 +176,10 @@ fn held(task: &Task, outcomes: &BTreeMap<String, Outcome>) -> Option<Finding> {
 /// Another honest way must reach the task, and what is then said must be true of it. Its numbers are its own: the page puts
 /// them in.
 fn other_way_held(task: &Task, way: usize, outcome: &Outcome, findings: &mut Vec<Finding>) {
-    match task.is_reached(&outcome.report) {
-        Err(error) => return findings.push(Finding { line: task.line, what: unusable(error) }),
+    match is_won(task, outcome) {
+        Err(problem) => return findings.push(Finding { line: task.line, what: What::Unusable(problem) }),
         Ok(false) => {
-            let what = What::OtherWay { reached: task.reached.clone(), way };
+            let what = What::OtherWay { reached: task.asked(), way };
             findings.push(Finding { line: task.line, what });
         }
         Ok(true) => {}

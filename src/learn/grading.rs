@@ -139,7 +139,8 @@ pub fn grade(hand_in: &HandIn, lesson: &Lesson, scenarios: Scenarios) -> Result<
         }
         let is_reached =
             task.is_reached(&outcome.report).map_err(|error| Refusal::Lesson(error.to_string()))?;
-        grade.tasks.push((task.id.clone(), is_reached));
+        // A design that cannot make the promise has not kept it.
+        grade.tasks.push((task.id.clone(), is_reached && task.is_survived(&outcome.scenario) == Ok(true)));
     }
     let made_with = hand_in.behaviour;
     grade.other_behaviour = (made_with != BEHAVIOUR).then_some(OtherBehaviour { made_with, unproven });

@@ -157,7 +157,10 @@ struct TaskFields {
     #[serde(default)]
     figure: Option<String>,
     goal: String,
+    #[serde(default)]
     reached: String,
+    #[serde(default)]
+    survives: Option<crate::search::Attack>,
     #[serde(default)]
     done: String,
     solution: Attempt,
@@ -426,7 +429,17 @@ impl Writer {
         self.tasks += 1;
         let id = read.id.unwrap_or_else(|| format!("task-{}", self.tasks));
         self.name(&id, fields.line_of("id"));
-        self.expression(&read.reached, fields.line_of("reached"));
+        match (read.reached.as_str(), &read.survives) {
+            ("", Some(_)) => {}
+            ("", None) => self.mistakes.push(
+                Problem::field(
+                    "reached",
+                    "is missing; a task needs `reached`, `survives` or both".to_string(),
+                )
+                .at(line),
+            ),
+            (reached, _) => self.expression(reached, fields.line_of("reached")),
+        }
         let done = match read.done.as_str() {
             "" => Vec::new(),
             done => read_line(done, fields.line_of("done"), &mut self.mistakes),
@@ -436,6 +449,7 @@ impl Writer {
             figure: read.figure.unwrap_or_default(),
             goal: read_line(&read.goal, fields.line_of("goal"), &mut self.mistakes),
             reached: read.reached,
+            survives: read.survives.map(Box::new),
             done,
             solution: read.solution,
             also: read.also,

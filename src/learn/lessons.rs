@@ -41,6 +41,7 @@ pub const LESSONS: &[Bundled] = &[
     lesson!("retries-and-metastable-failure", "31f1db8f1ef136c2"),
     lesson!("counting-exactly-once", "3e4169c9ce895e61"),
     lesson!("cost", "20c6e441ad2bdaa5"),
+    lesson!("finding-what-breaks-it"),
 ];
 
 /// The lesson with this name.

@@ -4,7 +4,9 @@ use super::claim::{Claim, Verdict};
 use super::text::{Inline, parts};
 use crate::engine::{SimDuration, SimTime};
 use crate::report::expression::{Expression, ExpressionError};
+use crate::scenario::Scenario;
 use crate::scenario::fault::ScheduledFault;
+use crate::search::{Attack, Quest, QuestError, find};
 use crate::session::command::{Command, LoggedCommand};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -19,7 +21,11 @@ pub struct Task {
     /// What is to be reached, in words.
     pub goal: Vec<Inline>,
     /// When it is: an expression over the report of the figure's run, at its end.
+    /// Empty if only the search counts.
     pub reached: String,
+    /// A search that the figure's first design must hold against, with the switches as they were set.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub survives: Option<Box<Attack>>,
     /// What is said when it is reached.
     pub done: Vec<Inline>,
     pub solution: Attempt,
@@ -76,8 +82,28 @@ impl Task {
         claims
     }
 
-    /// Whether a run of its figure has reached it. Ask when the run has come to the figure's end.
+    /// Whether a run of its figure keeps `reached`. Ask when the run has come to the figure's end.
     pub fn is_reached(&self, report: &Value) -> Result<bool, ExpressionError> {
-        Expression::parse(&self.reached)?.holds(report)
+        Ok(self.reached.is_empty() || Expression::parse(&self.reached)?.holds(report)?)
+    }
+
+    /// The search that it asks for. Its seed is the same for every student, so that page and teacher grade alike.
+    pub fn quest(&self, scenario: &Scenario) -> Option<Quest> {
+        Some(self.survives.as_ref()?.on(Scenario { seed: 1, ..scenario.clone() }, 0))
+    }
+
+    /// Whether the design of a run holds against that search, if there is one.
+    pub fn is_survived(&self, scenario: &Scenario) -> Result<bool, QuestError> {
+        let Some(quest) = self.quest(scenario) else { return Ok(true) };
+        Ok(find(Quest { shrinks: false, ..quest })?.has_held())
+    }
+
+    /// All that it asks for, as its author wrote it.
+    pub fn asked(&self) -> String {
+        match (&self.survives, self.reached.as_str()) {
+            (None, reached) => reached.to_string(),
+            (Some(attack), "") => format!("survives {}", attack.promise),
+            (Some(attack), reached) => format!("{reached}, and survives {}", attack.promise),
+        }
     }
 }

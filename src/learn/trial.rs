@@ -42,6 +42,8 @@ pub struct Outcome {
     pub report: Value,
     /// Where it was asked for.
     pub trace_hash: u64,
+    /// The scenario that was run.
+    pub scenario: Scenario,
 }
 
 impl Trial {
@@ -96,7 +98,11 @@ impl Trial {
         let trace_hash = session.trace_hash();
         session.run_until(self.end);
         let report = RunReport::of(&session, None, None);
-        Outcome { report: serde_json::to_value(report).expect("a report is JSON"), trace_hash }
+        Outcome {
+            report: serde_json::to_value(report).expect("a report is JSON"),
+            trace_hash,
+            scenario: self.run.scenario.clone(),
+        }
     }
 }
 

@@ -107,7 +107,7 @@ impl Standing {
                 measured(after, after > ms, text!("promise.found.back", time = time(after)))
             }
             Promise::OnePrimary => {
-                counted(recorder.counts.split_brain_writes, |count| text!("promise.found.late", count))
+                counted(run.writes_of_deposed(), |count| text!("promise.found.late", count))
             }
             Promise::StoresAgree => {
                 counted(run.diverged_rows().unwrap_or(0), |count| text!("promise.found.diverged", count))

@@ -6,6 +6,8 @@
 //! - Every fault ends. A crashed machine comes back, after 15 seconds at the latest if the model says nothing else.
 //! - A cut is one fault, however many links it cuts. A crash of two machines is two faults, unless the model is about zones.
 //! - A slow machine is 10 to 1,000 times slower, a clock is up to 30 seconds wrong, and a spike is 2 to 5 times the load.
+//! - A message that was sent arrives even if its sender crashes. So one crash alone loses nothing under asynchronous
+//!   replication while the replica keeps up. A real machine loses what it has not yet put on the wire; here that takes a cut.
 //! - All schedules meet the same traffic. Another seed gives other traffic.
 //!
 //! Left out:

@@ -4,7 +4,7 @@
 //! Results behind the first break are thrown away. So neither the number of workers nor their speed changes the answer.
 
 use super::descent::{Descent, smaller_schedules};
-use super::finding::{Break, Closest, Finding};
+use super::finding::{Break, Closest, Finding, doubt};
 use super::plan::Plan;
 use super::rig::{Done, Job, Rig, Tried};
 use super::stage::Stage;
@@ -150,6 +150,7 @@ impl Search {
             promise: self.stage.promise,
             fault_model: self.stage.model.clone(),
             seed: self.quest.seed,
+            doubt: doubt(&self.stage).filter(|_| !self.has_found()),
             run_ms: self.stage.scenario.duration_ms,
             schedules: self.schedules,
             undecided: self.undecided,
@@ -196,7 +197,7 @@ impl Search {
             _ => None,
         });
         let rivals =
-            planned.chain(self.plan.guesses_left().cloned()).filter(|rival| rival.len() < faults.len());
+            planned.chain(self.plan.guesses_left().cloned()).filter(|rival| rival.len() < faults.len() && self.stage.can_run(rival));
         let steps = rivals.take(RIVALS_MAX).chain(smaller(&self.stage, &faults)).collect();
         self.phase = Phase::Shrinking(Descent::new(faults, steps));
     }
@@ -232,7 +233,7 @@ impl Search {
 /// The run without faults has held already.
 fn smaller(stage: &Stage, faults: &Schedule) -> Vec<Schedule> {
     let mut steps = smaller_schedules(faults, stage.model.shortest_ms);
-    steps.retain(|step| !step.is_empty() && stage.allows(step));
+    steps.retain(|step| !step.is_empty() && stage.can_run(step));
     steps
 }
 

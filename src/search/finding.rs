@@ -14,6 +14,7 @@ use crate::scenario::Scenario;
 use crate::scenario::fault_model::FaultModel;
 use crate::scenario::limits::SENTENCE_CHARS_MAX;
 use crate::scenario::promise::Promise;
+use crate::scenario::schema::{FencingMode, ReplicationMode};
 use crate::session::Session;
 use crate::session::link::ShareLink;
 use crate::session::question::Sight;
@@ -46,6 +47,8 @@ pub struct Finding {
     pub broken: Option<Break>,
     /// The schedule that came closest, if none broke the promise.
     pub closest: Option<Closest>,
+    /// A simplification of the simulator that may be why the promise held.
+    pub doubt: Option<String>,
 }
 
 /// Faults that break a promise.
@@ -89,6 +92,11 @@ pub struct Closest {
 }
 
 impl Finding {
+    /// Whether runs were judged, and none broke the promise.
+    pub fn has_held(&self) -> bool {
+        self.broken.is_none() && self.undecided < self.schedules
+    }
+
     /// The answer in a sentence or two.
     pub fn sentence(&self) -> String {
         if let Some(broken) = &self.broken {
@@ -110,7 +118,10 @@ impl Finding {
     /// What the answer is worth.
     pub fn caveat(&self) -> String {
         match &self.broken {
-            None => text!("search.no-proof").to_string(),
+            None => self
+                .doubt
+                .iter()
+                .fold(text!("search.no-proof").to_string(), |said, doubt| format!("{said} {doubt}")),
             Some(broken) if broken.faults.is_empty() => text!("search.calm").to_string(),
             Some(broken) if broken.is_smallest => text!("search.smallest", schedules = self.schedules),
             Some(_) => text!("search.not-smallest", schedules = self.schedules),
@@ -173,6 +184,18 @@ impl Closest {
             Scenario { faults: faults.clone(), question: shortened(&sentence), ..stage.scenario.clone() };
         Closest { sentence, faults: faults.clone(), address: address(scenario, None) }
     }
+}
+
+/// A message outlives its sender here, which flatters replicas that nobody waits for.
+pub(super) fn doubt(stage: &Stage) -> Option<String> {
+    let is_flattered = stage.design.databases().any(|(_, sql)| {
+        sql.replicas > 0
+            && sql.config_nodes > 0
+            && sql.replication == ReplicationMode::Asynchronous
+            && sql.failover.fencing != FencingMode::SemiSync
+    });
+    (is_flattered && stage.promise == Promise::NoAcknowledgedWriteLost)
+        .then(|| text!("search.doubt").to_string())
 }
 
 /// The address of a scenario: at its start, or at a moment with the trace hash there.

@@ -28,8 +28,8 @@ pub fn guesses(stage: &Stage, lineage: &Lineage) -> Vec<Schedule> {
     let guesser = Guesser { stage };
     let families: &[fn(&Guesser, &Support) -> Vec<Schedule>] = match stage.promise {
         Promise::Answered { .. } | Promise::P99Below { .. } | Promise::BackWithin { .. } => &[],
-        Promise::NoAcknowledgedWriteLost => &[misdate, take_all_copies, depose, interrupt_worker, tear],
-        Promise::EveryViewCountedOnce => &[interrupt_worker, take_all_copies, tear],
+        Promise::NoAcknowledgedWriteLost => &[misdate, take_all_copies, depose, interrupt_worker],
+        Promise::EveryViewCountedOnce => &[interrupt_worker, take_all_copies],
         Promise::Linearizable | Promise::NeverOlderThan { .. } => {
             &[leave_behind, misdate, depose, take_all_copies, tear]
         }
@@ -45,7 +45,14 @@ pub fn guesses(stage: &Stage, lineage: &Lineage) -> Vec<Schedule> {
     // Writes are much alike: the best guesses of one come before the first of the next.
     let mut all: Vec<Schedule> =
         of_writes.first_mut().map_or(Vec::new(), |first| first.drain(..first.len().min(10)).collect());
-    all.extend(in_turn(vec![in_turn(of_writes), allowed(block(&guesser, lineage))]));
+    // Whatever the promise is, work that is half done may break it.
+    let torn =
+        lineage.writes.first().filter(|_| !families.is_empty()).map(|write| allowed(tear(&guesser, write)));
+    all.extend(in_turn(vec![
+        in_turn(of_writes),
+        torn.unwrap_or_default(),
+        allowed(block(&guesser, lineage)),
+    ]));
     all
 }
 
@@ -104,6 +111,20 @@ fn begun_ms(write: &Support) -> f64 {
     write.hops.first().map_or(write.acknowledged_ms, |hop| hop.sent_ms)
 }
 
+/// Whether one of these copies was confirmed before the answer left.
+fn is_confirmed(write: &Support, copies: &[Hop]) -> bool {
+    let answered_ms = write
+        .hops
+        .iter()
+        .filter(|hop| hop.arrived_ms <= write.acknowledged_ms)
+        .map(|hop| hop.sent_ms)
+        .fold(0.0, f64::max);
+    write
+        .hops
+        .iter()
+        .any(|hop| hop.arrived_ms <= answered_ms && copies.iter().any(|copy| copy.to == hop.from))
+}
+
 /// Takes the first copies away, and keeps the others from arriving.
 fn take_all_copies(guesser: &Guesser, write: &Support) -> Vec<Schedule> {
     let copies = guesser.record(write);
@@ -114,19 +135,17 @@ fn take_all_copies(guesser: &Guesser, write: &Support) -> Vec<Schedule> {
         let (taken, others) = copies.split_at(taken);
         let take = |kind, at_ms| taken.iter().map(move |hop| guesser.hit(kind, hop.to, at_ms));
         // If another copy confirmed the write in time, the answer may wait for it: only a time-out ends that.
-        let confirms = |hop: &Hop| {
-            others.iter().any(|copy| copy.to == hop.from) && hop.arrived_ms < write.acknowledged_ms
-        };
+
         let mut waits_ms = [WAITS_MS[0], longest_wait_ms, WAITS_MS[1]];
-        if write.hops.iter().any(confirms) {
+        if is_confirmed(write, others) {
             waits_ms.rotate_left(1);
         }
         let mut list = Vec::new();
-        for kind in [DiskLost, Crash, Pause, Cut] {
+        for kind in [DiskLost, Crash, Pause, Cut, OneWayCut] {
             let at_once: Schedule = take(kind, write.acknowledged_ms + INSTANT_MS).collect();
             let is_alone = others.iter().all(|copy| copy.sent_ms > write.acknowledged_ms);
             list.extend(is_alone.then(|| at_once.clone()));
-            for way in [Cut, OneWayCut, Crash, Pause, Slow, Loss].into_iter().filter(|_| !others.is_empty()) {
+            for way in [Cut, OneWayCut, Crash, Loss, Slow, Pause].into_iter().filter(|_| !others.is_empty()) {
                 for wait_ms in waits_ms {
                     // A node that was away has to be back to take over.
                     let for_ms = if way.has_sides() { wait_ms + 2_000.0 } else { wait_ms };
@@ -142,10 +161,13 @@ fn take_all_copies(guesser: &Guesser, write: &Support) -> Vec<Schedule> {
         list.retain(|schedule| guesser.stage.allows(schedule));
         lists.push(list);
     }
-    // Each list has one more fault than the list before.
-    let mut all: Vec<Schedule> =
-        lists.first_mut().map_or(Vec::new(), |first| first.drain(..first.len().min(2)).collect());
-    lists.reverse();
+    // Copies that are only in memory, or whose disks may go, need no timing.
+    let wipes =
+        [(Crash, write.is_unsynced), (DiskLost, true)].into_iter().filter(|(_, is_enough)| *is_enough);
+    let wiped = |(kind, _)| {
+        copies.iter().map(|hop| guesser.hit(kind, hop.to, write.acknowledged_ms + WAITS_MS[0])).collect()
+    };
+    let mut all: Vec<Schedule> = wipes.map(wiped).collect();
     all.extend(in_turn(lists));
     all
 }
@@ -214,7 +236,11 @@ fn leave_behind(guesser: &Guesser, write: &Support) -> Vec<Schedule> {
     let at_ms = begun_ms(write);
     let later = write.copies.get(1..).unwrap_or_default();
     let mut lists = Vec::new();
-    for kind in [Cut, Crash, Pause, OneWayCut, Slow, Loss] {
+    // A write that waits for its copies goes on without them only when they are believed dead.
+    let waits = is_confirmed(write, guesser.record(write).get(1..).unwrap_or_default());
+    for kind in
+        if waits { [Crash, Cut] } else { [Cut, Crash] }.into_iter().chain([Pause, OneWayCut, Slow, Loss])
+    {
         let mut list = vec![guesser.prevent(kind, later, at_ms)];
         list.extend(later.iter().rev().map(|hop| guesser.prevent(kind, &[*hop], at_ms)));
         // Callers that lose a node take another way, and what the node remembers gets old.

@@ -33,6 +33,8 @@ pub struct Support {
     /// The first message to each node that keeps it, in the order in which they arrived.
     pub copies: Vec<Hop>,
     pub acknowledged_ms: f64,
+    /// Whether every node with a copy had records waiting for its disk when the stretch ended.
+    pub is_unsynced: bool,
 }
 
 /// One message.
@@ -76,7 +78,13 @@ impl Lineage {
                 copies.retain(|hop| keeps(stage, run, hop.to, operation));
                 let first = |copies: &[Hop]| copies.first().map(|hop| hop.to);
                 let is_new = writes.iter().all(|other| first(&other.copies) != first(&copies));
-                if is_new { &mut writes } else { &mut alike }.push(Support { hops, copies, acknowledged_ms });
+                let is_unsynced = copies.iter().all(|hop| run.world().body(hop.to).disk().backlog() > 0);
+                if is_new { &mut writes } else { &mut alike }.push(Support {
+                    hops,
+                    copies,
+                    acknowledged_ms,
+                    is_unsynced,
+                });
             }
         }
         // Where all take one way, their timing still differs.

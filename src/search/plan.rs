@@ -76,7 +76,7 @@ impl Plan {
                 None => drawn(stage, &mut self.dice),
             };
             in_order(&mut faults);
-            if stage.allows(&faults) && self.planned.insert(fingerprint(&faults)) {
+            if stage.can_run(&faults) && self.planned.insert(fingerprint(&faults)) {
                 let can_grow = is_guess && faults.len() < stage.model.in_all as usize;
                 let look_ms = can_grow.then(|| settled_ms(stage, &faults));
                 return Some(Job::Try { faults, look_ms, is_whole: false });

@@ -145,7 +145,8 @@ fn closeness(promise: Promise, standing: &Standing, run: &ClusterRun) -> (f64, S
         _ => {}
     }
     let recorder = run.recorder();
-    let signs: [(u64, f64, fn(String) -> String); 4] = [
+    type Say = fn(String) -> String;
+    let signs: [(u64, f64, Say); 4] = [
         (recorder.errant_transactions, 4.0, |count| text!("search.strain.errant", count)),
         (recorder.counts.stale_reads, 2.0, |count| text!("promise.found.stale", count)),
         (recorder.counts.unknown, 0.5, |count| text!("search.strain.unknown", count)),

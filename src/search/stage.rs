@@ -177,6 +177,11 @@ impl Stage {
         schedule.len() <= self.model.in_all as usize && schedule.iter().all(is_allowed)
     }
 
+    /// Whether the model allows a schedule, and a scenario file could have it. This takes far longer than [`Stage::allows`].
+    pub fn can_run(&self, schedule: &Schedule) -> bool {
+        self.allows(schedule) && schedule.iter().all(|one| validate_command(&self.scenario, &one.fault, None).is_ok())
+    }
+
     fn may_happen(&self, fault: &FaultSpec) -> bool {
         let Some(kind) = Kind::of(fault).filter(|kind| self.model.kinds.contains(kind)) else { return false };
         let is_aimed_well = |side: &&Selector| {
@@ -187,8 +192,8 @@ impl Stage {
             }
             !side.all && machines.iter().all(|node| self.targets.contains(node))
         };
-        (kind == Kind::Spike || fault.selectors().iter().any(is_aimed_well))
-            && validate_command(&self.scenario, fault, None).is_ok()
+        let sides = fault.selectors();
+kind == Kind::Spike || sides.iter().any(is_aimed_well) && !sides.iter().any(|side| side.is_empty())
     }
 }
 

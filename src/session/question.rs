@@ -23,6 +23,8 @@ pub enum Question {
     /// Looks for a smaller run than that of a share link, which breaks the same promise in a cluster. Goes on until it has
     /// [found](Answer::Shrinking) one, or the worker is ended.
     Shrink { link: String, cluster: u8, broken: Broken },
+    /// Does one job of a search for faults; both are JSON.
+    Work { quest: String, job: String },
     /// Judges the design of a scenario by a challenge, each of them a file's text. Tells after every run how far it
     /// [is](Answer::Attempted).
     Attempt { challenge: String, design: String },
@@ -32,6 +34,8 @@ pub enum Question {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Answer {
     Seen(Picture),
+    /// The result of a job, as JSON.
+    Worked(String),
     /// The model that a history was held against, and a picture of it.
     Checked {
         model: String,

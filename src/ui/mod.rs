@@ -16,6 +16,7 @@
 
 mod app;
 mod board;
+mod breaking;
 mod challenge;
 mod clipboard;
 mod design;

@@ -215,7 +215,7 @@ fn a_goal_that_is_just_missed_does_not_read_as_if_it_were_kept() {
             "cost": {"usd_per_month": 500.01},
         }]})
     };
-    let verdict = Verdict::of(&challenge, &[report(98_999), report(99_000), report(99_900)])
+    let verdict = Verdict::of(&challenge, &[report(98_999), report(99_000), report(99_900)], &[])
         .expect("it has all figures");
     let said: Vec<&str> = verdict.goals[0].runs.iter().map(|run| run.said.as_str()).collect();
     assert_eq!(said, ["a little less than 99 %", "99 %", "99.9 %"]);

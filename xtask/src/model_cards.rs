@@ -10,7 +10,9 @@ use anyhow::{Context, Result};
 use crate::checkout;
 
 /// Role name and the module whose doc is its model card.
-const CARDS: [(&str, &str); 16] = [
+const CARDS: [(&str, &str); 17] = [
+    // Of no role: the search shows it.
+    ("fault-model", "src/scenario/fault_model.rs"),
     ("client", "src/workload/client/mod.rs"),
     ("query-proxy", "src/sql/query_proxy/mod.rs"),
     ("config", "src/sql/config_service/mod.rs"),
@@ -50,7 +52,7 @@ fn module_doc(source: &str) -> String {
             text.push_str("\n\n");
         } else {
             if !text.is_empty() && !text.ends_with('\n') {
-                text.push(' ');
+                text.push(if line.starts_with("- ") { '\n' } else { ' ' });
             }
             text.push_str(line);
         }

@@ -112,7 +112,7 @@ pub fn run(options: &BreakOptions) -> Result<ExitCode, Unusable> {
     let broken = findings.iter().find_map(|finding| finding.broken.as_ref());
     let (verdict, code) = match broken {
         Some(_) => ("broken", VIOLATED),
-        None if findings.iter().any(|finding| finding.undecided == finding.schedules) => ("unknown", UNKNOWN),
+        None if !findings.iter().all(Finding::has_held) => ("unknown", UNKNOWN),
         None => ("held", 0),
     };
     let names = scenario.clusters.iter().map(|cluster| cluster.name());

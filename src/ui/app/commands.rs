@@ -117,6 +117,9 @@ impl App {
     }
 
     pub(super) fn open_popup(&mut self, popup: Popup, anchor: Anchor) -> bool {
+        if matches!(popup, Popup::Breaking) && self.running.text.is_empty() {
+            self.tell(ToWorker::Describe);
+        }
         if let Popup::Bill(cluster) = popup {
             self.tell(ToWorker::Bill { cluster: Some(cluster) });
         }

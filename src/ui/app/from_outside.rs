@@ -205,7 +205,7 @@ impl App {
                 self.page = Page::Playground;
                 self.opening = Some(text!("app.opening-link").to_string());
                 self.player.run = None;
-                self.tell(ToWorker::OpenLink { link, play: true });
+                self.tell(ToWorker::OpenLink { link, play: self.opens_at.is_none() });
             }
             Route::Traffic(link) => {
                 self.page = Page::Playground;

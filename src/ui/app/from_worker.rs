@@ -74,11 +74,20 @@ impl App {
         self.choose_board(&layout, is_new);
         self.inspected = None;
         self.player.opened(layout);
+        self.arrives_at = self.opens_at.take();
+        if let Some((time_ns, _)) = self.arrives_at {
+            self.tell(ToWorker::Seek { time_ns });
+        }
         true
     }
 
     fn show(&mut self, frame: Frame) -> bool {
-        self.player.show(frame) && self.page == Page::Playground
+        let is_shown = self.player.show(frame) && self.page == Page::Playground;
+        let now_ns = self.player.run.as_ref().map_or(0, |run| run.moment.time_ns);
+        match self.arrives_at.take_if(|(time_ns, _)| now_ns >= *time_ns) {
+            Some((_, Some(sight))) if is_shown => self.look(sight),
+            _ => is_shown,
+        }
     }
 
     /// Nothing changed, unless it was what should have been opened that was refused.
@@ -86,7 +95,7 @@ impl App {
         if let Some(then) = self.then.take() {
             return self.go_on(then, None);
         }
-        self.sizes_next = None;
+        (self.sizes_next, self.opens_at) = (None, None);
         // It would wait for ever, and hide why.
         self.popup.take_if(|(popup, _)| matches!(popup, Popup::Evidence(_)));
         if self.opening.take().is_some() && matches!(Route::current(), Route::Link(_) | Route::Traffic(_)) {

@@ -118,6 +118,11 @@ pub enum Message {
 
     /// Opens the space-time diagram of a moment.
     Look(Sight),
+    /// The link that is opened next goes to this moment and stays there, and shows this evidence.
+    OpenNextAt {
+        time_ns: u64,
+        sight: Option<Sight>,
+    },
     /// The same of the last moments.
     LookCloser,
 
@@ -171,6 +176,8 @@ pub enum Popup {
     /// What a cluster costs, would need and asks for.
     Bill(u8),
     Shortcuts,
+    /// The search for what breaks a design.
+    Breaking,
     /// How recorded traffic was read.
     Recorded {
         taken: u64,
@@ -250,6 +257,9 @@ pub struct App {
     sizing: Option<Box<dyn AnySizing>>,
     /// The cluster that is to be right-sized as soon as the run's scenario is known.
     sizes_next: Option<u8>,
+    /// See [`Message::OpenNextAt`]; and the same once that run is open and on its way there.
+    opens_at: Option<(u64, Option<Sight>)>,
+    arrives_at: Option<(u64, Option<Sight>)>,
     /// Where in the interview the address leads.
     interview: AttrValue,
     /// Which lesson the address names.
@@ -306,6 +316,8 @@ impl Component for App {
             changed: 0,
             sizing: None,
             sizes_next: None,
+            opens_at: None,
+            arrives_at: None,
             interview: AttrValue::default(),
             learn: AttrValue::default(),
             challenge: None,
@@ -377,6 +389,10 @@ impl Component for App {
 
             Message::Look(sight) => self.look(sight),
             Message::LookCloser => self.look_closer(),
+            Message::OpenNextAt { time_ns, sight } => {
+                self.opens_at = Some((time_ns, sight));
+                false
+            }
 
             Message::Redraw { layout, scenario } => self.redraw(layout, scenario),
             Message::SwitchBoard => self.switch_board(),

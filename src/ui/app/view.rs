@@ -4,6 +4,7 @@ use super::{App, Message, Page, Popup};
 use crate::session::frame::ClusterLayout;
 use crate::texts::text;
 use crate::ui::board::BoardEditors;
+use crate::ui::breaking::BreakPanel;
 use crate::ui::challenge::{ChallengeList, ChallengePanel};
 use crate::ui::clipboard::ByHand;
 use crate::ui::dialog::Anchor;
@@ -125,6 +126,9 @@ impl App {
                         { later!(board, ChallengePanel { name: name.clone(), running: self.running.clone() }) }
                     }
                     <div id="board-side"></div>
+                    <button class="breaker" aria-haspopup="dialog" onclick={self.send.reform(|_| Message::OpenPopup(Popup::Breaking, None))}>
+                        { icon("inspect") }{ text!("break.title") }
+                    </button>
                     // A run that is over can't be broken any more.
                     if run.moment.is_finished {
                         { later!(panels, EndingPanel {
@@ -238,6 +242,13 @@ impl App {
                 later!(finder, Explained { title, here, term, anchor, send })
             }
             Popup::ByHand(what, text) => later!(panels, ByHand { what: *what, text: text.clone(), send }),
+            Popup::Breaking => {
+                let cluster = self.boards.open.unwrap_or(0);
+                later!(
+                    breaking,
+                    BreakPanel { running: self.running.clone(), seed: layout.seed, cluster, send }
+                )
+            }
             Popup::Shortcuts => later!(panels, Shortcuts { send }),
             Popup::Traffic => later!(panels, TrafficForm { key_parts: self.key_parts, anchor, send }),
             Popup::Files => {

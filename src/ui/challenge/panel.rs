@@ -109,7 +109,10 @@ impl Component for Panel {
                 { for challenge.hints.iter().take(self.hints).map(|hint| html! { <p class="hint">{ hint.clone() }</p> }) }
                 <div class="chips">
                     if self.errand.is_under_way() {
-                        <p role="status">{ text!("challenge.runs", run = self.runs + 1, runs = challenge.runs.len()) }</p>
+                        <p role="status">{ match (self.runs as usize).checked_sub(challenge.runs.len()) {
+                            Some(done) => text!("challenge.searching", run = done + 1),
+                            None => text!("challenge.runs", run = self.runs + 1, runs = challenge.runs.len()),
+                        } }</p>
                         <button onclick={cancel}>{ text!("challenge.cancel") }</button>
                     } else {
                         <button class="primary" onclick={judge} disabled={context.props().running.text.is_empty()}>{ icon("task") }{ text!("challenge.judge") }</button>
@@ -170,7 +173,12 @@ fn measured(judged: &Judged) -> Html {
         true => ("ok", text!("challenge.met")),
         false => ("bad", text!("challenge.missed")),
     };
-    html! { <p>{ icon(mark) }{ text!("challenge.measured", word, runs = runs.join(" · ")) }</p> }
+    html! {
+        <>
+            <p>{ icon(mark) }{ text!("challenge.measured", word, runs = runs.join(" · ")) }</p>
+            if let Some(address) = &judged.address { <p><a href={address.clone()} target="_blank">{ text!("break.watch") }</a></p> }
+        </>
+    }
 }
 
 /// What that means.

@@ -65,6 +65,8 @@ pub struct Props {
 /// What came of a run until now, and what its reader did to it.
 pub struct Came {
     pub standing: Standing,
+    /// The scenario as it runs, as JSON.
+    pub scenario: String,
     /// Settings that are not as the figure has them, by the paths of its switches.
     pub changes: BTreeMap<String, Value>,
 }
@@ -328,7 +330,11 @@ impl LiveFigure {
                     time_ns: standing.time_ns,
                 });
                 let changes = self.changes(&props.figure);
-                props.on_report.emit(Rc::new(Came { standing: *standing, changes }));
+                props.on_report.emit(Rc::new(Came {
+                    standing: *standing,
+                    scenario: self.design.running_text.to_string(),
+                    changes,
+                }));
                 self.player.tell(ToWorker::Share);
             }
             // It asks for none of these.

@@ -23,6 +23,8 @@ pub enum To {
     Page(String),
     /// The form of a fault.
     Fault(Kind),
+    /// The search for what breaks the design.
+    Breaking,
     /// The setting of this title.
     Setting,
 }
@@ -104,6 +106,11 @@ pub fn pages(has_run: bool) -> Vec<Entry> {
     if has_run {
         let about = text!("cluster.right-size-about").to_string();
         pages.push(Entry { about, ..page(text!("cluster.right-size"), "/right-size") });
+        pages.push(Entry {
+            about: text!("break.about").to_string(),
+            to: To::Breaking,
+            ..page(text!("break.title"), "")
+        });
     }
     pages
 }

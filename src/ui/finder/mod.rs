@@ -161,6 +161,7 @@ impl Search {
                 route::go_to(address);
             }
             To::Fault(kind) => send.emit(Message::OpenPopup(Popup::Fault(*kind), None)),
+            To::Breaking => send.emit(Message::OpenPopup(Popup::Breaking, None)),
             // The board looks for it in the design that is open.
             To::Setting => {
                 send.emit(Message::ShowBoards(Boards::one(Some(0), Some(entry.title.clone().into()))))

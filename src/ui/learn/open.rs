@@ -7,7 +7,8 @@ use crate::engine::SimDuration;
 use crate::learn::figure::{Control, Figure};
 use crate::learn::lesson::Lesson;
 use crate::learn::prediction::{Ask, Predicted, Prediction};
-use crate::scenario::document::parse_tree;
+use crate::scenario::{self, document::parse_tree};
+use crate::search::{Finding, Quest};
 use crate::session::protocol::Standing;
 use crate::ui::figure::Came;
 use crate::ui::gallery::Card;
@@ -30,8 +31,19 @@ pub struct Open {
     /// Of the scenarios that its figures run.
     pub cards: Rc<Vec<Card>>,
     pub hand_in: HandingIn,
+    /// Searches that tasks ask for, by the tasks' names.
+    pub searches: BTreeMap<String, TaskSearch>,
     /// The seed of every run in place of the lesson's.
     pub seed: Option<u64>,
+}
+
+/// A search against the design with which the rest of a task was reached.
+pub struct TaskSearch {
+    pub quest: Rc<Quest>,
+    /// What is kept if the design holds.
+    reached: Reached,
+    /// None while it is under way.
+    pub found: Option<Result<Finding, String>>,
 }
 
 /// A figure of the lesson, as it runs on the page.
@@ -78,6 +90,7 @@ impl Open {
             drafts: BTreeMap::new(),
             cards: Rc::default(),
             hand_in: HandingIn::default(),
+            searches: BTreeMap::new(),
             seed: None,
             lesson: Rc::new(lesson),
         }
@@ -113,7 +126,7 @@ impl Open {
 
     /// Hears what came of the run of a figure: predictions of it are held against it, and tasks may be reached.
     pub fn hear(&mut self, figure: usize, came: &Came) {
-        let Came { standing, changes } = came;
+        let Came { standing, changes, .. } = came;
         let Some(live) = self.figures.get(figure) else { return };
         let Ok(report) = parse_tree(&standing.report) else { return };
         let end_ns = live.figure.until_ms.map(|ms| SimDuration::from_ms_f64(ms).0);
@@ -144,13 +157,33 @@ impl Open {
             }
         }
         for task in lesson.tasks().filter(|task| task.figure == figure) {
-            if task.is_reached(&run.report) == Ok(true) {
-                let (changes, commands) = (came.changes.clone(), came.standing.commands.clone());
-                let told = task.numbers_of(&run.report);
-                self.progress.tasks.insert(task.id.clone(), Reached { changes, commands, told });
+            let earlier = self.searches.remove(&task.id);
+            if task.is_reached(&run.report) != Ok(true) {
+                continue;
+            }
+            let (changes, commands) = (came.changes.clone(), came.standing.commands.clone());
+            let reached = Reached { changes, commands, told: task.numbers_of(&run.report) };
+            if task.survives.is_none() {
+                self.progress.tasks.insert(task.id.clone(), reached);
+            } else if let Some(quest) =
+                scenario::parse(&came.scenario).ok().and_then(|scenario| task.quest(&scenario))
+            {
+                let found =
+                    earlier.filter(|earlier| *earlier.quest == quest).and_then(|earlier| earlier.found);
+                let found = found.filter(Result::is_ok);
+                self.searches.insert(task.id.clone(), TaskSearch { quest: Rc::new(quest), reached, found });
             }
         }
         self.keep();
+    }
+
+    /// The search of a task is over.
+    pub fn searched(&mut self, task: String, found: Result<Finding, String>) {
+        let Some(search) = self.searches.get_mut(&task) else { return };
+        if search.found.insert(found).as_ref().is_ok_and(Finding::has_held) {
+            self.progress.tasks.insert(task, search.reached.clone());
+            self.keep();
+        }
     }
 
     fn keep(&mut self) {

@@ -47,6 +47,8 @@ pub enum Message {
         predicted: Option<Predicted>,
     },
     Predict(String),
+    /// The search that a task asks for is over.
+    Searched(String, Box<Result<crate::search::Finding, String>>),
     /// The run of a figure has paused, is over, or goes on.
     Came {
         figure: usize,
@@ -219,6 +221,7 @@ fn update(open: &mut Open, message: Message, send: &Callback<Message>) -> bool {
                 None => open.drafts.remove(&prediction),
             };
         }
+        Message::Searched(task, found) => open.searched(task, *found),
         Message::Predict(id) => {
             if open.predict(&id) {
                 // The button is gone that was pressed.

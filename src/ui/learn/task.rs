@@ -1,6 +1,6 @@
 //! A task: what is to be reached with the figure above it, what its run has so far, and what is missing.
 
-use super::open::{Open, RunSoFar};
+use super::open::{Open, RunSoFar, TaskSearch};
 use super::progress::Reached;
 use super::state::Message;
 use super::words::{line, measured};
@@ -9,27 +9,49 @@ use crate::learn::text::{Inline, change_claims};
 use crate::report::expression::Expression;
 use crate::report::expression::condition::{Asked, Condition, Relation};
 use crate::texts::text;
+use crate::ui::breaking::Attacked;
 use crate::ui::icon::icon;
+use crate::ui::later::later;
 use crate::ui::number;
 use yew::prelude::*;
 
 pub fn task(open: &Open, task: &Task, send: &Callback<Message>) -> Html {
     let run = open.live(&task.figure).and_then(|live| live.run.as_ref());
     let reached = open.progress.tasks.get(&task.id);
+    let search = open.searches.get(&task.id);
     let goal = format!("{}-goal", task.id);
     html! {
         <section class={classes!("task", reached.map(|_| "won"))} aria-labelledby={goal.clone()}>
             <p class="kind">{ icon("task") }{ text!("learn.task") }</p>
             <p class="goal" id={goal}>{ line(&task.goal, send) }</p>
             if let Some(run) = run { { so_far(task, run) } }
+            if let Some(search) = search { { searched(task, search, send) } }
             // Only what it comes to is read out, not every number on the way.
             <div class="outcome" role="status">
                 if let Some(reached) = reached {
                     <p class="verdict right">{ icon("ok") }<b>{ text!("learn.reached") }</b></p>
                     if !task.done.is_empty() { <p>{ line(&of_reader(task, reached), send) }</p> }
-                } else { <p>{ standing(run) }</p> }
+                } else if search.is_none_or(|search| search.found.is_some()) { <p>{ standing(run) }</p> }
             </div>
         </section>
+    }
+}
+
+/// How far the search against the reader's design is, or what it found.
+fn searched(task: &Task, search: &TaskSearch, send: &Callback<Message>) -> Html {
+    let id = task.id.clone();
+    let on_found = send.reform(move |found| Message::Searched(id.clone(), Box::new(found)));
+    match &search.found {
+        None => later!(breaking, Attacked { quest: search.quest.clone(), on_found }),
+        Some(Err(why)) => html! { <p role="alert">{ why.clone() }</p> },
+        Some(Ok(finding)) => html! {
+            <p role="status">
+                { finding.sentence() }{ " " }
+                if let Some(address) = finding.broken.as_ref().and_then(|broken| broken.address.clone()) {
+                    <a href={address} target="_blank">{ text!("break.watch") }</a>
+                }
+            </p>
+        },
     }
 }
 

@@ -108,7 +108,7 @@ impl Component for Facts {
 }
 
 /// Puts the model card of a role into the paragraph that is there for it, when it is opened first.
-fn bring_card(role: &str) -> Callback<Event> {
+pub fn bring_card(role: &str) -> Callback<Event> {
     let file = format!("static/model-cards/{role}.txt");
     Callback::from(move |event: Event| {
         let (file, details) = (file.clone(), event.target_unchecked_into::<Element>());

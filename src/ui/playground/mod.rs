@@ -28,7 +28,7 @@ pub use figures::FigureRow;
 pub use file_menu::FileMenu;
 pub use futures::Futures;
 pub use header::Header;
-pub use inspector::InspectorPanel;
+pub use inspector::{InspectorPanel, bring_card};
 pub use narrator::{Announcer, Narrator, Story, marked};
 pub use node_menu::NodeMenu;
 pub use shortcuts::Shortcuts;

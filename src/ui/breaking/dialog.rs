@@ -1,0 +1,144 @@
+//! The dialog: a question, then its answer.
+
+use super::BreakPanel;
+use super::answer::{answer, progress};
+use super::form::{Change, Form};
+use super::hunt::{Heard, Hunt};
+use crate::scenario::{self, Scenario};
+use crate::session::protocol::ToWorker;
+use crate::texts::text;
+use crate::ui::app::Message;
+use crate::ui::dialog::Dialog;
+use crate::ui::route::Route;
+use std::cell::RefCell;
+use web_sys::HtmlElement;
+use yew::prelude::*;
+
+/// Schedules of one press.
+pub const SCHEDULES: u32 = 100;
+
+thread_local! {
+    /// The last question and its search, for whoever closes the dialog or looks at the run, and comes back.
+    static KEPT: RefCell<Option<(Form, Option<Hunt>)>> = const { RefCell::new(None) };
+}
+
+pub enum Act {
+    Change(Change),
+    Begin,
+    Stop,
+    GoOn,
+    More,
+    Remedies,
+    /// Back to the question.
+    AskAnother,
+    Heard(Heard),
+}
+
+pub struct Breaking {
+    /// None if the run's scenario cannot be read.
+    form: Option<Form>,
+    hunt: Option<Hunt>,
+    refusal: Option<String>,
+    body: NodeRef,
+}
+
+impl Component for Breaking {
+    type Message = Act;
+    type Properties = BreakPanel;
+
+    fn create(context: &Context<Self>) -> Breaking {
+        let BreakPanel { running, seed, cluster, .. } = context.props();
+        let mut dialog = Breaking { form: None, hunt: None, refusal: None, body: NodeRef::default() };
+        let scenario = match scenario::parse(&running.text) {
+            Ok(scenario) => Scenario { seed: *seed, ..scenario },
+            Err(error) => return Breaking { refusal: Some(error.to_string()), ..dialog },
+        };
+        let (kept, hunt) = KEPT.take().unzip();
+        let is_its_run = |hunt: &Hunt| {
+            let staged = &hunt.search.stage().scenario;
+            *staged == Scenario { faults: Vec::new(), question: staged.question.clone(), ..scenario.clone() }
+        };
+        let is_same = kept.as_ref().is_some_and(|form| form.scenario == scenario);
+        dialog.hunt = hunt.flatten().filter(|hunt| is_same || is_its_run(hunt));
+        dialog.form = match kept {
+            Some(form) if dialog.hunt.is_some() => Some(form),
+            kept => Some(Form::new(scenario, usize::from(*cluster), kept)),
+        };
+        dialog
+    }
+
+    fn destroy(&mut self, _: &Context<Self>) {
+        self.hunt.iter_mut().for_each(Hunt::stop);
+        KEPT.set(self.form.take().map(|form| (form, self.hunt.take())));
+    }
+
+    fn update(&mut self, context: &Context<Self>, act: Act) -> bool {
+        let Some(form) = &mut self.form else { return false };
+        let works = matches!(act, Act::Begin | Act::GoOn | Act::More | Act::Remedies);
+        match (act, &mut self.hunt) {
+            (Act::Change(change), _) => {
+                form.change(change);
+                self.refusal = None;
+            }
+            (Act::Begin, _) => match form.quest(SCHEDULES).and_then(Hunt::new) {
+                Ok(hunt) => self.hunt = Some(hunt),
+                Err(why) => self.refusal = Some(why),
+            },
+            (Act::AskAnother, _) => self.hunt = None,
+            (Act::Stop, Some(hunt)) => hunt.stop(),
+            (Act::More, Some(hunt)) => hunt.search.allow_more(SCHEDULES),
+            (Act::Remedies, Some(hunt)) => hunt.ask_for_remedies(),
+            (Act::Heard(heard), Some(hunt)) => hunt.hear(heard),
+            (Act::GoOn, _) | (_, None) => {}
+        }
+        if let Some(hunt) = self.hunt.as_mut().filter(|_| works) {
+            // The run behind the dialog would take a core.
+            context.props().send.emit(Message::Send(ToWorker::Pause));
+            hunt.go_on(&context.link().callback(Act::Heard));
+        }
+        true
+    }
+
+    fn rendered(&mut self, _: &Context<Self>, is_first: bool) {
+        // The button that was pressed is often gone.
+        let focused = web_sys::window().and_then(|window| window.document()?.active_element());
+        let is_lost = focused.is_none_or(|focused| focused.tag_name() == "BODY");
+        if let Some(body) = self.body.cast::<HtmlElement>().filter(|_| is_lost && !is_first) {
+            let _ = body.focus();
+        }
+    }
+
+    fn view(&self, context: &Context<Self>) -> Html {
+        let (act, send) = (context.link().callback(|act| act), &context.props().send);
+        html! {
+            <Dialog title={text!("break.title")} class={classes!("breaking")} on_close={send.reform(|()| Message::ClosePopup)}>
+                <div class="breaking-body" ref={self.body.clone()} tabindex="-1">
+                    if matches!(Route::current(), Route::Traffic(_)) { <p class="hint">{ text!("break.recorded") }</p> }
+                    if let Some(hunt) = &self.hunt { { hunted(hunt, &act, send) } }
+                    else if let Some(form) = &self.form { { form.view(&act) } }
+                    if let Some(why) = &self.refusal { <p class="refusal" role="alert">{ why.clone() }</p> }
+                </div>
+            </Dialog>
+        }
+    }
+}
+
+fn hunted(hunt: &Hunt, act: &Callback<Act>, send: &Callback<Message>) -> Html {
+    let stage = hunt.search.stage();
+    html! {
+        <>
+            <div class="asked">
+                <p><b>{ stage.design.name.clone() }{ ": " }{ stage.promise.describe() }{ "." }</b>{ " " }{ stage.model.describe() }</p>
+                <button onclick={act.reform(|_| Act::AskAnother)}>{ text!("break.ask-another") }</button>
+            </div>
+            if let Some(finding) = &hunt.finding { { answer(hunt, finding, act, send) } } else { { progress(hunt) } }
+            if let Some(why) = &hunt.failure { <p class="refusal" role="alert">{ why.clone() }</p> }
+            if hunt.has_work() {
+                <div class="form-foot">
+                    if hunt.is_under_way() { <button onclick={act.reform(|_| Act::Stop)}>{ text!("break.stop") }</button> }
+                    else { <button class="primary" onclick={act.reform(|_| Act::GoOn)}>{ text!("break.go-on") }</button> }
+                </div>
+            }
+        </>
+    }
+}

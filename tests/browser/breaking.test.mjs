@@ -1,0 +1,56 @@
+// "Can it be broken?": the page finds what the command line finds, and tasks are graded by it.
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+
+import { launchBrowser, openPage, runCommandLine, settings } from "./harness.mjs";
+
+let browser;
+before(async () => (browser = await launchBrowser()));
+after(() => browser.close());
+
+test("three workers find the faults and the run that the command line finds, also after a stop", async () => {
+  const printed = await runCommandLine("break", "first-minute", "--json").catch((broken) => broken.stdout);
+  const { broken } = JSON.parse(printed).designs[0];
+  const opened = await openPage(browser, { url: `${settings.url}#/s/first-minute` });
+  const { page } = opened;
+  const press = (name) => page.getByRole("button", { name, exact: true }).click();
+  await page.evaluate(() => Object.defineProperty(navigator, "hardwareConcurrency", { value: 4 }));
+  await press("Can it be broken?");
+  await page.getByText("What the search leaves out").click();
+  await page.getByText("Nobody promotes a replica by hand").waitFor();
+  await press("Try to break it");
+  await press("Stop");
+  await page.keyboard.press("Escape");
+  await press("Can it be broken?");
+  await press("Go on");
+  await page.getByText(broken.sentence).waitFor({ timeout: 90_000 });
+
+  await press("Open the run at that moment");
+  await page.locator(".evidence-sentence", { hasText: broken.evidence.sentence.replaceAll("**", "") }).waitFor();
+  // The address holds the faults, the moment, and the trace hash there.
+  assert.equal(new URL(page.url()).hash, broken.address);
+
+  await page.keyboard.press("Escape");
+  await press("Can it be broken?");
+  await press("What would have held?");
+  await page.locator(".remedies li", { hasText: "The design as it is" }).getByText(broken.harm).waitFor({ timeout: 90_000 });
+  opened.assertNoProblems();
+  await opened.close();
+});
+
+test("a task is lost while the search breaks the design, and reached when it does not", async () => {
+  const opened = await openPage(browser, { url: `${settings.url}#/learn/finding-what-breaks-it` });
+  const { page } = opened;
+  await page.getByLabel("No: the replica has all of them").check();
+  await page.locator(".expectation button.primary").click();
+  const [figure, task] = [page.locator("figure").first(), page.locator(".task")];
+  await figure.scrollIntoViewIfNeeded();
+  await figure.getByRole("button", { name: /the end/ }).click();
+  await task.getByText(/acknowledged writes? (is|are) lost: /).waitFor({ timeout: 60_000 });
+  assert.equal(await page.locator(".task.won").count(), 0);
+  await figure.getByLabel("A commit waits for").selectOption({ label: "all replicas" });
+  await page.locator(".task.won").getByText("held against 40 schedules").waitFor({ timeout: 60_000 });
+  opened.assertNoProblems();
+  await opened.close();
+});
