@@ -72,7 +72,8 @@ pub struct Break {
     /// The operations that show it, if single operations do.
     pub evidence: Option<Evidence>,
     /// The design with these faults, and with the promise as its check.
-    pub scenario: Scenario,
+    #[serde(deserialize_with = "super::quest::read_scenario")]
+pub scenario: Scenario,
 }
 
 /// Operations that contradict a promise.

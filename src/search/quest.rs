@@ -17,7 +17,8 @@ pub const SCHEDULES_MAX: u32 = 1_000_000;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Quest {
     /// Design and traffic. The scenario's own faults are left out.
-    pub scenario: Scenario,
+    #[serde(deserialize_with = "read_scenario")]
+pub scenario: Scenario,
     pub cluster: usize,
     pub promise: Promise,
     pub faults: FaultModel,
@@ -29,6 +30,11 @@ pub struct Quest {
     pub shrinks: bool,
     /// False leaves all to chance, to measure what guidance is worth.
     pub is_guided: bool,
+}
+
+/// Reads a scenario as its file is read: it is written with the short forms of a file.
+pub(super) fn read_scenario<'de, D: serde::Deserializer<'de>>(from: D) -> Result<Scenario, D::Error> {
+    crate::scenario::parse::from_tree(&Deserialize::deserialize(from)?, None).map_err(serde::de::Error::custom)
 }
 
 /// Why a search cannot begin.
