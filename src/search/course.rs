@@ -196,8 +196,9 @@ impl Search {
             Job::Try { faults, .. } => Some(faults),
             _ => None,
         });
-        let rivals =
-            planned.chain(self.plan.guesses_left().cloned()).filter(|rival| rival.len() < faults.len() && self.stage.can_run(rival));
+        let rivals = planned
+            .chain(self.plan.guesses_left().cloned())
+            .filter(|rival| rival.len() < faults.len() && self.stage.can_run(rival));
         let steps = rivals.take(RIVALS_MAX).chain(smaller(&self.stage, &faults)).collect();
         self.phase = Phase::Shrinking(Descent::new(faults, steps));
     }

@@ -73,7 +73,7 @@ pub struct Break {
     pub evidence: Option<Evidence>,
     /// The design with these faults, and with the promise as its check.
     #[serde(deserialize_with = "super::quest::read_scenario")]
-pub scenario: Scenario,
+    pub scenario: Scenario,
 }
 
 /// Operations that contradict a promise.

@@ -18,7 +18,7 @@ pub const SCHEDULES_MAX: u32 = 1_000_000;
 pub struct Quest {
     /// Design and traffic. The scenario's own faults are left out.
     #[serde(deserialize_with = "read_scenario")]
-pub scenario: Scenario,
+    pub scenario: Scenario,
     pub cluster: usize,
     pub promise: Promise,
     pub faults: FaultModel,
@@ -34,7 +34,8 @@ pub scenario: Scenario,
 
 /// Reads a scenario as its file is read: it is written with the short forms of a file.
 pub(super) fn read_scenario<'de, D: serde::Deserializer<'de>>(from: D) -> Result<Scenario, D::Error> {
-    crate::scenario::parse::from_tree(&Deserialize::deserialize(from)?, None).map_err(serde::de::Error::custom)
+    crate::scenario::parse::from_tree(&Deserialize::deserialize(from)?, None)
+        .map_err(serde::de::Error::custom)
 }
 
 /// Why a search cannot begin.

@@ -179,7 +179,8 @@ impl Stage {
 
     /// Whether the model allows a schedule, and a scenario file could have it. This takes far longer than [`Stage::allows`].
     pub fn can_run(&self, schedule: &Schedule) -> bool {
-        self.allows(schedule) && schedule.iter().all(|one| validate_command(&self.scenario, &one.fault, None).is_ok())
+        self.allows(schedule)
+            && schedule.iter().all(|one| validate_command(&self.scenario, &one.fault, None).is_ok())
     }
 
     fn may_happen(&self, fault: &FaultSpec) -> bool {
@@ -193,7 +194,7 @@ impl Stage {
             !side.all && machines.iter().all(|node| self.targets.contains(node))
         };
         let sides = fault.selectors();
-kind == Kind::Spike || sides.iter().any(is_aimed_well) && !sides.iter().any(|side| side.is_empty())
+        kind == Kind::Spike || sides.iter().any(is_aimed_well) && !sides.iter().any(|side| side.is_empty())
     }
 }
 

@@ -87,20 +87,25 @@ fn open_at_moment(broken: &Break, send: &Callback<Message>) -> Html {
 /// Each fault as a band in time, and the moment at which the promise broke.
 fn bands(broken: &Break) -> Html {
     let until_ms = broken.faults.iter().map(end_ms).fold(broken.at_ms, f64::max) * 1.05;
-    let row = |words: String, when: String, class: &'static str, from_ms: f64, for_ms: f64| {
-        let style =
-            format!("left:{:.1}%;width:{:.1}%", from_ms / until_ms * 100.0, for_ms / until_ms * 100.0);
-        html! { <li><span>{ words }</span><span class="track"><i {class} {style}></i></span><time>{ when }</time></li> }
+    let row = |words: String, when: String, from_ms: f64, for_ms: f64| {
+        let [x, width] = [from_ms, for_ms].map(|ms| format!("{:.1}%", ms / until_ms * 100.0));
+        html! {
+            <li>
+                <span>{ words }</span>
+                <svg aria-hidden="true">if for_ms > 0.0 { <rect {x} {width} height="14" rx="4" /> } else { <circle cx={x} cy="7" r="6" /> }</svg>
+                <time>{ when }</time>
+            </li>
+        }
     };
     let time = |ms| Unit::Ms.written(ms);
     let band = |one: &ScheduledFault| {
         let when = format!("{} – {}", time(one.at_ms), time(end_ms(one)));
-        row(one.fault.describe(), when, "lasts", one.at_ms, end_ms(one) - one.at_ms)
+        row(one.fault.describe(), when, one.at_ms, end_ms(one) - one.at_ms)
     };
     html! {
         <ol class="fault-bands">
             { for broken.faults.iter().map(band) }
-            { row(text!("break.moment").to_string(), time(broken.at_ms), "breaks", broken.at_ms, 0.0) }
+            { row(text!("break.moment").to_string(), time(broken.at_ms),  broken.at_ms, 0.0) }
         </ol>
     }
 }
