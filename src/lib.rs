@@ -11,6 +11,7 @@ pub mod front;
 pub mod interview;
 pub mod learn;
 pub mod measure;
+pub mod on_call;
 pub mod quantity;
 pub mod report;
 pub mod ring;

@@ -9,6 +9,7 @@
 use faultline::challenge::attempt::{Attempt, design_in};
 use faultline::challenge::file::Challenge;
 use faultline::cluster::further::{self, FURTHER, Further, has_further_nodes};
+use faultline::on_call::night;
 use faultline::report::for_page;
 use faultline::report::outcome::outcome;
 use faultline::report::questions;
@@ -116,6 +117,10 @@ fn ask(driver: &Driver, question: &[u8]) -> Result<Asked, String> {
                 let is_over = told.link.is_some();
                 (Answer::Shrinking(told).to_bytes(), is_over)
             })));
+        }
+        Question::OnCall { incident, seed } => {
+            let answers = night::answers(&incident, seed).map_err(|error| error.to_string())?;
+            return Ok(Asked::Begun(Box::new(answers)));
         }
         Question::Attempt { challenge, design } => {
             let said = |error: ScenarioError| error.to_string();

@@ -153,9 +153,9 @@ impl Goal {
 }
 
 /// A file that is being checked; messages name its lines.
-struct Checker<'a> {
-    text: &'a str,
-    tree: Value,
+pub(crate) struct Checker<'a> {
+    pub(crate) text: &'a str,
+    pub(crate) tree: Value,
 }
 
 type Checked = Result<(), ScenarioError>;
@@ -166,12 +166,18 @@ impl Checker<'_> {
         Some(line_of(self.text, &steps))
     }
 
-    fn wrong<T>(&self, field: &str, problem: impl Into<String>) -> Result<T, ScenarioError> {
+    pub(crate) fn wrong<T>(&self, field: &str, problem: impl Into<String>) -> Result<T, ScenarioError> {
         let line = self.line(field);
         Err(ScenarioError::WrongField { field: field.to_string(), problem: problem.into(), line })
     }
 
-    fn unknown(&self, field: &str, what: &'static str, name: &str, possible: Vec<String>) -> Checked {
+    pub(crate) fn unknown(
+        &self,
+        field: &str,
+        what: &'static str,
+        name: &str,
+        possible: Vec<String>,
+    ) -> Checked {
         let unknown = Box::new(UnknownName::new(what, name, possible));
         Err(ScenarioError::UnknownName { field: field.to_string(), unknown, line: self.line(field) })
     }
@@ -184,7 +190,7 @@ impl Checker<'_> {
         self.proofs(challenge)
     }
 
-    fn name(&self, field: &str, name: &str) -> Checked {
+    pub(crate) fn name(&self, field: &str, name: &str) -> Checked {
         let is_word = |word: &str| {
             !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit())
         };
@@ -198,7 +204,7 @@ impl Checker<'_> {
     }
 
     /// A list must have so many entries.
-    fn count(&self, field: &str, found: usize, least: usize, most: usize) -> Checked {
+    pub(crate) fn count(&self, field: &str, found: usize, least: usize, most: usize) -> Checked {
         if (least..=most).contains(&found) {
             return Ok(());
         }

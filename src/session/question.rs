@@ -25,6 +25,8 @@ pub enum Question {
     Shrink { link: String, cluster: u8, broken: Broken },
     /// Does one job of a search for faults; both are JSON.
     Work { quest: String, job: String },
+    /// Draws a night of an incident, which is a file's text.
+    OnCall { incident: String, seed: u32 },
     /// Judges the design of a scenario by a challenge, each of them a file's text. Tells after every run how far it
     /// [is](Answer::Attempted).
     Attempt { challenge: String, design: String },
@@ -41,6 +43,8 @@ pub enum Answer {
         model: String,
         picture: Picture,
     },
+    /// An `on_call::case::Drawn` as bytes: only the page that asks has code to read them.
+    OnCall(Vec<u8>),
     /// How far a search is.
     Shrinking(Shrinking),
     /// How many runs of a challenge are over, and after the last one the verdict as JSON, or why there is none.

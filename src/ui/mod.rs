@@ -41,6 +41,7 @@ mod motion;
 mod name_field;
 mod number;
 mod number_field;
+mod on_call;
 mod opening;
 mod picture;
 mod player;

@@ -4,6 +4,7 @@ const FIRST: &str = "/first";
 const SIZING: &str = "/right-size";
 const INTERVIEW: &str = "/interview";
 const LEARN: &str = "/learn";
+const ON_CALL: &str = "/on-call";
 const BUILD: &str = "/build";
 const CHALLENGES: &str = "/challenges";
 const CHALLENGE: &str = "/challenge/";
@@ -32,6 +33,8 @@ pub enum Route {
     Interview(String),
     /// `#/learn`, `#/learn/<lesson>`: what stands behind `learn/`.
     Learn(String),
+    /// `#/on-call`, `#/on-call/<incident>/<seed>`: what stands behind `on-call/`.
+    OnCall(String),
     /// `#/traffic/<link>`: the run of a link, in which recorded traffic takes the place of its clients.
     Traffic(String),
     /// Anything else is somebody's run.
@@ -59,6 +62,11 @@ impl Route {
             && (rest.is_empty() || rest.starts_with('/'))
         {
             return Route::Learn(rest.trim_matches('/').to_string());
+        }
+        if let Some(rest) = hash.strip_prefix(ON_CALL)
+            && (rest.is_empty() || rest.starts_with('/'))
+        {
+            return Route::OnCall(rest.trim_matches('/').to_string());
         }
         if let Some(link) = hash.strip_prefix(TRAFFIC) {
             return Route::Traffic(link.to_string());

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 /// Which of our modules each may name, itself aside. Top to bottom, never back up:
 /// `ui` and the binaries, which are not listed, may name all.
-const MAY_NAME: [(&str, &[&str]); 24] = [
+const MAY_NAME: [(&str, &[&str]); 25] = [
     ("texts", &[]),
     ("quantity", &[]),
     ("engine", &[]),
@@ -38,6 +38,22 @@ const MAY_NAME: [(&str, &[&str]); 24] = [
     ("learn", &BELOW_LEARN),
     ("interview", &BELOW_INTERVIEW),
     ("challenge", &BELOW_CHALLENGE),
+    (
+        "on_call",
+        &[
+            "texts",
+            "quantity",
+            "board",
+            "engine",
+            "measure",
+            "scenario",
+            "cluster",
+            "session",
+            "report",
+            "search",
+            "challenge",
+        ],
+    ),
 ];
 const MIDDLE: [&str; 13] = [
     "event_log",

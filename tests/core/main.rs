@@ -44,6 +44,7 @@ mod lesson_format;
 mod lessons;
 mod linearizability;
 mod links;
+mod on_call;
 mod pbs;
 mod presets;
 mod prices;

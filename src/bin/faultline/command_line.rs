@@ -14,6 +14,7 @@ mod interview;
 mod journal;
 mod ledger;
 mod lesson;
+mod on_call;
 mod right_size;
 mod run;
 mod shrink;
@@ -99,6 +100,9 @@ enum Command {
     /// Interviews: data files of questions to walk.
     #[command(subcommand)]
     Interview(InterviewCommand),
+    /// Incidents: a design fails, and the fault is hidden.
+    #[command(subcommand)]
+    OnCall(on_call::OnCallCommand),
     /// Challenges: small designs that fail, to be mended by drawing.
     #[command(subcommand)]
     Challenge(ChallengeCommand),
@@ -532,6 +536,7 @@ pub fn main() -> ExitCode {
         Command::Grade(options) => grade::grade(&options),
         Command::Interview(InterviewCommand::Check { files }) => interview::check_files(&files),
         Command::Interview(InterviewCommand::Show { file }) => interview::show(&file),
+        Command::OnCall(command) => on_call::run(&command),
         Command::Challenge(command) => challenge::run(&command),
     };
     result.unwrap_or_else(|error| {

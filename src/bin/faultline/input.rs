@@ -32,6 +32,8 @@ pub enum Unusable {
     NoSuchLesson { unknown: Box<UnknownName> },
     #[error("{unknown}; nor is there a file of this name")]
     NoSuchChallenge { unknown: Box<UnknownName> },
+    #[error("{name}: {problem}")]
+    Incident { name: String, problem: String },
     #[error("{}: {mistake}", path.display())]
     Lesson { path: PathBuf, mistake: Box<Mistake> },
     #[error("cannot read {}: {error}", path.display())]

@@ -158,6 +158,13 @@ impl App {
                     self.tell(ToWorker::Pause);
                 }
             }
+            Route::OnCall(path) => {
+                self.page = Page::OnCall;
+                self.on_call = path.into();
+                if self.player.run.is_some() {
+                    self.tell(ToWorker::Pause);
+                }
+            }
             Route::Build => {
                 self.page = Page::Playground;
                 self.opening = Some(text!("app.opening-board").to_string());

@@ -218,6 +218,7 @@ pub enum Page {
     Gallery,
     Playground,
     Sizing,
+    OnCall,
     Interview,
     Learn,
     Challenges,
@@ -260,6 +261,8 @@ pub struct App {
     /// See [`Message::OpenNextAt`]; and the same once that run is open and on its way there.
     opens_at: Option<(u64, Option<Sight>)>,
     arrives_at: Option<(u64, Option<Sight>)>,
+    /// The incident and the seed that the address names.
+    on_call: AttrValue,
     /// Where in the interview the address leads.
     interview: AttrValue,
     /// Which lesson the address names.
@@ -318,6 +321,7 @@ impl Component for App {
             sizes_next: None,
             opens_at: None,
             arrives_at: None,
+            on_call: AttrValue::default(),
             interview: AttrValue::default(),
             learn: AttrValue::default(),
             challenge: None,

@@ -16,6 +16,7 @@ use crate::ui::icon::icon;
 use crate::ui::interview::InterviewPage;
 use crate::ui::later::later;
 use crate::ui::learn::LearnPage;
+use crate::ui::on_call::OnCallPage;
 use crate::ui::playground::{
     Announcer, BillPanel, Charts, ClusterPanel, EndingPanel, Explained, FileMenu, Futures, Header,
     InspectorPanel, Narrator, NodeMenu, RecordedReport, Shortcuts, Timeline, ToldNow, TrafficForm, Transport,
@@ -48,6 +49,7 @@ impl App {
                            (Page::Gallery, _) => later!(gallery, Gallery {}),
                            (Page::Sizing, _) => self.sizing(),
                            (Page::Interview, _) => later!(interview, InterviewPage { path: self.interview.clone(), files: self.files }),
+                           (Page::OnCall, _) => later!(on_call, OnCallPage { path: self.on_call.clone(), send: self.send.clone() }),
                            (Page::First, _) => later!(learn, FirstPage {}),
                            (Page::Learn, _) => later!(learn, LearnPage { path: self.learn.clone(), files: self.files }),
                            (Page::Challenges, _) => later!(board, ChallengeList {}),

@@ -25,7 +25,7 @@ const STYLE: &str = "space-time.css";
 const READ_AT_ONCE: usize = 12;
 
 /// The sentence, the diagram and the same in words.
-fn show(picture: &Picture, legend: &'static str) -> Html {
+pub fn show(picture: &Picture, legend: &'static str) -> Html {
     let steps = picture.steps.iter().map(|(at, what)| {
         html! { <li>if !at.is_empty() { <time>{ at.clone() }</time> }<span>{ what.clone() }</span></li> }
     });

@@ -41,6 +41,7 @@ impl View for Header {
                     <a class="button" href="#/build" title={text!("header.build")}>{ icon("build") }<span>{ text!("header.build") }</span></a>
                     <a class="button" href="#/interview" title={text!("header.interview")}>{ icon("interview") }<span>{ text!("header.interview") }</span></a>
                     <a class="button" href="#/learn" title={text!("header.learn")}>{ icon("learn") }<span>{ text!("header.learn") }</span></a>
+                    <a class="button to-on-call" href="#/on-call" title={text!("on_call.title")}>{ icon("on_call") }<span>{ text!("on_call.title") }</span></a>
                     <button class="to-open" title={text!("header.open-about")} onclick={send.reform(|_| Message::ChooseFiles)}>{ icon("file") }<span>{ text!("header.open") }</span></button>
                     if self.has_run {
                         <button class="for-traffic" aria-haspopup="dialog" title={text!("header.traffic")} onclick={traffic}>{ icon("traffic") }<span>{ text!("header.traffic") }</span></button>
