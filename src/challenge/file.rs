@@ -1,6 +1,6 @@
 //! A challenge as a data file: `static/challenges/<name>.json`. `docs/challenges.md` says how to write one.
 
-use super::attempt::merged;
+use super::rules::merged;
 use crate::quantity::Unit;
 use crate::report::expression::Expression;
 use crate::scenario::ScenarioError;

@@ -11,4 +11,5 @@ pub mod bundled;
 pub mod file;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod proof;
+pub mod rules;
 pub mod verdict;

@@ -1,528 +1,346 @@
-//! Says what is wrong with a question's data file: first what can be seen without a run, then what the runs of a
-//! strong candidate tell.
-//!
-//! A question is good if a strong candidate meets every requirement, on every cluster that the question defends; if
-//! each option that is said to break a requirement does so; and if its runs answer every prediction with one outcome.
-//! Others may choose whatever they like: no choice leads to a step without anything in it, or to a run that cannot be made.
+//! Says what is wrong with a question's file: first what can be seen in it, then what three candidates find.
 
-use super::answers::Answers;
-use super::every_design::Beginning;
-use super::evidence::Evidence;
-use super::judge::{JudgeError, judge};
-use super::question::{Decision, Estimate, Expected, Experiment, Finding, Part, Question};
-use super::scorecard::{Runs, Scorecard};
-use super::walk::{Place, Walk};
+use super::brief::Brief;
+use super::candidates::Candidate;
+use super::exam::Exam;
+use super::facts::facts;
+use super::grade::Grade;
+use super::hearing::Hearing;
+use super::question::{Question, Requirement, named_in};
+use super::sitting::Sitting;
+use super::verdict::Verdict;
+use super::work::Results;
+use crate::board::Kind;
+use crate::challenge::rules::merged;
 use crate::report::expression::Expression;
-use crate::report::outcome::SERIES;
 use crate::report::sentence::say;
-use crate::scenario::Scenario;
-use crate::scenario::document::{Step, line_of};
+use crate::scenario::ScenarioError;
+use crate::scenario::document::{line_of, parse_tree};
 use crate::scenario::error::UnknownName;
-use crate::scenario::limits::SENTENCE_CHARS_MAX;
+use crate::sweep::path::resolve;
 use serde_json::Value;
-use std::collections::BTreeSet;
-use std::fmt;
-use std::rc::Rc;
 
-/// Something that is wrong, and where.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Problem {
-    /// From 1; none where it is the whole file's.
-    pub line: Option<usize>,
-    /// Such as `steps[3].parts[1].decide`; may be empty.
-    pub field: String,
-    pub problem: String,
-}
+/// Requests of the run at full load, at most: people wait for it.
+const REQUESTS_MAX: f64 = 500_000.0;
 
-impl fmt::Display for Problem {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if let Some(line) = self.line {
-            write!(f, "line {line}: ")?;
-        }
-        if !self.field.is_empty() {
-            write!(f, "{}: ", self.field)?;
-        }
-        write!(f, "{}", self.problem)
-    }
-}
-
-/// Runs a scenario to its end: [`outcome`](crate::report::outcome::outcome), or what keeps it from another time.
-pub type RunOne<'a> = &'a mut dyn FnMut(Scenario) -> Result<String, String>;
-
-/// A file that is being checked.
-pub(super) struct Checker<'a> {
+struct Checker<'a> {
+    question: &'a Question,
     text: &'a str,
-    pub(super) question: Rc<Question>,
-    problems: Vec<Problem>,
+    found: Vec<ScenarioError>,
 }
 
-/// A question that could be read.
-pub struct Checked {
-    pub question: Rc<Question>,
-    /// Runs that show whether all that is asked of any design has an answer.
-    pub(super) beginnings: Vec<Beginning>,
-}
-
-/// All that is wrong with a file as far as that can be seen without a run.
-pub fn check(text: &str) -> (Option<Checked>, Vec<Problem>) {
-    let question = match Question::parse(text) {
-        Ok(question) => Rc::new(question),
-        Err(error) => {
-            let whole = error.field() == Some("");
-            let problem = error.to_string();
-            let problem = if whole { problem.replacen("scenario: ", "", 1) } else { problem };
-            return (None, vec![Problem { line: None, field: String::new(), problem }]);
-        }
-    };
-    let mut checker = Checker { text, question: question.clone(), problems: Vec::new() };
-    checker.names();
-    checker.requirements();
-    checker.parts();
-    let beginnings = if checker.problems.is_empty() { checker.designs() } else { Vec::new() };
-    (Some(Checked { question, beginnings }), checker.problems)
-}
-
-/// Whether every run begins, on every design, and has what is asked of it. Runs take a moment each. Only of a question without
-/// problems.
-pub fn check_beginnings(text: &str, checked: &Checked, run: RunOne) -> Vec<Problem> {
-    let mut checker = Checker { text, question: checked.question.clone(), problems: Vec::new() };
-    checker.beginnings(&checked.beginnings, run);
-    checker.problems
-}
-
-/// And all that its runs tell. Only of a question without problems.
-pub fn check_runs(text: &str, checked: &Checked, run: RunOne) -> Vec<Problem> {
-    let problems = check_beginnings(text, checked, run);
-    let question = &checked.question;
-    let mut checker = Checker { text, question: question.clone(), problems };
-    for answers in strong(question) {
-        checker.walk(answers, run);
+/// All mistakes that need no run.
+pub fn mistakes(question: &Question, text: &str) -> Vec<ScenarioError> {
+    let mut checker = Checker { question, text, found: Vec::new() };
+    checker.lists();
+    if checker.found.is_empty() {
+        checker.requirements();
+        checker.topics();
+        checker.estimates();
+        checker.decisions();
+        checker.twists();
     }
-    checker.breaks(run);
-    checker.problems
+    checker.found
 }
 
-/// What a strong candidate answers, once for every cluster that the question defends; the one that it prefers first.
-pub fn strong(question: &Question) -> Vec<Answers> {
-    let mut best = Answers { question: question.name.clone(), ..Answers::default() };
-    best.asked = question
-        .inquiries()
-        .filter(|inquiry| !inquiry.fixes.is_empty())
-        .map(|inquiry| inquiry.name.clone())
-        .collect();
-    let facts = Value::from_iter([("asked".to_string(), question.asked())]);
-    let right =
-        |formula: &str| Expression::parse(formula).and_then(|formula| formula.number(&facts)).ok().flatten();
-    let estimates = question.estimates().filter_map(|one| Some((one.name.clone(), right(&one.formula)?)));
-    best.estimated = estimates.collect();
-    let mut others = Vec::new();
-    for decision in decisions(question) {
-        let mut defended = decision.strong.iter();
-        best.chosen.extend(defended.next().map(|option| (decision.name.clone(), option.clone())));
-        let others_too =
-            defended.filter(|name| decision.option(name).is_some_and(|one| one.design.is_some()));
-        others.extend(others_too.map(|option| (decision.name.clone(), option.clone())));
-    }
-    let other = |(decision, option): (String, String)| {
-        let mut answers = best.clone();
-        answers.chosen.insert(decision, option);
-        answers
-    };
-    let others: Vec<Answers> = others.into_iter().map(other).collect();
-    [vec![best], others].concat()
-}
-
-pub(super) fn decisions(question: &Question) -> impl Iterator<Item = &Decision> {
-    question
-        .parts()
-        .filter_map(|part| if let Part::Decide(decision) = part { Some(&**decision) } else { None })
+/// What the interviewer mishears, and where verdicts are not as they should be. The file has no [`mistakes`].
+pub fn disproved(question: &Question, text: &str, results: &mut Results) -> Vec<ScenarioError> {
+    let mut checker = Checker { question, text, found: Vec::new() };
+    checker.examples();
+    checker.play(results);
+    checker.found
 }
 
 impl Checker<'_> {
-    /// Notes that something is wrong at a path such as `steps[3].parts[1].decide`.
-    pub(super) fn wrong(&mut self, field: &str, problem: impl fmt::Display) {
-        let line = Some(line_of(self.text, &steps_of(field)));
-        let problem = Problem { line, field: field.to_string(), problem: problem.to_string() };
-        // Several designs can have it.
-        if !self.problems.contains(&problem) {
-            self.problems.push(problem);
+    fn wrong(&mut self, field: &str, problem: impl ToString) {
+        let tree = parse_tree(self.text.trim_start_matches('\u{feff}')).unwrap_or_default();
+        let line = Some(line_of(self.text, &resolve(&tree, field).unwrap_or_default()));
+        self.found.push(ScenarioError::WrongField {
+            field: field.to_string(),
+            problem: problem.to_string(),
+            line,
+        });
+    }
+
+    fn must(&mut self, holds: bool, field: &str, problem: &str) {
+        if !holds {
+            self.wrong(field, problem);
         }
     }
 
-    fn known(&mut self, field: &str, what: &'static str, name: &str, possible: Vec<String>) {
-        if !possible.iter().any(|one| one == name) {
-            self.wrong(field, UnknownName::new(what, name, possible));
+    fn usable<T>(&mut self, field: &str, result: Result<T, impl std::fmt::Display>) -> Option<T> {
+        result.map_err(|error| self.wrong(field, format!("cannot be used: {error}"))).ok()
+    }
+
+    fn among(&mut self, field: &str, what: &'static str, name: &str, known: Vec<String>) {
+        if !known.iter().any(|known| known == name) {
+            self.wrong(field, format!("cannot be used: {}", UnknownName::new(what, name, known)));
         }
     }
 
-    /// An expression or a sentence over the requirements alone, which is asked at once.
-    fn over_requirements(&mut self, field: &str, estimate: &Estimate) {
-        let facts = Value::from_iter([("asked".to_string(), self.question.asked())]);
-        match Expression::parse(&estimate.formula).and_then(|formula| formula.number(&facts)) {
-            Ok(Some(_)) => {}
-            Ok(None) => self.wrong(field, "formula comes to nothing; it divides by zero"),
-            Err(error) => self.wrong(field, format!("formula {error}")),
-        }
-        if let Err(error) = say(&estimate.working, &facts) {
-            self.wrong(field, format!("working {error}"));
-        }
+    fn requirement(&mut self, field: &str, name: &str, fits: fn(&Requirement) -> bool) {
+        let known = self.question.requirements.iter().filter(|one| fits(one)).map(|one| one.name.clone());
+        self.among(field, "requirement", name, known.collect());
     }
 
-    fn names(&mut self) {
-        let question = self.question.clone();
-        let slug = |name: &str| {
-            !name.is_empty()
-                && name.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-')
-        };
-        if !slug(&question.name) {
-            self.wrong("name", "must be lower-case words joined by hyphens, as in an address");
-        }
-        let mut seen = BTreeSet::new();
-        for (number, step) in question.steps.iter().enumerate() {
-            let field = format!("steps[{number}].name");
-            if !slug(&step.name) {
-                self.wrong(&field, "must be lower-case words joined by hyphens, as in an address");
-            }
-            if !seen.insert(("step", step.name.clone())) {
-                self.wrong(
-                    &field,
-                    format!("`{}` stands twice; every step needs a name of its own", step.name),
+    fn lists(&mut self) {
+        let Question { requirements, topics, estimates, decisions, twists, .. } = self.question;
+        let lists: [(&str, Vec<&String>, usize); 5] = [
+            ("requirements", requirements.iter().map(|one| &one.name).collect(), 30),
+            ("topics", topics.iter().map(|one| &one.name).collect(), 40),
+            ("estimates", estimates.iter().map(|one| &one.name).collect(), 6),
+            ("decisions", decisions.iter().map(|one| &one.name).collect(), 8),
+            ("twists", twists.iter().map(|one| &one.name).collect(), 8),
+        ];
+        for (field, names, most) in lists {
+            self.must(
+                (1..=most).contains(&names.len()),
+                field,
+                &format!("has {} entries; it must have from 1 to {most}", names.len()),
+            );
+            for (at, name) in names.iter().enumerate().take(most) {
+                self.must(
+                    !name.is_empty() && !names[..at].contains(name),
+                    &format!("{field}[{at}]"),
+                    "needs a `name` of its own",
                 );
             }
         }
-        for (field, part) in parts(&question) {
-            let names: Vec<(&str, &String)> = match part {
-                Part::Ask(list) => list.iter().map(|one| ("inquiry", &one.name)).collect(),
-                Part::Estimate(list) => list.iter().map(|one| ("estimate", &one.name)).collect(),
-                Part::Decide(decision) => vec![("decision", &decision.name)],
-                _ => part.experiments().iter().map(|one| ("run", &one.name)).collect(),
-            };
-            for (kind, name) in names {
-                if !slug(name) {
-                    self.wrong(&field, format!("name `{name}` must be lower-case words joined by hyphens"));
-                }
-                if !seen.insert((kind, name.clone())) {
-                    self.wrong(
-                        &field,
-                        format!("`{name}` stands twice; every {kind} needs a name of its own"),
-                    );
-                }
-            }
-        }
+        self.must((1.0..=1e6).contains(&self.question.cells), "cells", "must be from 1 to 1000000");
+        self.must(
+            self.question.candidates.also_right.len() <= 8,
+            "candidates.also_right",
+            "must have at most 8 entries",
+        );
     }
 
     fn requirements(&mut self) {
-        let question = self.question.clone();
-        let mut seen = BTreeSet::new();
-        for (number, one) in question.requirements.iter().enumerate() {
-            let field = format!("requirements[{number}]");
-            let is_name = one
-                .name
-                .bytes()
-                .all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'_');
-            if !is_name || one.name.is_empty() {
-                self.wrong(&field, "name must be lower-case words joined by underscores: expressions use it");
-            }
-            if !seen.insert(&one.name) {
-                self.wrong(&field, format!("`{}` stands twice", one.name));
-            }
-            if one.at_most.is_some() && one.at_least.is_some() {
-                self.wrong(&field, "has at_most and at_least; only one of them can be tested");
-            }
-            for figure in one.at_most.iter().chain(&one.at_least) {
-                self.expression(&field, figure);
-            }
-        }
-        if ![1.0, 10.0, 100.0].contains(&question.part.one_in) {
-            self.wrong(
-                "part.one_in",
-                "must be 1, 10 or 100: runs forecast what so many times their load needs",
+        let question = self.question;
+        let world = question.world.to_string();
+        for (at, one) in question.requirements.iter().enumerate() {
+            let field = format!("requirements[{at}]");
+            self.form(&field, one);
+            let is_told = question.topics.iter().any(|topic| topic.tells.contains(&one.name));
+            self.must(is_told, &field, "is told by no topic; add its name to the `tells` of one");
+            let shows = named_in(&world).any(|name| name == one.name);
+            self.must(
+                !shows || one.assumed.is_some(),
+                &field,
+                "shows on the board; give it an `assumed` value for whoever has not asked",
             );
         }
+        let has_faults = question.requirements.iter().any(|one| one.survives.is_some());
+        self.must(has_faults, "requirements", "needs one with `survives`: follow-ups come from its search");
+        self.world("world", Brief::new(question, None), &question.candidates.strong);
     }
 
-    fn expression(&mut self, field: &str, text: &str) {
-        if let Err(error) = Expression::parse(text) {
-            self.wrong(field, error);
+    fn form(&mut self, field: &str, one: &Requirement) {
+        let ways =
+            [one.at_most.is_some(), one.at_least.is_some(), one.holds.is_some(), one.survives.is_some()];
+        self.must(!one.label.is_empty(), field, "needs a `label`");
+        self.must(
+            ways.iter().filter(|is| **is).count() <= 1,
+            field,
+            "must have only one of `at_most`, `at_least`, `holds` and `survives`",
+        );
+        self.must(
+            one.value.is_some() != (ways[2] || ways[3]),
+            field,
+            "must have a `value`, unless it has `holds` or `survives`",
+        );
+        if let Some(figure) = one.figure() {
+            self.usable(field, Expression::parse(figure));
         }
-    }
-
-    fn parts(&mut self) {
-        let question = self.question.clone();
-        let tested: Vec<String> = question
-            .requirements
-            .iter()
-            .filter(|one| one.at_most.is_some() || one.at_least.is_some())
-            .map(|one| one.name.clone())
-            .collect();
-        let requirements: Vec<String> = question.requirements.iter().map(|one| one.name.clone()).collect();
-        let runs: Vec<String> =
-            question.parts().flat_map(Part::experiments).map(|one| one.name.clone()).collect();
-        for (number, one) in question.requirements.iter().enumerate() {
-            if let Some(run) = &one.measured_in {
-                self.known(&format!("requirements[{number}]"), "run", run, runs.clone());
-            }
-        }
-        let mut scores = 0;
-        for (field, part) in parts(&question) {
-            match part {
-                Part::Say(_) | Part::Requirements => {}
-                Part::Ask(list) => {
-                    for (number, inquiry) in list.iter().enumerate() {
-                        for name in &inquiry.fixes {
-                            self.known(
-                                &format!("{field}.ask[{number}]"),
-                                "requirement",
-                                name,
-                                requirements.clone(),
-                            );
-                        }
-                    }
-                }
-                Part::Estimate(list) => {
-                    for (number, estimate) in list.iter().enumerate() {
-                        self.over_requirements(&format!("{field}.estimate[{number}]"), estimate);
-                    }
-                }
-                Part::Decide(decision) => {
-                    let field = format!("{field}.decide");
-                    let options: Vec<String> =
-                        decision.options.iter().map(|option| option.name.clone()).collect();
-                    if decision.strong.is_empty() {
-                        self.wrong(&field, "strong is empty; it must name an option that can be defended");
-                    }
-                    for name in &decision.strong {
-                        self.known(&field, "option", name, options.clone());
-                    }
-                    for name in decision.options.iter().flat_map(|option| &option.breaks) {
-                        self.known(&field, "requirement with a test", name, tested.clone());
-                    }
-                    if let Some(name) = &decision.seen_in {
-                        self.known(&field, "run", name, runs.clone());
-                    }
-                    self.findings(&field, &decision.because);
-                }
-                Part::Run(_) | Part::Compare(_) | Part::Score(_) => {
-                    scores += usize::from(matches!(part, Part::Score(_)));
-                    for experiment in part.experiments() {
-                        self.experiment(&field, experiment);
-                    }
-                }
-            }
-        }
-        if scores != 1 {
-            self.wrong("steps", format!("hold {scores} final runs (`score`); there must be one"));
-        }
-    }
-
-    fn findings(&mut self, field: &str, findings: &[Finding]) {
-        for condition in findings.iter().filter_map(|finding| finding.condition.as_ref()) {
-            self.expression(field, condition);
-        }
-    }
-
-    fn experiment(&mut self, field: &str, experiment: &Experiment) {
-        let field = &format!("{field} (run `{}`)", experiment.name);
-        if experiment.text.chars().count() > SENTENCE_CHARS_MAX {
-            self.wrong(
+        if let Some(weaker) = &one.defensible {
+            let is_alike =
+                weaker.survives.is_some() == ways[3] && weaker.value.is_some() == one.value.is_some();
+            self.must(
+                is_alike,
                 field,
-                format!("text is longer than {SENTENCE_CHARS_MAX} characters; the playground shows no more"),
+                "must have in `defensible` what it has itself: a `value`, or `survives`",
             );
         }
-        self.findings(field, &experiment.findings);
-        for figure in &experiment.figures {
-            self.expression(field, &figure.figure);
-        }
-        for chart in &experiment.charts {
-            let names = SERIES.iter().map(|series| series.name.to_string()).collect();
-            self.known(field, "series", chart, names);
-        }
-        for prediction in &experiment.predict {
-            match &prediction.answer {
-                Expected::Options(options) => {
-                    options.iter().for_each(|option| self.expression(field, &option.condition));
-                }
-                Expected::Most(figure) | Expected::Least(figure) => {
-                    self.expression(field, figure);
-                    if experiment.variants.len().max(experiment.clusters.len()) < 2 {
-                        self.wrong(
-                            field,
-                            format!(
-                                "prediction `{}` compares clusters, and the run has one",
-                                prediction.name
-                            ),
-                        );
-                    }
-                }
-                Expected::Number(expected) => self.expression(field, &expected.figure),
-            }
-        }
+        let leads_here = one.practise.as_ref().is_none_or(|address| address.starts_with("#/"));
+        self.must(
+            leads_here,
+            field,
+            "must have in `practise` an address of the page, such as #/learn/quorums",
+        );
     }
 
-    /// Walks the whole question and holds every sentence of it against its runs.
-    fn walk(&mut self, answers: Answers, run: RunOne) {
-        let question = self.question.clone();
-        let Ok(walk) = Walk::new(question.clone(), answers) else { return };
-        let mut runs = Runs::new();
-        for (place, field, part) in places(&question).filter(|(place, _, part)| walk.has_part(*place, part)) {
-            for experiment in part.experiments() {
-                let field = format!("{field} (run `{}`)", experiment.name);
-                match evidence(&walk, place, experiment, run) {
-                    Ok(evidence) => {
-                        self.held_against(&field, &walk, experiment, &evidence, true);
-                        runs.insert(experiment.name.clone(), Rc::new(evidence));
-                    }
-                    Err(error) => self.wrong(&field, error),
-                }
-            }
-        }
-        for (_, field, part) in places(&question).filter(|(place, _, part)| walk.has_part(*place, part)) {
-            let Part::Decide(decision) = part else { continue };
-            let seen = match &decision.seen_in {
-                Some(name) => runs.get(name),
-                None => last_run(&question).and_then(|last| runs.get(&last.name)),
+    /// The board must open before anything is asked or drawn, and the strong design must run.
+    fn world(&mut self, field: &str, brief: Brief, strong: &Value) {
+        if let Some(scenario) = self.usable(field, brief.scenario(strong)) {
+            let requests = scenario.workload.rate_per_s * scenario.duration_ms / 1e3;
+            self.must(
+                requests <= REQUESTS_MAX,
+                field,
+                &format!(
+                    "makes a run of {requests} requests; at most {REQUESTS_MAX} are allowed: use `cells`"
+                ),
+            );
+            let counts_views = super::brief::has_part(strong, "collectors");
+            let kinds: Vec<&str> = if counts_views {
+                vec!["events", "counts"]
+            } else {
+                scenario.workload.kinds_of_data().collect()
             };
-            match seen {
-                Some(seen) => self.sentences(&format!("{field}.decide"), &decision.because, seen),
-                None => self
-                    .wrong(&format!("{field}.decide"), "seen_in names a run that this design does not make"),
+            for (at, kept) in self.question.keeps.iter().enumerate() {
+                self.usable(&format!("keeps[{at}]"), brief.number(&kept.megabytes));
+                self.among(
+                    &format!("keeps[{at}]"),
+                    "kind of data",
+                    &kept.data,
+                    kinds.iter().map(ToString::to_string).collect(),
+                );
             }
         }
-        let stands_on = walk.stands_on(Place::begin(question.steps.len()));
-        for missed in Scorecard::of(&walk, &runs).requirements.into_iter().filter(|one| !one.is_met) {
-            let measured = missed.measured.unwrap_or("nothing".to_string());
-            let problem = format!(
-                "`{}` is missed by a strong candidate's design on {stands_on}: {} was asked, {measured} measured",
-                missed.name, missed.asked
-            );
-            self.wrong("requirements", problem);
+        self.usable(field, brief.as_told(|_| false).board(&Sitting::default().first_drawing()));
+    }
+
+    fn topics(&mut self) {
+        let facts = Brief::new(self.question, None).facts();
+        for (at, topic) in self.question.topics.iter().enumerate() {
+            let field = format!("topics[{at}]");
+            self.must(!topic.ask.is_empty() && !topic.answer.is_empty(), &field, "needs `ask` and `answer`");
+            self.usable(&field, say(&topic.answer, &facts));
+            topic.tells.iter().for_each(|name| self.requirement(&field, name, |_| true));
+            let is_open = named_in(&topic.answer).all(|name| topic.tells.iter().any(|told| told == name));
+            self.must(is_open, &field, "has a requirement in its `answer` that is not in its `tells`");
+        }
+        for group in Hearing::new(self.question).unknown_groups {
+            self.wrong("topics", format!("names the group {group}; add it to `synonyms`"));
         }
     }
 
-    /// Whether every question to a run has an answer there. One that was not made to its end has no outcome yet.
-    pub(super) fn held_against(
+    fn estimates(&mut self) {
+        let brief = Brief::new(self.question, None);
+        for (at, estimate) in self.question.estimates.iter().enumerate() {
+            let field = format!("estimates[{at}]");
+            let right = self.usable(&field, brief.number(&estimate.formula));
+            self.must(right.is_none_or(|right| right > 0.0), &field, "must come to a number above 0");
+            self.must((1.05..=10.0).contains(&estimate.within), &field, "must have `within` from 1.05 to 10");
+            self.usable(&field, say(&estimate.working, &brief.facts()));
+        }
+    }
+
+    fn decisions(&mut self) {
+        for (at, decision) in self.question.decisions.iter().enumerate() {
+            let field = format!("decisions[{at}]");
+            self.must((1..=5).contains(&decision.points.len()), &field, "must have from 1 to 5 `points`");
+            decision.rests_on.iter().for_each(|name| self.requirement(&field, name, Requirement::is_judged));
+            if let Some(kind) = &decision.only_with {
+                self.among(
+                    &field,
+                    "kind of part",
+                    kind,
+                    Kind::ALL.iter().map(|kind| kind.name().to_string()).collect(),
+                );
+            }
+        }
+    }
+
+    fn twists(&mut self) {
+        for (at, twist) in self.question.twists.iter().enumerate() {
+            let field = format!("twists[{at}]");
+            twist.set.keys().for_each(|name| self.requirement(&field, name, |one| one.value.is_some()));
+            twist.drop.iter().for_each(|name| self.requirement(&field, name, Requirement::is_judged));
+            twist.add.iter().for_each(|one| self.form(&field, one));
+            let brief = Brief::new(self.question, Some(twist));
+            self.usable(&field, say(&twist.says, &brief.facts()));
+            self.world(&field, brief, &merged(&self.question.candidates.strong, &twist.solution));
+        }
+    }
+
+    fn examples(&mut self) {
+        let hearing = Hearing::new(self.question);
+        for (at, topic) in self.question.topics.iter().enumerate() {
+            for typed in topic.examples.iter().chain([&topic.ask]) {
+                let heard: Vec<&str> = hearing.hear(typed).iter().map(|heard| heard.name.as_str()).collect();
+                let problem = format!(
+                    "is asked by \"{typed}\", and the interviewer hears {heard:?}; give it a pattern that covers more words"
+                );
+                self.must(heard == [topic.name.as_str()], &format!("topics[{at}]"), &problem);
+            }
+        }
+    }
+
+    fn play(&mut self, results: &mut Results) {
+        let question = self.question;
+        let (brief, strong) = (Brief::new(question, None), &question.candidates.strong);
+        for ((name, candidate), expected) in
+            Candidate::ALL.into_iter().zip([Grade::Right, Grade::Defensible, Grade::Wrong])
+        {
+            let field = format!("candidates.{name}");
+            self.graded(&field, &brief, &candidate.drawing(question), expected, results);
+            let sitting = candidate.sit(question, 0, results);
+            let verdict = results.settle(|results| Verdict::of(question, &sitting, results));
+            for skill in [&verdict.asking, &verdict.estimating, &verdict.designing] {
+                let problem = format!(
+                    "must be {} in {}, and the verdict says: {}",
+                    expected.strength(),
+                    skill.title,
+                    skill.said
+                );
+                self.must(skill.grade == Some(expected), &field, &problem);
+            }
+        }
+        for (at, other) in question.candidates.also_right.iter().enumerate() {
+            self.graded(
+                &format!("candidates.also_right[{at}]"),
+                &brief,
+                &merged(strong, other),
+                Grade::Right,
+                results,
+            );
+        }
+        for (at, twist) in question.twists.iter().enumerate() {
+            let (field, brief) = (format!("twists[{at}]"), Brief::new(question, Some(twist)));
+            self.graded(
+                &format!("{field}.solution"),
+                &brief,
+                &merged(strong, &twist.solution),
+                Grade::Right,
+                results,
+            );
+            let unchanged = results.settle(|results| Exam::of(&brief, strong, results));
+            self.must(
+                unchanged.grade() != Grade::Right,
+                &field,
+                "asks for no change: the strong design keeps it as it is",
+            );
+        }
+    }
+
+    fn graded(
         &mut self,
         field: &str,
-        walk: &Walk,
-        experiment: &Experiment,
-        evidence: &Evidence,
-        is_whole: bool,
+        brief: &Brief,
+        drawing: &Value,
+        expected: Grade,
+        results: &mut Results,
     ) {
-        for figure in &experiment.figures {
-            for cluster in 0..evidence.clusters.len() {
-                let asked = Expression::parse(&figure.figure);
-                if let Err(error) = asked.and_then(|asked| asked.number(evidence.facts(cluster))) {
-                    self.wrong(field, format!("figure `{}`: {error}", figure.label));
-                }
-            }
+        let exam = results.settle(|results| Exam::of(brief, drawing, results));
+        if self.usable(field, exam.0.as_ref()).is_none() || exam.grade() == expected {
+            return;
         }
-        for prediction in &experiment.predict {
-            match judge(walk, experiment, prediction, evidence) {
-                Ok(_) => {}
-                Err(JudgeError::Outcomes { .. } | JudgeError::NoExtreme(_)) if !is_whole => {}
-                Err(error) => self.wrong(field, format!("prediction `{}`: {error}", prediction.name)),
-            }
-        }
-        self.sentences(field, &experiment.findings, evidence);
-    }
-
-    pub(super) fn sentences(&mut self, field: &str, findings: &[Finding], evidence: &Evidence) {
-        let facts = evidence.facts(0);
-        for finding in findings {
-            let condition = finding.condition.as_ref();
-            let condition = condition
-                .map_or(Ok(true), |text| Expression::parse(text).and_then(|asked| asked.holds(facts)));
-            if let Err(error) = condition {
-                self.wrong(field, format!("finding: {error}"));
-            }
-            if let Err(error) = say(&finding.say, facts) {
-                self.wrong(field, format!("finding: {error}"));
-            }
+        let all = exam.all().iter().map(|one| {
+            format!("\n  {}: {}. {}", one.requirement.name, one.point.grade.word(), one.point.said)
+        });
+        self.wrong(
+            field,
+            format!(
+                "must be {}, and is {}:{}",
+                expected.word(),
+                exam.grade().word(),
+                all.collect::<String>()
+            ),
+        );
+        // A figure that no run has is the likeliest cause.
+        let Ok(scenario) = brief.scenario(drawing) else { return };
+        let facts = results.settle(|results| Ok(facts(brief, &scenario, results.report(&scenario)?)));
+        for figure in brief.requirements.iter().filter_map(Requirement::figure) {
+            self.usable("requirements", Expression::parse(figure).and_then(|figure| figure.ask(&facts)));
         }
     }
-
-    /// Whether each option that is said to break a requirement does, chosen alone.
-    fn breaks(&mut self, run: RunOne) {
-        let question = self.question.clone();
-        for answers in strong(&question) {
-            let Ok(walk) = Walk::new(question.clone(), answers) else { return };
-            for (_, field, part) in places(&question).filter(|(place, _, part)| walk.has_part(*place, part)) {
-                let Part::Decide(decision) = part else { continue };
-                for option in decision.options.iter().filter(|option| !option.breaks.is_empty()) {
-                    let mut other = walk.clone();
-                    other.choose(&decision.name, &option.name);
-                    let broken = option.breaks.iter().filter_map(|name| question.requirement(name));
-                    let needed: BTreeSet<&str> = broken.filter_map(|one| question.run_of(one)).collect();
-                    let mut runs = Runs::new();
-                    for name in needed {
-                        let Some((place, experiment)) = other.experiment(name) else { continue };
-                        match evidence(&other, place, experiment, run) {
-                            Ok(evidence) => {
-                                runs.insert(name.to_string(), Rc::new(evidence));
-                            }
-                            Err(error) => self.wrong(&format!("{field}.decide"), error),
-                        }
-                    }
-                    let card = Scorecard::of(&other, &runs);
-                    for met in
-                        card.requirements.iter().filter(|one| one.is_met && option.breaks.contains(&one.name))
-                    {
-                        let measured = met.measured.clone().unwrap_or_default();
-                        let problem = format!(
-                            "option `{}` is said to break `{}`, and the run keeps it: {} was asked, {measured} measured",
-                            option.name, met.name, met.asked
-                        );
-                        self.wrong(&format!("{field}.decide"), problem);
-                    }
-                }
-            }
-        }
-    }
-}
-
-/// Walks a question to its end with these answers, and makes every run on the way.
-pub fn walked(question: &Rc<Question>, answers: Answers, run: RunOne) -> Result<(Walk, Runs), String> {
-    let mut walk = Walk::new(question.clone(), answers).map_err(|error| error.to_string())?;
-    let mut runs = Runs::new();
-    for (place, _, part) in places(question).filter(|(place, _, part)| walk.has_part(*place, part)) {
-        for experiment in part.experiments() {
-            runs.insert(experiment.name.clone(), Rc::new(evidence(&walk, place, experiment, run)?));
-        }
-    }
-    runs.keys().for_each(|name| walk.has_run(name));
-    Ok((walk, runs))
-}
-
-/// Runs an experiment.
-pub fn evidence(walk: &Walk, place: Place, experiment: &Experiment, run: RunOne) -> Result<Evidence, String> {
-    let scenario = walk.scenario_of(place, experiment).map_err(|error| error.to_string())?;
-    Evidence::read(&run(scenario)?, &walk.question().asked())
-}
-
-pub(super) fn last_run(question: &Question) -> Option<&Experiment> {
-    question.parts().find_map(|part| if let Part::Score(last) = part { Some(&**last) } else { None })
-}
-
-/// Every part with its path.
-fn parts(question: &Question) -> impl Iterator<Item = (String, &Part)> {
-    places(question).map(|(_, field, part)| (field, part))
-}
-
-fn places(question: &Question) -> impl Iterator<Item = (Place, String, &Part)> {
-    question.places().map(|(place, part)| (place, field_of(place), part))
-}
-
-pub(super) fn field_of(place: Place) -> String {
-    format!("steps[{}].parts[{}]", place.step, place.part)
-}
-
-/// Of `steps[3].parts[1].decide (run …)`: what stands before the space, step by step.
-fn steps_of(field: &str) -> Vec<Step> {
-    let mut steps = Vec::new();
-    for part in field.split(' ').next().unwrap_or_default().split('.') {
-        let mut names = part.split('[');
-        steps.extend(names.next().filter(|name| !name.is_empty()).map(|name| Step::Field(name.to_string())));
-        steps.extend(names.filter_map(|entry| Some(Step::Entry(entry.strip_suffix(']')?.parse().ok()?))));
-    }
-    steps
 }

@@ -1,19 +1,25 @@
-//! The interview: one system-design question, walked from a vague prompt to a defended design.
+//! The interview: a candidate asks, estimates, draws and defends, and their own design answers for them.
 //!
-//! A [`question`] is a data file. A [`walk`] is a candidate's way through it: what was asked, estimated, chosen and
-//! predicted ([`answers`], which fit into a link), and the scenario that follows from it at every step. Runs of those
-//! scenarios are [`evidence`]; [`judge`] holds what was said beforehand against them, and [`scorecard`] sums up.
-//! [`check`] says what is wrong with a data file.
+//! A [`question`] is a data file. A [`sitting`] is all that one candidate has said and drawn. The interviewer's [`hearing`]
+//! matches typed questions with answers. A [`brief`] is the requirements at one moment, and makes a scenario of a drawing.
+//! An [`exam`] holds a drawing against a brief by runs and searches, with the [`facts`] that requirements speak of.
+//! [`follow_up`]s come from those searches. The [`verdict`] sums up, and [`export`] writes it down.
+//! [`check`] plays a file as three [`candidates`].
 //!
-//! Nothing here reads a clock or starts a run: time and evidence come in as values.
+//! Nothing here reads a clock or starts a run: whatever needs one returns the [`work`] that is missing.
+//! [`guided`] reads and plays files and links of format version 1.
 
-pub mod answers;
+pub mod brief;
+pub mod candidates;
 pub mod check;
-mod every_design;
-pub mod evidence;
-pub mod judge;
+pub mod exam;
+pub mod export;
+mod facts;
+pub mod follow_up;
+pub mod grade;
+pub mod guided;
+pub mod hearing;
 pub mod question;
-pub mod scorecard;
-
-mod states;
-pub mod walk;
+pub mod sitting;
+pub mod verdict;
+pub mod work;

@@ -1,130 +1,116 @@
-//! An interview question as a data file: `static/interviews/<name>.json`.
-//!
-//! ```text
-//! requirements   numbers that good questions bring to light, and how the final run is held against each
-//! scenario       the simplest design, as an ordinary scenario; every cluster that the candidate can end with
-//! steps          what happens, in order, each with its parts:
-//!   say            a text
-//!   requirements   all of them, with those that nobody asked for
-//!   ask            questions that one could ask the interviewer
-//!   estimate       a back-of-the-envelope sheet
-//!   decide         a choice, which changes the design from there on
-//!   run            a run of the design as it stands, with predictions before and findings after it
-//!   compare        such runs as the rows of a table, a column for each cluster
-//!   score          the final run, held against the requirements
-//! ```
-//!
-//! Figures are asked of runs and of the requirements by expressions (`report::expression`): `it` is the cluster that
-//! is spoken of, `asked.NAME` a requirement. A text in the scenario or in a change that begins with `=` is calculated:
-//! `"rate_per_s": "= asked.reads_per_s / asked.one_in"`. Paths are those of sweeps; `clusters.*` is each cluster.
+//! An interview question as a data file: `static/interviews/<name>.json`. `docs/interviews.md` says how to write one.
 
-use super::walk::Place;
+use super::check::mistakes;
 use crate::quantity::Unit;
 use crate::scenario::ScenarioError;
-use crate::scenario::document::{Step as PathStep, line_of, parse_tree, read};
+use crate::scenario::document::{Step, line_of, parse_tree};
 use crate::scenario::parse::read_file;
+use crate::search::Attack;
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-/// The version of the format that this program reads.
-pub const QUESTION_VERSION: u32 = 1;
-
-/// Fields of a scenario that are different, by path.
-pub type Changes = BTreeMap<String, Value>;
+/// The version of this format. [`guided`](super::guided) reads version 1.
+pub const QUESTION_VERSION: u32 = 2;
 
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Question {
-    /// Version of this format: 1.
     pub version: u32,
     /// Lower-case words joined by hyphens, as its file is called.
     pub name: String,
     pub title: String,
-    /// What one learns by it, in a sentence.
+    /// One sentence for the list, which gives nothing away.
     pub about: String,
-    pub part: PartOfAll,
+    pub level: Level,
+    /// The interviewer's first line.
+    pub opening: String,
+    /// What rows and requests of the simulator stand for in this question, and what is left out.
+    pub model: String,
+    /// The number of equal cells that share the load. The candidate draws one, and pays for all.
+    #[serde(default = "one")]
+    pub cells: f64,
     pub requirements: Vec<Requirement>,
-    pub scenario: Value,
-    pub steps: Vec<Step>,
+    /// Groups of words for patterns, beside those that every interviewer knows.
+    #[serde(default)]
+    pub synonyms: BTreeMap<String, String>,
+    pub topics: Vec<Topic>,
+    pub estimates: Vec<Estimate>,
+    /// Fields of the scenario that are not the candidate's. A text that begins with `=` is calculated.
+    pub world: Value,
+    /// The kind of part that every request must pass.
+    #[serde(default)]
+    pub passes: Option<String>,
+    #[serde(default)]
+    pub keeps: Vec<Kept>,
+    pub decisions: Vec<Decision>,
+    pub twists: Vec<Twist>,
+    pub candidates: Candidates,
 }
 
-/// What is asked for is too much for one run: it simulates one part in so many of the load.
-#[derive(Clone, Debug, PartialEq, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct PartOfAll {
-    /// 1, 10 or 100: a run's forecast says what the whole needs. Expressions know it as `asked.one_in`.
-    pub one_in: f64,
-    /// What that means, for whoever reads a run's figures.
-    pub why: String,
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, serde::Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Level {
+    Easy,
+    Medium,
+    Hard,
 }
 
-/// A number that the design has to keep to, or starts from.
-#[derive(Clone, Debug, PartialEq, Deserialize)]
-#[serde(deny_unknown_fields)]
+/// A premise (only a `value`), a limit (`at_most`, `at_least`), a condition (`holds`), or a promise under faults (`survives`).
+#[derive(Clone, Debug, Default, PartialEq, Deserialize)]
+#[serde(deny_unknown_fields, default)]
 pub struct Requirement {
-    /// As expressions name it behind `asked.`: lower-case words joined by underscores.
+    /// Expressions know its value as `asked.NAME`.
     pub name: String,
     pub label: String,
-    pub value: f64,
-    #[serde(default)]
+    pub value: Option<f64>,
     pub unit: Unit,
-    /// What of a run is held against it: at most as much. A mere premise has neither.
-    #[serde(default)]
+    /// The value that the board runs with until the candidate has asked.
+    pub assumed: Option<f64>,
     pub at_most: Option<String>,
-    /// The same: at least as much.
-    #[serde(default)]
     pub at_least: Option<String>,
-    /// The run that is asked; the final one without it.
-    #[serde(default)]
-    pub measured_in: Option<String>,
+    pub holds: Option<String>,
+    pub survives: Option<Attack>,
+    pub defensible: Option<Defensible>,
+    /// The address of a lesson or a challenge for whoever misses it.
+    pub practise: Option<String>,
 }
 
+/// A weaker requirement. A design that keeps only this one is defensible.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Step {
-    /// In the address: lower-case words joined by hyphens.
-    pub name: String,
-    pub title: String,
-    /// Steps in a row with the same phase share its time.
-    pub phase: String,
-    /// Of the timed mode.
-    pub minutes: u32,
-    /// What the interviewer says first.
+pub struct Defensible {
+    /// The end of the sentence "It holds if …".
+    #[serde(rename = "if")]
+    pub condition: String,
     #[serde(default)]
-    pub says: String,
-    pub parts: Vec<Part>,
+    pub value: Option<f64>,
+    #[serde(default)]
+    pub survives: Option<Attack>,
 }
 
-#[derive(Clone, Debug, PartialEq, Deserialize)]
-#[serde(rename_all = "snake_case", deny_unknown_fields)]
-pub enum Part {
-    Say(String),
-    /// The requirements as they stand, with those that nobody asked for.
-    Requirements,
-    Ask(Vec<Inquiry>),
-    Estimate(Vec<Estimate>),
-    Decide(Box<Decision>),
-    Run(Box<Experiment>),
-    Compare(Comparison),
-    Score(Box<Experiment>),
-}
-
-/// A question to the interviewer.
-#[derive(Clone, Debug, PartialEq, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Inquiry {
+/// Something that the interviewer can answer.
+#[derive(Clone, Debug, Default, PartialEq, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct Topic {
+    /// With the name of a topic that every interviewer knows, it also has that topic's patterns.
     pub name: String,
+    /// The question as the list of help shows it.
     pub ask: String,
+    /// See [`hearing`](super::hearing).
+    pub patterns: Vec<String>,
+    /// Other ways to ask it, which `interview check` tries.
+    pub examples: Vec<String>,
+    /// A sentence with figures over `asked`.
     pub answer: String,
-    /// Why it matters, or does not.
+    /// The requirements that the answer tells.
+    pub tells: Vec<String>,
+    /// What the answer decides.
     pub why: String,
-    /// Requirements that the answer fixes; a question that fixes none was none to ask now.
-    #[serde(default)]
-    pub fixes: Vec<String>,
+    /// Whether it gets a shrug, and costs a minute.
+    pub useless: bool,
 }
 
-/// A line of the back-of-the-envelope sheet.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Estimate {
@@ -132,250 +118,137 @@ pub struct Estimate {
     pub label: String,
     #[serde(default)]
     pub unit: Unit,
-    /// Over the requirements.
+    /// An expression over `asked` alone, so that no constant of the simulator is in it.
     pub formula: String,
-    /// How one gets there, shown afterwards.
+    /// The factor within which an answer leads to the same decision.
+    #[serde(default = "three")]
+    pub within: f64,
+    /// The way to the number, and what it decides: a sentence with figures.
     pub working: String,
 }
 
-/// A choice that the candidate makes.
+/// Data that is kept for longer than a run, and is paid for.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Kept {
+    /// A kind of data of the workload; of a counting service, `events` or `counts`.
+    #[serde(default)]
+    pub data: String,
+    /// One copy, over all cells: an expression over `asked`.
+    pub megabytes: String,
+}
+
+/// Something of the design that the candidate gives reasons for.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Decision {
     pub name: String,
-    /// Only of a design on this cluster.
+    pub ask: String,
+    /// A kind of part. Only a design that has one is asked.
     #[serde(default)]
     pub only_with: Option<String>,
-    pub ask: String,
-    pub options: Vec<Choice>,
-    /// Options that a strong candidate defends; the first is the one to compare with.
-    pub strong: Vec<String>,
-    /// What they would say, about the runs that were made.
-    #[serde(default)]
-    pub because: Vec<Finding>,
-    /// The run that it is said about; the final one without it.
-    #[serde(default)]
-    pub seen_in: Option<String>,
+    /// What a strong candidate says.
+    pub strong: String,
+    /// What the candidate ticks, if their own words had it.
+    pub points: Vec<String>,
+    /// The requirements whose runs judge it.
+    pub rests_on: Vec<String>,
 }
 
+/// A requirement that changes late in the interview.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Choice {
+pub struct Twist {
     pub name: String,
-    pub label: String,
-    /// What there is to say of it, once it is chosen.
-    pub remark: String,
+    pub says: String,
+    /// New values of requirements.
     #[serde(default)]
-    pub changes: Changes,
-    /// What is different besides, where earlier choices ask for it.
+    pub set: BTreeMap<String, f64>,
+    /// New requirements. Each takes the place of an old one of its name.
     #[serde(default)]
-    pub also: Vec<Also>,
-    /// The cluster that the design stands on from here.
+    pub add: Vec<Requirement>,
+    /// Requirements that no longer hold.
     #[serde(default)]
-    pub design: Option<String>,
-    /// Requirements that are missed if this alone is chosen otherwise than a strong candidate would.
+    pub drop: Vec<String>,
+    /// The difference from `world`.
     #[serde(default)]
-    pub breaks: Vec<String>,
+    pub world: Option<Value>,
+    /// What a strong candidate says.
+    pub strong: String,
+    /// What they draw: the difference from their first design.
+    pub solution: Value,
 }
 
-/// Changes of some designs only.
+/// The designs with which `interview check` plays. Beside `parts` and `wires`, each can have the workload's `requests`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Also {
-    /// What these have, by path.
-    #[serde(rename = "if")]
-    pub has: Changes,
-    pub changes: Changes,
+pub struct Candidates {
+    pub strong: Value,
+    /// These three are differences from the strong design.
+    pub middling: Value,
+    pub careless: Value,
+    #[serde(default)]
+    pub also_right: Vec<Value>,
 }
 
-/// A run of the design as it stands.
-#[derive(Clone, Debug, PartialEq, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Experiment {
-    pub name: String,
-    /// Only of a design on this cluster.
-    #[serde(default)]
-    pub only_with: Option<String>,
-    pub title: String,
-    /// What is done, and why.
-    pub text: String,
-    /// Clusters that are run; the one of the design without any.
-    #[serde(default)]
-    pub clusters: Vec<String>,
-    /// What is different in this run alone.
-    #[serde(default)]
-    pub changes: Changes,
-    /// Several versions of the design on one clock, in place of it.
-    #[serde(default)]
-    pub variants: Vec<Variant>,
-    #[serde(default)]
-    pub predict: Vec<Prediction>,
-    /// What is shown of each cluster.
-    pub figures: Vec<Figure>,
-    /// What is drawn over time, of [`SERIES`](crate::report::outcome::SERIES).
-    #[serde(default)]
-    pub charts: Vec<String>,
-    /// Those that hold are said.
-    #[serde(default)]
-    pub findings: Vec<Finding>,
+fn one() -> f64 {
+    1.0
 }
 
-/// A cluster like that of the design, but for some fields.
-#[derive(Clone, Debug, PartialEq, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Variant {
-    pub name: String,
-    /// By paths within the cluster: `service.store`.
-    #[serde(default)]
-    pub changes: Changes,
+fn three() -> f64 {
+    3.0
 }
 
-#[derive(Clone, Debug, PartialEq, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Figure {
-    pub label: String,
-    pub figure: String,
-    #[serde(default)]
-    pub unit: Unit,
-}
-
-#[derive(Clone, Debug, PartialEq, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Finding {
-    /// It always holds without it.
-    #[serde(default, rename = "if")]
-    pub condition: Option<String>,
-    pub say: String,
-}
-
-/// Said before the run, and judged by it.
-#[derive(Clone, Debug, PartialEq, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Prediction {
-    pub name: String,
-    pub ask: String,
-    pub answer: Expected,
-}
-
-#[derive(Clone, Debug, PartialEq, Deserialize)]
-#[serde(rename_all = "snake_case", deny_unknown_fields)]
-pub enum Expected {
-    /// One of these; right is the one that holds.
-    Options(Vec<Outcome>),
-    /// The cluster of the run of which this figure is largest.
-    Most(String),
-    /// Or smallest.
-    Least(String),
-    /// A number, right within a factor of two.
-    Number(Figure),
-}
-
-#[derive(Clone, Debug, PartialEq, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Outcome {
-    pub say: String,
-    #[serde(rename = "if")]
-    pub condition: String,
-}
-
-/// Runs as the rows of a table.
-#[derive(Clone, Debug, PartialEq, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Comparison {
-    pub title: String,
-    pub text: String,
-    pub rows: Vec<Experiment>,
+/// Whether a file is of format version 1.
+pub fn is_guided(text: &str) -> bool {
+    let tree = parse_tree(text.trim_start_matches('\u{feff}')).unwrap_or_default();
+    tree["version"].as_f64().map_or(!tree["steps"].is_null(), |version| version == 1.0)
 }
 
 impl Question {
-    /// Reads a data file. What its names and expressions refer to is [`check`](super::check)'s to say.
+    /// Reads a file, and checks all that can be seen without a run. The first mistake is the error.
     pub fn parse(text: &str) -> Result<Question, ScenarioError> {
-        // Before anything else: another version has other fields.
-        let found = parse_tree(text).ok().map(|tree| tree["version"].clone()).unwrap_or_default();
-        if found.is_number() && read(&found) != Ok(QUESTION_VERSION) {
+        let question = Question::read(text)?;
+        mistakes(&question, text).into_iter().next().map_or(Ok(question), Err)
+    }
+
+    /// Reads a file whose names and expressions may still be wrong.
+    pub fn read(text: &str) -> Result<Question, ScenarioError> {
+        let version =
+            parse_tree(text.trim_start_matches('\u{feff}')).ok().and_then(|tree| tree["version"].as_f64());
+        if let Some(version) = version.filter(|version| *version != f64::from(QUESTION_VERSION)) {
             return Err(ScenarioError::WrongField {
                 field: "version".to_string(),
-                problem: format!("is {found}; this program reads version {QUESTION_VERSION}"),
-                line: Some(line_of(text, &[PathStep::Field("version".to_string())])),
+                problem: format!("is {version}; this program reads versions 1 and {QUESTION_VERSION}"),
+                line: Some(line_of(text, &[Step::Field("version".to_string())])),
             });
         }
-        read_file(text, kinds)
+        read_file(text, |_| Vec::new())
     }
 
-    pub fn step(&self, name: &str) -> Option<usize> {
-        self.steps.iter().position(|step| step.name == name)
-    }
-
-    pub fn requirement(&self, name: &str) -> Option<&Requirement> {
-        self.requirements.iter().find(|requirement| requirement.name == name)
-    }
-
-    /// What expressions know as `asked`.
-    pub fn asked(&self) -> Value {
-        let numbers = self.requirements.iter().map(|one| (one.name.clone(), Value::from(one.value)));
-        numbers.chain([("one_in".to_string(), Value::from(self.part.one_in))]).collect()
-    }
-
-    /// The run that a requirement is held against.
-    pub fn run_of<'a>(&'a self, requirement: &'a Requirement) -> Option<&'a str> {
-        let last = self.parts().find_map(|part| match part {
-            Part::Score(last) => Some(last.name.as_str()),
-            _ => None,
-        });
-        requirement.measured_in.as_deref().or(last)
-    }
-
-    pub fn inquiries(&self) -> impl Iterator<Item = &Inquiry> {
-        self.parts().filter_map(|part| if let Part::Ask(list) = part { Some(list) } else { None }).flatten()
-    }
-
-    pub fn estimates(&self) -> impl Iterator<Item = &Estimate> {
-        self.parts()
-            .filter_map(|part| if let Part::Estimate(list) = part { Some(list) } else { None })
-            .flatten()
-    }
-
-    pub fn parts(&self) -> impl Iterator<Item = &Part> {
-        self.steps.iter().flat_map(|step| &step.parts)
-    }
-
-    /// Every part with its place, in order.
-    pub fn places(&self) -> impl Iterator<Item = (Place, &Part)> {
-        self.steps.iter().enumerate().flat_map(|(step, parts)| {
-            parts.parts.iter().enumerate().map(move |(part, it)| (Place { step, part }, it))
-        })
+    /// The topics whose answers matter to the design.
+    pub fn useful_topics(&self) -> impl Iterator<Item = &Topic> {
+        self.topics.iter().filter(|topic| !topic.tells.is_empty())
     }
 }
 
-impl Part {
-    /// The runs that belong to it.
-    pub fn experiments(&self) -> &[Experiment] {
-        match self {
-            Part::Run(experiment) | Part::Score(experiment) => std::slice::from_ref(experiment),
-            Part::Compare(comparison) => &comparison.rows,
-            _ => &[],
-        }
+impl Requirement {
+    /// The expression that the run at full load answers.
+    pub fn figure(&self) -> Option<&str> {
+        self.at_most.as_deref().or(self.at_least.as_deref()).or(self.holds.as_deref())
     }
 
-    /// The cluster without which it has no sense.
-    pub fn only_with(&self) -> Option<&str> {
-        match self {
-            Part::Decide(decision) => decision.only_with.as_deref(),
-            Part::Run(experiment) => experiment.only_with.as_deref(),
-            _ => None,
-        }
+    /// Whether a design is held against it.
+    pub fn is_judged(&self) -> bool {
+        self.figure().is_some() || self.survives.is_some()
     }
 }
 
-/// The kinds that may stand at a path, for messages.
-fn kinds(path: &[PathStep]) -> Vec<String> {
-    let last = path.iter().rev().find_map(|step| match step {
-        PathStep::Field(name) => Some(name.as_str()),
-        PathStep::Entry(_) => None,
-    });
-    let kinds: &[&str] = match last {
-        Some("answer") => &["options", "most", "least", "number"],
-        _ => &["say", "requirements", "ask", "estimate", "decide", "run", "compare", "score"],
-    };
-    kinds.iter().map(|kind| kind.to_string()).collect()
+/// The requirements that an expression or a sentence names.
+pub fn named_in(text: &str) -> impl Iterator<Item = &str> {
+    let name_ends = |letter: char| !letter.is_ascii_alphanumeric() && letter != '_';
+    text.split("asked.")
+        .skip(1)
+        .filter_map(move |rest| rest.split(name_ends).next())
+        .filter(|name| !["", "cells"].contains(name))
 }

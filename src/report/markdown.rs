@@ -117,7 +117,7 @@ fn rule(out: &mut String, columns: usize, ends_aligned: bool) {
 }
 
 /// Text that means nothing to Markdown, on one line.
-fn escape(text: &str) -> String {
+pub(crate) fn escape(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for character in text.chars() {
         match character {

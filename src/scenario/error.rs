@@ -82,7 +82,7 @@ impl fmt::Display for UnknownName {
 }
 
 impl ScenarioError {
-    pub(crate) fn wrong(field: impl Into<String>, problem: impl Into<String>) -> ScenarioError {
+    pub fn wrong(field: impl Into<String>, problem: impl Into<String>) -> ScenarioError {
         ScenarioError::WrongField { field: field.into(), problem: problem.into(), line: None }
     }
 

@@ -16,9 +16,19 @@ impl Errand {
         on_message: Callback<FromWorker>,
         on_failure: Callback<String>,
     ) -> Result<(), String> {
+        self.send(ToWorker::Ask(question.to_bytes()), on_message, on_failure)
+    }
+
+    /// The same with any message.
+    pub fn send(
+        &mut self,
+        message: ToWorker,
+        on_message: Callback<FromWorker>,
+        on_failure: Callback<String>,
+    ) -> Result<(), String> {
         self.end();
         let worker = WorkerLink::start(on_message, on_failure)?;
-        worker.send(ToWorker::Ask(question.to_bytes()));
+        worker.send(message);
         self.0 = Some(worker);
         Ok(())
     }

@@ -58,7 +58,7 @@ for (const [why, url, prepare] of [
 }
 
 test("without a clipboard the link of an interview is shown too", async () => {
-  const opened = await openPage(browser, { url: `${overHttp}#/interview/url-shortener` });
+  const opened = await openPage(browser, { url: `${overHttp}#/interview/url-shortener/clarify` });
   await opened.page.getByRole("button", { name: "Copy the link" }).click();
   assert.equal(await shown(opened, "Copy the link"), opened.page.url());
   opened.assertNoProblems();

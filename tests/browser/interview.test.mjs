@@ -1,4 +1,4 @@
-// The interview as a candidate meets it: a whole question by keyboard alone, and back from its link.
+// An interview from the first question to the verdict, with reloads on the way.
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
@@ -7,233 +7,100 @@ import { after, before, test } from "node:test";
 import { launchBrowser, openPage, screens, settings } from "./harness.mjs";
 
 let browser;
-before(async () => {
-  browser = await launchBrowser();
-});
-after(async () => browser.close());
+before(async () => (browser = await launchBrowser()));
+after(() => browser.close());
 
-const question = async (name) =>
-  JSON.parse(await readFile(new URL(`../../static/interviews/${name}.json`, import.meta.url), "utf8"));
-
-const open = (hash, options = {}) => openPage(browser, { url: `${settings.url}#/interview${hash}`, ...options });
-
-/** What has the focus, in plain words. */
-const focused = (page) =>
-  page.evaluate(() => {
-    const element = document.activeElement;
-    return {
-      tag: element.tagName,
-      type: element.getAttribute("type"),
-      name: element.getAttribute("name"),
-      text: element.textContent.trim(),
-      href: element.getAttribute("href"),
-      isDisabled: element.getAttribute("aria-disabled") === "true",
-      isOpen: element.parentElement?.open === true,
-      isChecked: element.checked === true,
-      isInStep: element.closest(".step") !== null,
-    };
-  });
-
-/** The option of a decision that a strong candidate takes, by its place. */
-function strongOptions(question) {
-  const decisions = question.steps.flatMap((step) => step.parts.map((part) => part.decide)).filter(Boolean);
-  const place = ({ options, strong }) => options.findIndex((option) => option.name === strong[0]);
-  return new Map(decisions.map((decision) => [`decision-${decision.name}`, place(decision)]));
-}
-
-/** Goes through one step by Tab, Enter, Space and arrows, and on to the next one; false at the last. */
-async function walkStep(page, strong) {
-  const before = page.url();
-  for (let pressed = 0; pressed < 400; pressed++) {
-    await page.keyboard.press("Tab");
-    const at = await focused(page);
-    if (!at.isInStep) continue;
-    if (at.tag === "SUMMARY" && !at.isOpen) {
-      await page.keyboard.press("Enter");
-    } else if (at.type === "radio" && !at.isChecked) {
-      await page.keyboard.press("Space");
-      for (let down = strong.get(at.name) ?? 0; down > 0; down--) await page.keyboard.press("ArrowDown");
-    } else if (at.type === "text") {
-      // It has a sense as a share, too.
-      await page.keyboard.type("0,5");
-    } else if (at.tag === "BUTTON" && /^Run/.test(at.text) && !at.isDisabled) {
-      await page.keyboard.press("Enter");
-      await page.waitForFunction(() => !/Running|runs to go/.test(document.querySelector(".step").innerText), null, {
-        timeout: 120_000,
-      });
-    } else if (at.tag === "A" && at.text.startsWith("Next:")) {
-      await page.keyboard.press("Enter");
-      await page.waitForFunction((url) => location.href !== url, before);
-      return true;
-    } else if (at.text === "Copy the link") {
-      return false;
-    }
-  }
-  assert.fail(`no way on from ${before}`);
-}
-
-test("a whole question is walked by keyboard alone, and its link brings all of it back", async () => {
-  const asked = await question("url-shortener");
-  const strong = strongOptions(asked);
-  const opened = await open("");
+async function begin(mode, options = {}) {
+  const opened = await openPage(browser, { url: `${settings.url}#/interview/url-shortener`, ...options });
   const { page } = opened;
-  await page.getByRole("heading", { name: "Interview" }).waitFor();
-  await opened.takeScreenshot("interview-questions");
-  while ((await focused(page)).text !== asked.title) await page.keyboard.press("Tab");
-  await page.keyboard.press("Enter");
-  await page.getByRole("heading", { name: "Clarify" }).waitFor();
-  for (const step of asked.steps) {
-    await page.getByRole("heading", { level: 1, name: step.title }).waitFor();
-    const goesOn = await walkStep(page, strong);
-    assert.equal(goesOn, step !== asked.steps.at(-1), step.name);
-  }
-  const sums = page.locator(".sums");
-  const tested = asked.requirements.filter((one) => one.at_most || one.at_least).length;
-  assert.match(await sums.innerText(), new RegExp(`^${tested} of ${tested} requirements are met`));
-  const card = await page.locator(".scorecard").innerText();
-  await opened.takeScreenshot("interview-scorecard", { fullPage: true });
-
-  const link = page.url();
-  const again = await openPage(browser, { url: link, colorScheme: "dark" });
-  await again.page.locator(".sums").waitFor({ timeout: 120_000 });
-  await again.page.waitForFunction(() => !document.querySelector(".step").innerText.includes("Running"), null, {
-    timeout: 240_000,
-  });
-  assert.equal(await again.page.locator(".scorecard").innerText(), card);
-  await again.takeScreenshot("interview-scorecard-dark", { fullPage: true });
-  opened.assertNoProblems();
-  again.assertNoProblems();
-  await again.close();
-  await opened.close();
-});
-
-const sizes = [
-  ["desktop-light", { screen: { viewport: { width: 1280, height: 720 } } }],
-  ["phone-dark", { screen: screens.phone, colorScheme: "dark" }],
-];
-
-for (const [name, options] of sizes) {
-  test(`an answer that somebody asked for stays open until they close it: ${name}`, async () => {
-    const opened = await open("/shopping-cart", options);
-    const answers = opened.page.locator(".inquiries details");
-    for (const number of [0, 1]) {
-      await answers.nth(number).locator("summary").click();
-      await answers.nth(number).getByText("Good question.").waitFor();
-    }
-    // Whatever the page does about it is done by then.
-    await opened.page.getByText("Fixed so far").waitFor();
-    await opened.page.waitForTimeout(300);
-    assert.deepEqual(await answers.evaluateAll((all) => all.map((one) => one.open).slice(0, 3)), [true, true, false]);
-    await opened.takeScreenshot(`interview-answers-${name}`);
-    await answers.first().locator("summary").click();
-    await opened.page.waitForTimeout(300);
-    assert.equal(await answers.first().evaluate((one) => one.open), false);
-    opened.assertNoProblems();
-    await opened.close();
-  });
-
-  test(`the shopping cart can be built on either store: ${name}`, async () => {
-    const opened = await open("/shopping-cart", options);
-    const { page } = opened;
-    const next = (title) => page.getByRole("link", { name: `Next: ${title}` }).click();
-    await page.getByRole("heading", { name: "Clarify" }).waitFor();
-    assert.equal(await page.getByRole("alert").count(), 0);
-    await next("The simplest design that works");
-    await next("Which store");
-    await page.getByRole("radio", { name: "Sharded SQL: one primary takes writes" }).check();
-    await next("Who stands in");
-    await page.getByRole("radio", { name: "No: a primary that hears from nobody stops by itself" }).check();
-    await next("Two carts that are one");
-    await page.getByRole("heading", { name: "Two carts that are one" }).waitFor();
-    for (const group of await page.locator("fieldset.prediction").all()) await group.locator("label").first().click();
-    await page.getByRole("button", { name: "Run it" }).click();
-    await page.getByText("things that the old primary had confirmed were gone").waitFor({ timeout: 120_000 });
-    assert.equal(await page.getByText("Running …").count(), 0);
-    await opened.takeScreenshot(`interview-cart-sql-${name}`, { fullPage: true });
-    assert.deepEqual(await opened.accessibilityViolations(), []);
-    opened.assertNoProblems();
-    await opened.close();
-  });
+  const press = (name) => page.getByRole("button", { name, exact: true }).click();
+  const ask = async (typed, answer) => {
+    await page.getByLabel("Your question").fill(typed);
+    await page.keyboard.press("Enter");
+    await page.getByRole("log").getByText(answer).waitFor();
+  };
+  await press(mode);
+  return { opened, page, press, ask };
 }
 
-test("a run that fails says so, and can be tried again; one that takes too long is stopped", async () => {
-  let isBroken = true;
-  const boot = (route) => (isBroken ? route.fulfill({ contentType: "text/javascript", body: "throw new Error('no room');" }) : route.continue());
-  const { page, ...opened } = await open("/shopping-cart/simplest-design", { answers: { "worker-boot.js": boot } });
-  await page.getByRole("textbox").fill("30 %");
-  await page.getByText("30 %", { exact: true }).waitFor();
-  await page.getByRole("textbox").press("Tab");
-  await page.getByRole("button", { name: "Run it" }).click();
-  await page.getByRole("alert").filter({ hasText: "The run did not come to its end" }).waitFor();
-  isBroken = false;
-  await page.getByRole("button", { name: "Try again" }).click();
-  await page.getByRole("button", { name: "Stop it" }).click();
-  await page.getByRole("alert").filter({ hasText: "you stopped it" }).waitFor();
-  await page.getByRole("button", { name: "Try again" }).click();
-  await page.getByText("Two thirds of the customers").waitFor({ timeout: 120_000 });
-  assert.equal(await page.getByRole("alert").filter({ hasText: "did not come to its end" }).count(), 0);
-  await page.context().close();
-});
+test("a mock interview shows no judgement until its verdict, and goes on after reloads", async () => {
+  const { opened, page, press, ask } = await begin("Begin a mock interview");
+  const isSilent = async () => assert.equal(await page.locator(".judgements, .side-by-side").count(), 0);
+  await ask("how many requests per secnod", "clicks and");
+  await ask("and the other thing?", "What do you mean?");
+  await ask("which programming language", "That took a minute");
+  assert.match(await page.getByRole("timer").innerText(), /^1:/);
+  await press("Go on to the estimates");
+  await page.getByLabel("All links that are kept").fill("1,5 TB");
+  await press("Go on to the board");
 
-test("an estimate is judged as it was meant", async () => {
-  const opened = await open("/shopping-cart");
-  const { page } = opened;
-  const storage = page.getByRole("textbox", { name: "All open carts, in megabytes" });
-  await storage.fill("1,000");
-  await storage.press("Tab");
-  await page.getByText("“1,000” can be read in more than one way.").waitFor();
-  assert.equal(await page.getByText("Right: 1 GB").count(), 0, "nothing is judged before it is answered");
-  await page.getByRole("button", { name: "1000 MB", exact: true }).click();
-  await page.getByText("Right: 1 GB").waitFor();
-  await storage.fill("0,9 TB");
-  await page.getByText(/^900.000 MB$/).waitFor();
-  await storage.press("Tab");
-  await page.getByText("It is 1 GB").waitFor();
-  opened.assertNoProblems();
-  await opened.close();
-});
-
-test("every step opens its design in the playground", async () => {
-  const opened = await open("/url-shortener/simplest-design");
-  await opened.page.getByRole("link", { name: "Open this design in the playground" }).click();
-  await opened.page.getByRole("heading", { name: "A URL shortener" }).waitFor();
-  await opened.page.getByRole("button", { name: "Pause", exact: true }).waitFor();
-  opened.assertNoProblems();
-  await opened.close();
-});
-
-test("Back leads to the step before and keeps what was answered since", async () => {
-  const { page, ...opened } = await open("/shopping-cart/clarify");
-  await page.getByRole("link", { name: "Next: The simplest design that works" }).click();
-  await page.getByRole("heading", { name: "The simplest design that works" }).waitFor();
-  await page.getByRole("textbox").fill("0.3");
-  await page.getByRole("textbox").press("Tab");
-  await page.goBack();
-  await page.getByRole("heading", { name: "Clarify" }).waitFor();
-  await page.goForward();
-  assert.equal(await page.getByRole("textbox").inputValue(), "0.3");
+  await press("Hand in the design");
+  await page.getByText("A design needs users").waitFor();
+  for (const part of ["Users", "Service", "Database"]) await page.locator(".board-palette").getByRole("button", { name: part }).click();
+  await page.waitForFunction(() => localStorage["faultline-interview-url-shortener"].includes('"database"'));
+  await page.goto(`${settings.url}#/interview`);
   await page.reload();
-  await page.getByRole("heading", { name: "The simplest design that works" }).waitFor();
-  assert.equal(await page.getByRole("textbox").inputValue(), "0.3");
-  await page.context().close();
+  await page.getByRole("listitem").filter({ hasText: "Continue: Draw" }).getByRole("link").click();
+  await page.getByRole("button", { name: "Database: settings", exact: true }).waitFor();
+  await press("Hand in the design");
+
+  await page.locator("textarea").first().fill("One server is enough for me.");
+  await page.reload();
+  await press("Go on to the follow-ups");
+  await page.getByText(/I crash db-mysql-1-1 .* wipe the disk/).waitFor({ timeout: 90_000 });
+  while ((await page.locator("fieldset").count()) > 0) {
+    for (const probe of await page.locator("fieldset").all()) await probe.getByRole("radio").last().check();
+    await press("That is my answer");
+  }
+  await isSilent();
+  await press("Go on");
+  await press("Hand in the design");
+
+  await page.getByText("that you never asked about").waitFor({ timeout: 90_000 });
+  await page.locator("summary", { hasText: "Estimating" }).click();
+  await page.locator('[data-grade="ok"]', { hasText: "You said 1.5 TB" }).waitFor();
+  assert.deepEqual(await opened.accessibilityViolations(), []);
+  const [saved] = await Promise.all([page.waitForEvent("download"), press("Save as Markdown")]);
+  const exported = await readFile(await saved.path(), "utf8");
+  assert.match(exported, /> One server is enough for me/);
+  await page.locator("summary", { hasText: "Designing" }).click();
+  await page.getByRole("link", { name: "Open the run" }).first().click();
+  await page.locator(".cluster").waitFor();
+  await page.evaluate(() => localStorage.clear());
+  await page.goto(exported.match(/\((http[^)]*)\)/)[1]);
+  await page.getByText("One server is enough for me.").waitFor();
+  opened.assertNoProblems();
+  await opened.close();
 });
 
-for (const [name, screen] of Object.entries(screens)) {
-  test(`steps are accessible and fit their screen: ${name}`, async () => {
-    for (const step of ["clarify", "which-store", "what-to-store"]) {
-      const opened = await open(`/count-video-views/${step}`, { screen });
-      await opened.page.locator(".step h1").waitFor();
-      assert.deepEqual(await opened.accessibilityViolations(), [], step);
-      for (const size of ["100%", "200%"]) {
-        const overflow = await opened.page.evaluate((size) => {
-          document.documentElement.style.fontSize = size;
-          return document.documentElement.scrollWidth - document.documentElement.clientWidth;
-        }, size);
-        assert.ok(overflow <= 0, `${step} is ${overflow} pixels too wide with text at ${size}`);
-        if (size === "100%") await opened.takeScreenshot(`interview-${step}-${name}`, { fullPage: true });
-      }
-      opened.assertNoProblems();
-      await opened.close();
-    }
-  });
-}
+test("practice helps on a phone, and tells no number that was not asked for", async () => {
+  const { opened, page, press, ask } = await begin("Practise", { screen: screens.phone });
+  await press("I need help: show me questions");
+  await press("How many clicks and new links are there?");
+  await ask("any spikes?", "times the average");
+  assert.deepEqual(await opened.accessibilityViolations(), []);
+  await press("Go on to the estimates");
+  await page.getByLabel("Clicks a second").fill("7k");
+  await press("Hand in and compare");
+  await page.locator('[data-grade="ok"]', { hasText: "You said 7,000/s" }).waitFor();
+  await page.getByText("This needs a number that you have not asked for").first().waitFor();
+  assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), "the page is too wide");
+  opened.assertNoProblems();
+  await opened.close();
+});
+
+test("the interviewer speaks up when a phase runs over, and ends at 45 minutes", async () => {
+  const { opened, page } = await begin("Begin a mock interview");
+  const spend = (seconds) =>
+    page.evaluate((seconds) => {
+      const key = "faultline-interview-url-shortener";
+      localStorage[key] = JSON.stringify({ ...JSON.parse(localStorage[key]), seconds: [seconds, 0, 0, 0, 0, 0] });
+    }, seconds);
+  await page.getByRole("timer").waitFor();
+  await spend(7 * 60);
+  await page.getByText("We have 38 minutes left").waitFor();
+  await spend(45 * 60 - 1);
+  await page.getByText("The 45 minutes ended in the phase “Ask”").waitFor();
+  opened.assertNoProblems();
+  await opened.close();
+});

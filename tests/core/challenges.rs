@@ -2,9 +2,10 @@
 //! belongs to the world stays as it is, whatever a player's file says.
 
 use crate::command_line::{Scratch, error, faultline, json_of, out, refused};
-use faultline::challenge::attempt::{design_in, is_fact};
+use faultline::challenge::attempt::design_in;
 use faultline::challenge::bundled::{self, CHALLENGES};
 use faultline::challenge::file::Challenge;
+use faultline::challenge::rules::is_fact;
 use faultline::challenge::verdict::Verdict;
 use faultline::scenario::Scenario;
 use faultline::scenario::json_schema::json_schema;
@@ -117,7 +118,7 @@ fn a_design_that_changes_the_world_is_refused_with_the_place() {
     let limited = self::challenge("too-many-connections");
     let more = of("database", "db", json!({"connections": {"max": 1_000}}));
     let found = limited.scenarios(&limited.design(&more)).expect_err("it is a fact").to_string();
-    assert!(found.contains("connections.max: is 1000; in this challenge it is 60"), "{found}");
+    assert!(found.contains("connections.max: is 1000; in this task it is 60"), "{found}");
 }
 
 #[test]

@@ -41,8 +41,10 @@ fn every_data_file_of_the_site_is_what_it_is_also_where_it_is_cut_off() {
         assert_eq!(kind(without_front_matter), Kind::Lesson, "{} without its front matter", lesson.name);
     }
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("static/interviews");
-    for entry in fs::read_dir(folder).expect("it is there") {
-        let path = entry.expect("it can be read").path();
+    let entries = [folder.join("guided"), folder]
+        .into_iter()
+        .flat_map(|folder| fs::read_dir(folder).expect("it is there"));
+    for path in entries.map(|entry| entry.expect("it can be read").path()).filter(|path| path.is_file()) {
         let expected = if path.ends_with("index.json") { Kind::Other(Other::Json) } else { Kind::Interview };
         assert_eq!(kind(&fs::read_to_string(&path).expect("text")), expected, "{}", path.display());
     }

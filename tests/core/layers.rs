@@ -90,8 +90,22 @@ const BELOW_SWEEP: [&str; 9] =
     ["texts", "board", "engine", "check", "measure", "scenario", "cluster", "session", "report"];
 const BELOW_LEARN: [&str; 8] =
     ["search", "engine", "measure", "scenario", "cluster", "session", "report", "sweep"];
-const BELOW_INTERVIEW: [&str; 9] =
-    ["quantity", "engine", "measure", "scenario", "cluster", "session", "report", "sweep", "learn"];
+const BELOW_INTERVIEW: [&str; 14] = [
+    "texts",
+    "board",
+    "service",
+    "search",
+    "challenge",
+    "quantity",
+    "engine",
+    "measure",
+    "scenario",
+    "cluster",
+    "session",
+    "report",
+    "sweep",
+    "learn",
+];
 const BELOW_CHALLENGE: [&str; 10] =
     ["search", "texts", "quantity", "engine", "measure", "scenario", "cluster", "session", "report", "sweep"];
 /// Modules at the top, and files beside the modules.

@@ -6,9 +6,9 @@
 
 use crate::command_line::{error, faultline, out};
 use faultline::engine::SimTime;
-use faultline::interview::answers::Answers;
-use faultline::interview::check::check;
-use faultline::interview::walk::Walk;
+use faultline::interview::guided::answers::Answers;
+use faultline::interview::guided::check::check;
+use faultline::interview::guided::walk::Walk;
 use faultline::learn::hand_in::HandIn;
 use faultline::learn::lesson::Lesson;
 use faultline::learn::{grading, lessons};

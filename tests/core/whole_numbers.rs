@@ -1,7 +1,7 @@
 //! Many programs write 3 as `3.0`. Wherever a whole number stands, in any file of ours, both are 3.
 
 use crate::links::{link, packed};
-use faultline::interview::question::Question;
+use faultline::interview::guided::question::Question;
 use faultline::learn::lesson::Lesson;
 use faultline::scenario::parse;
 use faultline::scenario::presets::{self, PRESETS};
@@ -79,7 +79,7 @@ fn links_and_interviews_may_have_points() {
     let json = serde_json::to_value(&link).expect("JSON");
     assert_eq!(ShareLink::decode(&packed(&with_points(&json).to_string())), Ok(link));
 
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("static/interviews");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("static/interviews/guided");
     for name in ["url-shortener", "count-video-views", "shopping-cart"] {
         let text = fs::read_to_string(folder.join(format!("{name}.json"))).expect(name);
         let question = Question::parse(&text_with_points(&text));

@@ -9,6 +9,7 @@ mod challenge;
 mod check;
 mod explain;
 mod grade;
+mod guided_interview;
 mod input;
 mod interview;
 mod journal;
@@ -99,7 +100,7 @@ enum Command {
     Grade(GradeOptions),
     /// Interviews: data files of questions to walk.
     #[command(subcommand)]
-    Interview(InterviewCommand),
+    Interview(interview::InterviewCommand),
     /// Incidents: a design fails, and the fault is hidden.
     #[command(subcommand)]
     OnCall(on_call::OnCallCommand),
@@ -114,20 +115,6 @@ enum Command {
     Ledger(LedgerOptions),
     /// Checks a recorded history of any store: whether it is linearizable.
     Check(HistoryOptions),
-}
-
-#[derive(Subcommand)]
-enum InterviewCommand {
-    /// Says what is wrong with data files, with line and remedy. Exit code 1 if something is.
-    Check {
-        #[arg(required = true, value_name = "FILE")]
-        files: Vec<PathBuf>,
-    },
-    /// Prints the scorecard of a strong candidate as Markdown, with every run.
-    Show {
-        #[arg(value_name = "FILE")]
-        file: PathBuf,
-    },
 }
 
 #[derive(Subcommand)]
@@ -534,9 +521,8 @@ pub fn main() -> ExitCode {
         }
         Command::Lesson(LessonCommand::Check(options)) => lesson::check(&options),
         Command::Grade(options) => grade::grade(&options),
-        Command::Interview(InterviewCommand::Check { files }) => interview::check_files(&files),
-        Command::Interview(InterviewCommand::Show { file }) => interview::show(&file),
         Command::OnCall(command) => on_call::run(&command),
+        Command::Interview(command) => interview::run(&command),
         Command::Challenge(command) => challenge::run(&command),
     };
     result.unwrap_or_else(|error| {

@@ -61,6 +61,8 @@ pub enum Unusable {
     NoSuchSystem { unknown: Box<UnknownName> },
     #[error("--defaults-of: {system} is a part of the kind `{kind}`, and this scenario has none")]
     NoPartFor { system: String, kind: &'static str },
+    #[error("--twist: {unknown}")]
+    NoSuchTwist { unknown: Box<UnknownName> },
     #[error("--cluster: {unknown}")]
     NoSuchCluster { unknown: Box<UnknownName> },
     #[error("there are several clusters; say by --cluster which one is meant: {}", names.join(", "))]

@@ -73,7 +73,8 @@ impl App {
 
     /// With the link of the run that is open, unless it can't have one: it replays traffic, which has its own address.
     pub(super) fn go_on(&mut self, then: Then, link: Option<String>) -> bool {
-        let is_left = self.page == Page::Playground && !matches!(then, Then::TakePicture);
+        let is_left =
+            self.page == Page::Playground && !self.is_interviewed && !matches!(then, Then::TakePicture);
         if let Some(link) = link.as_ref().filter(|_| is_left) {
             route::replace_with_link(link);
         }

@@ -116,6 +116,7 @@ impl App {
         self.notice = None;
         self.is_drawing = false;
         self.challenge = None;
+        self.is_interviewed = false;
         self.boards = Boards::default();
         self.changed = 0;
         // Who only looked at the first minute and closed the tab gets it again.
@@ -246,6 +247,16 @@ impl App {
         }
         self.challenge = Some(name.into());
         self.tell(ToWorker::Open { scenario, seed: None, commands: Vec::new(), play: true })
+    }
+
+    pub(super) fn open_interview_board(&mut self, scenario: String) -> bool {
+        if self.page == Page::Interview {
+            (self.page, self.is_interviewed, self.is_newcomer) = (Page::Playground, true, false);
+            self.opening = Some(text!("app.opening-board").to_string());
+            self.player.run = None;
+            self.tell(ToWorker::Open { scenario, seed: None, commands: Vec::new(), play: true });
+        }
+        true
     }
 
     fn load_names(&mut self) {

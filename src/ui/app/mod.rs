@@ -63,6 +63,8 @@ pub enum Message {
         name: String,
         scenario: String,
     },
+    /// The interview goes on beside a board with this scenario (JSON).
+    OpenInterviewBoard(String),
     /// Tells the worker something that changes nothing here.
     Send(ToWorker),
     PlayOrPause,
@@ -265,6 +267,8 @@ pub struct App {
     on_call: AttrValue,
     /// Where in the interview the address leads.
     interview: AttrValue,
+    /// Whether the playground is the board of that interview.
+    is_interviewed: bool,
     /// Which lesson the address names.
     learn: AttrValue,
     /// The challenge that is played.
@@ -323,6 +327,7 @@ impl Component for App {
             arrives_at: None,
             on_call: AttrValue::default(),
             interview: AttrValue::default(),
+            is_interviewed: false,
             learn: AttrValue::default(),
             challenge: None,
             popup: None,
@@ -359,6 +364,7 @@ impl Component for App {
             Message::SystemThemeChanged => self.follow_system_theme(),
 
             Message::OpenChallenge { name, scenario } => self.open_challenge(name, scenario),
+            Message::OpenInterviewBoard(scenario) => self.open_interview_board(scenario),
             Message::Send(said) => self.tell(said),
             Message::PlayOrPause => self.play_or_pause(),
             Message::StepBack => self.step_back(),

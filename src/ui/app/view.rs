@@ -48,8 +48,8 @@ impl App {
                        { match (self.page, run) {
                            (Page::Gallery, _) => later!(gallery, Gallery {}),
                            (Page::Sizing, _) => self.sizing(),
-                           (Page::Interview, _) => later!(interview, InterviewPage { path: self.interview.clone(), files: self.files }),
                            (Page::OnCall, _) => later!(on_call, OnCallPage { path: self.on_call.clone(), send: self.send.clone() }),
+                           (Page::Interview, _) => self.interview(),
                            (Page::First, _) => later!(learn, FirstPage {}),
                            (Page::Learn, _) => later!(learn, LearnPage { path: self.learn.clone(), files: self.files }),
                            (Page::Challenges, _) => later!(board, ChallengeList {}),
@@ -63,6 +63,14 @@ impl App {
                        }
                    </div>
                }
+    }
+
+    fn interview(&self) -> Html {
+        let board = self.is_interviewed.then(|| self.running.clone());
+        later!(
+            interview,
+            InterviewPage { path: self.interview.clone(), files: self.files, board, send: self.send.clone() }
+        )
     }
 
     fn waiting(&self) -> Html {
@@ -127,6 +135,7 @@ impl App {
                     if let Some(name) = &self.challenge {
                         { later!(board, ChallengePanel { name: name.clone(), running: self.running.clone() }) }
                     }
+                    if self.is_interviewed { { self.interview() } }
                     <div id="board-side"></div>
                     <button class="breaker" aria-haspopup="dialog" onclick={self.send.reform(|_| Message::OpenPopup(Popup::Breaking, None))}>
                         { icon("inspect") }{ text!("break.title") }

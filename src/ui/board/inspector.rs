@@ -31,9 +31,9 @@ impl Editor {
         let Some(side) = side.filter(|_| props.is_open()) else { return Html::default() };
         let selected = self.selected.as_ref().and_then(|key| Some((key.as_str(), drawing.kind(key)?)));
         let Some((key, kind)) = selected else {
-            // Of an empty board nothing can be set. A challenge has its own traffic.
-            let has_settings =
-                !drawing.parts().is_empty() && !matches!(Route::current(), Route::Challenge(_));
+            // Of an empty board nothing can be set. Challenges and interviews have their own traffic.
+            let has_settings = !drawing.parts().is_empty()
+                && !matches!(Route::current(), Route::Challenge(_) | Route::Interview(_));
             let content = html! {
                 <>
                     if has_settings { { self.scenario(props) } }

@@ -111,6 +111,10 @@ impl Editor {
         };
         let onchange =
             act.reform(|event: Event| Act::Fetch(event.target_unchecked_into::<HtmlSelectElement>().value()));
+        // In an interview nothing hands the candidate a design.
+        if matches!(Route::current(), Route::Interview(_)) {
+            return html! { <div class="board-start"><p>{ text!("room.empty-board") }</p></div> };
+        }
         // A scenario takes the place of all designs.
         let is_alone = self.design.draft["clusters"].as_array().is_none_or(|clusters| clusters.len() == 1);
         let scenario =

@@ -1,32 +1,37 @@
-//! The interview: a page of its own, with its own state and its own messages.
+//! The interview on the page. What is asked and judged is [`interview`](crate::interview)'s; here it is shown.
 //!
-//! What is asked, decided and judged is [`interview`](crate::interview)'s; here it is shown. Runs are done by workers
-//! ([`pool`]). The address always holds the whole walk: reloading, Back and a copied link all reproduce it.
-//! [`page`] is the frame of a step, [`parts`] what is asked and decided, [`runs`] experiments and what came of them,
-//! [`card`] the scorecard.
+//! The [`lobby`] lists the questions and opens one. The [`room`] is an interview under way: a page of its own, or a panel beside
+//! the playground's board while the candidate draws. [`talk`], [`phases`] and [`verdict`] are what it shows, and [`kept`] is what
+//! the browser keeps of it. [`guided`] plays files and links of format version 1.
 
-mod card;
-mod chart;
-mod page;
-mod parts;
-mod pool;
-mod runs;
-mod state;
-mod words;
+mod guided;
+mod kept;
+mod lobby;
+mod phases;
+mod room;
+mod talk;
+mod verdict;
 
-use crate::ui::view::View;
+use super::app::Message;
+use super::running::Running;
+use super::shared::Shared;
+use super::view::View;
 use yew::prelude::*;
 
-/// All of it. `path` is what stands behind `#/interview/`, such as `count-video-views/clarify`; empty for the list of questions.
-#[derive(PartialEq)]
+/// All of it, as a page or beside the board.
+#[derive(Clone, PartialEq, Properties)]
 pub struct InterviewPage {
+    /// What stands behind `#/interview/`: a question's name, and more in a link. Empty for the list of questions.
     pub path: AttrValue,
     /// How many files were opened in this tab: one of them may be the question.
     pub files: u32,
+    /// What runs on the board, if the interview stands beside it.
+    pub board: Option<Shared<Running>>,
+    pub send: Callback<Message>,
 }
 
 impl View for InterviewPage {
     fn view(&self) -> Html {
-        html! { <state::Interview key={self.files} path={self.path.clone()} /> }
+        html! { <lobby::Lobby key={self.files} ..self.clone() /> }
     }
 }

@@ -24,7 +24,8 @@ use super::learn::hand_in_panel;
 use super::site;
 use super::view::draw;
 use crate::file_kind::{Kind, Opened, Other, recognise};
-use crate::interview::question::Question;
+use crate::interview::guided;
+use crate::interview::question::{Question, is_guided};
 use crate::scenario::{self, Scenario, document};
 use crate::session::link::ShareLink;
 use crate::texts::text;
@@ -145,11 +146,15 @@ async fn bring(file: &str, opened: Opened, send: &Callback<Message>) -> Result<M
         }
         Kind::Interview => {
             let kind = text!("open.an-interview");
-            let question = Question::parse(&text).map_err(|error| broken(kind, &error))?;
-            if !gallery::is_name(&question.name) {
-                return Err(broken(kind, &text!("open.no-name", name = question.name)));
+            let name = match is_guided(&text) {
+                true => guided::question::Question::parse(&text).map(|question| question.name),
+                false => Question::parse(&text).map(|question| question.name),
+            };
+            let name = name.map_err(|error| broken(kind, &error))?;
+            if !gallery::is_name(&name) {
+                return Err(broken(kind, &text!("open.no-name", name)));
             }
-            let name = free_name(INTERVIEWS, &question.name).await;
+            let name = free_name(INTERVIEWS, &name).await;
             // Its address is made of the name that stands in it.
             let mut tree = document::parse_tree(&text).unwrap_or_default();
             tree["name"] = name.as_str().into();

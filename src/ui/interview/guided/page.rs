@@ -1,9 +1,9 @@
 //! The frame of a step: where one is, what is fixed so far, what the interviewer says, and the way on.
 
-use super::state::{Entry, Interview, Message};
-use super::words::{paragraphs, rich};
-use crate::interview::scorecard::{phases, planned_until};
-use crate::interview::walk::{Place, Walk};
+use super::state::{Interview, Message};
+use super::words::paragraphs;
+use crate::interview::guided::scorecard::{phases, planned_until};
+use crate::interview::guided::walk::{Place, Walk};
 use crate::texts::text;
 use crate::ui::clipboard::ToCopy;
 use crate::ui::route;
@@ -11,17 +11,11 @@ use yew::prelude::*;
 
 impl Interview {
     pub fn page(&self) -> Html {
-        let content = match (&self.entries, &self.walk) {
-            (None, _) => html! { <p class="loading" role="status">{ "…" }</p> },
-            (Some(Err(why)), _) => html! { <p class="refusal" role="alert">{ why.clone() }</p> },
-            (Some(Ok(_)), Some(walk)) => return self.step_page(walk),
-            (Some(Ok(entries)), None) => list(entries),
-        };
-        html! {
-            <main class="gallery interview-list">
-                { self.failure() }
-                { content }
-            </main>
+        match &self.walk {
+            Some(walk) => self.step_page(walk),
+            None => {
+                html! { <main class="gallery interview-list">{ self.failure() }<a href="#/interview">{ text!("interview.all") }</a></main> }
+            }
         }
     }
 
@@ -58,7 +52,7 @@ impl Interview {
     /// All steps, the clock, and what is fixed so far.
     fn steps(&self, walk: &Walk) -> Html {
         let question = walk.question();
-        let step = |(number, step): (usize, &crate::interview::question::Step)| {
+        let step = |(number, step): (usize, &crate::interview::guided::question::Step)| {
             let is_new = number == 0 || question.steps[number - 1].phase != step.phase;
             let current = (number == self.step).then_some("step");
             html! {
@@ -139,25 +133,5 @@ impl Interview {
                 }
             </footer>
         }
-    }
-}
-
-fn list(entries: &[Entry]) -> Html {
-    let card = |entry: &Entry| {
-        html! {
-            <li class="card">
-                <h2><a href={format!("#/interview/{}", entry.name)}>{ entry.title.clone() }</a></h2>
-                <p class="question">{ rich(&entry.about) }</p>
-            </li>
-        }
-    };
-    html! {
-        <>
-            <div class="gallery-head">
-                <h1>{ text!("interview.title") }</h1>
-                { paragraphs(text!("interview.intro")) }
-            </div>
-            <ul class="cards">{ for entries.iter().map(card) }</ul>
-        </>
     }
 }

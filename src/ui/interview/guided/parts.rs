@@ -2,10 +2,10 @@
 
 use super::state::{Interview, Message};
 use super::words::{paragraphs, rich};
-use crate::interview::judge::is_near;
-use crate::interview::question::{Choice, Decision, Estimate, Inquiry, Part};
-use crate::interview::scorecard::working;
-use crate::interview::walk::Walk;
+use crate::interview::guided::judge::is_near;
+use crate::interview::guided::question::{Choice, Decision, Estimate, Inquiry, Part};
+use crate::interview::guided::scorecard::working;
+use crate::interview::guided::walk::Walk;
 use crate::quantity::typed::{Field, Typed};
 use crate::texts::text;
 use crate::ui::icon::icon;
@@ -113,7 +113,7 @@ impl Interview {
 
 /// All of them, with those that nobody asked for.
 fn requirements(walk: &Walk) -> Html {
-    let row = |one: &crate::interview::question::Requirement| {
+    let row = |one: &crate::interview::guided::question::Requirement| {
         let was_asked = walk.is_fixed(&one.name);
         let bound = match (&one.at_most, &one.at_least) {
             (Some(_), _) => text!("interview.at-most"),

@@ -1,35 +1,30 @@
 //! What the page knows of a walk, and everything that can happen to it.
 
+use super::Guided;
 use super::pool::{Job, Pool};
-use crate::interview::answers::Answers;
-use crate::interview::evidence::Evidence;
-use crate::interview::question::{Part, Question};
-use crate::interview::scorecard::Runs;
-use crate::interview::walk::{Place, Walk};
+use crate::interview::guided::answers::Answers;
+use crate::interview::guided::evidence::Evidence;
+use crate::interview::guided::question::{Part, Question};
+use crate::interview::guided::scorecard::Runs;
+use crate::interview::guided::walk::{Place, Walk};
 use crate::scenario::Scenario;
-use crate::scenario::document::{parse_tree, read};
 use crate::session::link::ShareLink;
 use crate::session::protocol::FromWorker;
 use crate::texts::text;
-use crate::ui::gallery::{is_name, set_title};
+use crate::ui::gallery::set_title;
 use crate::ui::route::Route;
-use crate::ui::{clipboard, route, site};
+use crate::ui::{clipboard, route};
 use gloo::timers::callback::Interval;
-use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-const FOLDER: &str = "static/interviews";
 /// The address is brought up to date so often while only time passes.
 const REMEMBER_EVERY_S: u32 = 15;
 
 /// Everything that can happen here.
 pub enum Message {
-    /// Texts and the list of questions are there.
-    Listed(Result<Vec<Entry>, String>),
-    Loaded(String, Result<String, String>),
     Ask(String),
     /// A decision, and the option taken.
     Choose(String, String),
@@ -52,20 +47,6 @@ pub enum Message {
     Print,
 }
 
-/// A question of the list.
-#[derive(Clone, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Entry {
-    pub name: String,
-    pub title: String,
-    pub about: String,
-}
-
-#[derive(Properties, PartialEq)]
-pub struct Props {
-    pub path: AttrValue,
-}
-
 /// A run of the design as it stands.
 pub struct Plan {
     scenario: Scenario,
@@ -74,7 +55,6 @@ pub struct Plan {
 
 pub struct Interview {
     pub send: Callback<Message>,
-    pub entries: Option<Result<Vec<Entry>, String>>,
     pub walk: Option<Walk>,
     pub step: usize,
     /// Of the design as it stands.
@@ -95,16 +75,14 @@ pub struct Interview {
 
 impl Component for Interview {
     type Message = Message;
-    type Properties = Props;
+    type Properties = Guided;
 
     fn create(context: &Context<Self>) -> Self {
         let send = context.link().callback(|message| message);
-        let listed = send.clone();
-        yew::platform::spawn_local(async move { listed.emit(Message::Listed(list().await)) });
-        Interview {
+        let mut interview = Interview {
             pool: Pool::new(send.clone()),
             send,
-            entries: None,
+
             walk: None,
             step: 0,
             runs: Runs::new(),
@@ -116,22 +94,19 @@ impl Component for Interview {
             has_moved: false,
             ticking: None,
             last_tick_ms: 0.0,
-        }
+        };
+        interview.go(context.props());
+        interview
     }
 
-    fn changed(&mut self, context: &Context<Self>, _: &Props) -> bool {
-        self.go(&context.props().path);
+    fn changed(&mut self, context: &Context<Self>, _: &Guided) -> bool {
+        self.go(context.props());
         true
     }
 
-    fn update(&mut self, context: &Context<Self>, message: Message) -> bool {
+    fn update(&mut self, _: &Context<Self>, message: Message) -> bool {
         self.copied = None;
         match message {
-            Message::Listed(entries) => {
-                self.entries = Some(entries);
-                self.go(&context.props().path);
-            }
-            Message::Loaded(name, text) => self.loaded(&name, text, &context.props().path),
             Message::Ask(inquiry) => self.change(|walk| walk.ask(&inquiry)),
             Message::Choose(decision, option) => {
                 self.change(|walk| walk.choose(&decision, &option));
@@ -186,65 +161,23 @@ impl Component for Interview {
     }
 }
 
-/// The questions of the site.
-async fn list() -> Result<Vec<Entry>, String> {
-    let name = format!("{FOLDER}/index.json");
-    let text = site::read(&name).await?;
-    let tree = parse_tree(&text).map_err(|error| text!("interview.unreadable", name, error))?;
-    read(&tree).map_err(|error| text!("interview.unreadable", name, error))
-}
-
 impl Interview {
-    /// Goes where the address says: `question/step/answers`, each of which may be missing.
-    fn go(&mut self, path: &str) {
-        if self.entries.is_none() {
-            return;
-        }
+    /// Goes where the address says.
+    fn go(&mut self, Guided { text, path }: &Guided) {
         self.failure = None;
-        let (name, rest) = path.split_once('/').unwrap_or((path, ""));
-        let (step, answers) = rest.split_once('/').unwrap_or((rest, ""));
-        if name.is_empty() {
-            self.leave();
-            set_title(text!("interview.title"));
-            return;
+        let mut parts = path.splitn(3, '/').skip(1);
+        let (step, link) = (parts.next().unwrap_or_default(), parts.next().unwrap_or_default());
+        // Back and forth within a walk: what was answered meanwhile stays.
+        if self.walk.is_some() && (link.is_empty() || route::is_kept()) {
+            return self.go_to(step);
         }
-        if !is_name(name) {
-            self.failure = Some(text!("interview.no-such", name));
-            return;
-        }
-        match &self.walk {
-            // Back and forth within a walk: what was answered meanwhile stays.
-            Some(walk) if walk.question().name == name && (answers.is_empty() || route::is_kept()) => {
-                self.go_to(step);
-            }
-            _ => {
-                self.leave();
-                let (send, name) = (self.send.clone(), name.to_string());
-                yew::platform::spawn_local(async move {
-                    let text = site::read(&format!("{FOLDER}/{name}.json")).await;
-                    send.emit(Message::Loaded(name, text));
-                });
-            }
-        }
-    }
-
-    fn leave(&mut self) {
         self.walk = None;
         self.ticking = None;
         self.runs.clear();
         self.plans.clear();
         self.failed.clear();
         self.pool.forget();
-    }
-
-    fn loaded(&mut self, name: &str, text: Result<String, String>, path: &str) {
-        let mut parts = path.splitn(3, '/');
-        if parts.next() != Some(name) {
-            // Somebody went elsewhere meanwhile.
-            return;
-        }
-        let (step, link) = (parts.next().unwrap_or_default(), parts.next().unwrap_or_default());
-        match text.and_then(|text| opened(&text, link)) {
+        match opened(text, link) {
             Ok(walk) => {
                 self.walk = Some(walk);
                 self.tick_if_timed();

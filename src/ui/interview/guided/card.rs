@@ -2,10 +2,10 @@
 
 use super::state::{Interview, Message};
 use super::words::rich;
-use crate::interview::judge::Judged;
-use crate::interview::question::Experiment;
-use crate::interview::scorecard::{Reviewed, Scorecard, Scored};
-use crate::interview::walk::Walk;
+use crate::interview::guided::judge::Judged;
+use crate::interview::guided::question::Experiment;
+use crate::interview::guided::scorecard::{Reviewed, Scorecard, Scored};
+use crate::interview::guided::walk::Walk;
 use crate::texts::text;
 use crate::ui::icon::icon;
 use crate::ui::route;

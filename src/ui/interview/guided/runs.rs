@@ -3,11 +3,11 @@
 use super::chart::{bar, lines};
 use super::state::{Interview, Message};
 use super::words::{paragraphs, rich};
-use crate::interview::evidence::Evidence;
-use crate::interview::judge::{Judged, judge};
-use crate::interview::question::{Comparison, Expected, Experiment, Figure, Prediction};
-use crate::interview::scorecard::shown;
-use crate::interview::walk::Walk;
+use crate::interview::guided::evidence::Evidence;
+use crate::interview::guided::judge::{Judged, judge};
+use crate::interview::guided::question::{Comparison, Expected, Experiment, Figure, Prediction};
+use crate::interview::guided::scorecard::shown;
+use crate::interview::guided::walk::Walk;
 use crate::quantity::typed::Field;
 use crate::report::expression::Expression;
 use crate::texts::text;

@@ -1,6 +1,6 @@
 //! Small drawings beside figures: how long a bar is, and how something went over time.
 
-use crate::interview::evidence::Evidence;
+use crate::interview::guided::evidence::Evidence;
 use crate::quantity::Unit;
 use crate::texts::text;
 use yew::prelude::*;

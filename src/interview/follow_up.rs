@@ -1,0 +1,150 @@
+//! What the interviewer asks about a design: the faults that break it, or, where none were found, those that came closest.
+//!
+//! The candidate cannot tell which of the two it is. Question and answer are read off one run.
+
+use super::exam::Exam;
+use super::facts::{answered, number};
+use super::grade::{Grade, Point};
+use super::work::{Results, Work};
+use crate::quantity::Unit;
+use crate::scenario::Scenario;
+use crate::scenario::promise::Promise;
+use crate::search::descent::fingerprint;
+use crate::search::stage::Stage;
+use crate::search::words::steps;
+use crate::texts::text;
+use serde_json::Value;
+
+const FOLLOW_UPS_MAX: usize = 3;
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct FollowUp {
+    /// A hash of the faults and the promise. A prediction counts only for the question that it answered.
+    pub key: String,
+    pub says: String,
+    pub probes: Vec<Probe>,
+    pub address: Option<String>,
+}
+
+/// One thing to predict, by choosing a range.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Probe {
+    pub ask: String,
+    /// Each option, with the highest figure that it stands for.
+    pub options: Vec<(&'static str, f64)>,
+    found: f64,
+    /// The figure in a sentence.
+    said: String,
+}
+
+/// The follow-ups to a design, those that break it first.
+pub fn follow_ups(exam: &Exam, results: &Results) -> Result<Vec<FollowUp>, Work> {
+    let searches = exam.all().iter().filter_map(|one| one.search.as_ref());
+    let (broken, held): (Vec<_>, Vec<_>) = searches.partition(|(_, finding)| finding.broken.is_some());
+    let mut all: Vec<FollowUp> = Vec::new();
+    for (quest, finding) in broken.into_iter().chain(held).take(FOLLOW_UPS_MAX) {
+        let faults = finding
+            .broken
+            .as_ref()
+            .map(|broken| &broken.faults)
+            .or(finding.closest.as_ref().map(|closest| &closest.faults));
+        let (Some(faults), Ok(stage)) = (faults, Stage::new(quest)) else { continue };
+        let scenario = Scenario { faults: faults.clone(), ..stage.scenario.clone() };
+        let report = results.report(&scenario)?;
+        let rate = Unit::Count.written(scenario.workload.rate_per_s);
+        let says = if faults.is_empty() {
+            text!("follow-up.calm", rate)
+        } else {
+            text!("follow-up.faults", rate, steps = steps(&stage, faults))
+        };
+        let probes =
+            promised(quest.promise, report).into_iter().chain([failing(&scenario, report)]).collect();
+        let key = format!("{:016x}", fingerprint(&(faults, quest.promise.name())));
+        if all.iter().all(|other| other.key != key) {
+            all.push(FollowUp { key, says, probes, address: report["address"].as_str().map(String::from) });
+        }
+    }
+    Ok(all)
+}
+
+fn failing(scenario: &Scenario, report: &Value) -> Probe {
+    let found = 1.0 - answered(&report["clusters"][0]);
+    Probe {
+        ask: text!("follow-up.failing", time = Unit::Ms.written(scenario.duration_ms)),
+        options: vec![
+            (text!("follow-up.few"), 0.01),
+            (text!("follow-up.some"), 0.2),
+            (text!("follow-up.many"), f64::INFINITY),
+        ],
+        found,
+        said: text!("follow-up.failed", share = Unit::Share.written(found)),
+    }
+}
+
+/// The question about the promise itself. It does not name the promise's limit, which may never have been asked for.
+fn promised(promise: Promise, report: &Value) -> Option<Probe> {
+    let found = number(&report["checks"][0]["found"]);
+    let count = Unit::Count.written(found);
+    let whether = |ask: &str, said: String| Probe {
+        ask: ask.to_string(),
+        options: vec![(text!("follow-up.no"), 0.0), (text!("follow-up.yes"), f64::INFINITY)],
+        found,
+        said: text!("follow-up.in-run", said),
+    };
+    let how_long = |ask: &str, said: String| Probe {
+        options: vec![
+            (text!("follow-up.short"), 100.0),
+            (text!("follow-up.middling"), 3_000.0),
+            (text!("follow-up.long"), f64::INFINITY),
+        ],
+        ..whether(ask, said)
+    };
+    let time = Unit::Ms.written(found);
+    Some(match promise {
+        Promise::Answered { .. } => return None,
+        Promise::NoAcknowledgedWriteLost => {
+            whether(text!("follow-up.lost"), text!("promise.found.lost", count))
+        }
+        Promise::Linearizable => whether(text!("follow-up.order"), text!("promise.found.no-order", count)),
+        Promise::EveryViewCountedOnce => {
+            whether(text!("follow-up.counted"), text!("promise.found.miscounted", count))
+        }
+        Promise::OnePrimary => whether(text!("follow-up.primaries"), text!("promise.found.late", count)),
+        Promise::StoresAgree => whether(text!("follow-up.agree"), text!("promise.found.diverged", count)),
+        Promise::NeverOlderThan { .. } => how_long(text!("follow-up.age"), text!("promise.found.age", time)),
+        Promise::P99Below { .. } => how_long(text!("follow-up.p99"), text!("promise.found.p99", time)),
+        Promise::BackWithin { .. } => how_long(text!("follow-up.back"), text!("promise.found.back", time)),
+    })
+}
+
+impl Probe {
+    /// The option that the run bears out.
+    pub fn right(&self) -> usize {
+        self.option_of(self.found)
+    }
+
+    fn option_of(&self, figure: f64) -> usize {
+        self.options.iter().position(|(_, most)| figure <= *most).unwrap_or(0)
+    }
+}
+
+impl FollowUp {
+    /// Holds predictions against the run. An option is defensible if half or twice the figure would lie in it.
+    pub fn judged(&self, predicted: Option<&Vec<u8>>) -> Vec<Point> {
+        let point = |(place, probe): (usize, &Probe)| {
+            let given =
+                predicted.and_then(|predicted| predicted.get(place)).map(|option| usize::from(*option));
+            let is_near =
+                [0.5, 2.0].iter().any(|factor| given == Some(probe.option_of(probe.found * factor)));
+            let grade = Grade::of(given == Some(probe.right()), is_near);
+            let said = match given.and_then(|option| probe.options.get(option)) {
+                Some((given, _)) => {
+                    text!("follow-up.judged", given, said = probe.said, is_near = grade == Grade::Defensible)
+                }
+                None => text!("follow-up.not-predicted", said = probe.said),
+            };
+            Point { grade, title: probe.ask.clone(), said, address: self.address.clone() }
+        };
+        self.probes.iter().enumerate().map(point).collect()
+    }
+}
