@@ -1,7 +1,7 @@
 //! An incident as a data file: `static/incidents/<name>.json`. `docs/on-call.md` says how to write one.
 
-use crate::challenge::attempt::merged;
 use crate::challenge::file::Checker;
+use crate::challenge::rules::merged;
 use crate::scenario::document::{parse_tree, read};
 use crate::scenario::fault_model::{FaultModel, Kind};
 use crate::scenario::parse::{from_tree, read_file};
