@@ -29,7 +29,7 @@ pub enum Broken {
     Failover { writes: u64 },
     /// Two updates built upon the same value, and one of them is in nothing that is left; so many in all.
     LostUpdate { updates: u64 },
-    /// Neither a cache that writes behind has an acknowledged write, nor its store; so many of them in all.
+    /// No cache, log or store has an acknowledged write any more; so many of them in all.
     Gone { writes: u64 },
 }
 

@@ -71,7 +71,7 @@ impl ClusterRun {
         if count > gone.told {
             let lost = count - gone.told;
             self.watcher.incidents.count(Incident::LostWrites);
-            self.watcher.tell(now, Notable::Gone { lost });
+            self.watcher.tell(now, Notable::Gone { lost, is_of_ring: false });
             if let Some(violation) = self.evidence(&gone, lost) {
                 self.watcher.tell(now, Notable::Violated(violation));
             }

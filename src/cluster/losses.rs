@@ -5,6 +5,7 @@ use super::message::Image;
 use super::role::Role;
 use super::run::ClusterRun;
 use super::watcher::Notable;
+use crate::check::violation::{Broken, Violation};
 use crate::engine::{NodeId, SimDuration, SimTime, World};
 use crate::ring::row::Row;
 use crate::workload::operation::KeyId;
@@ -97,7 +98,7 @@ impl ClusterRun {
     /// Counts acknowledged writes of a ring of which no replica has the version or
     /// a later one, in memory or, where the node is down, on disk.
     pub(super) fn audit_ring(&mut self) {
-        let mut lost = 0;
+        let (mut lost, mut example) = (0, None);
         let acknowledged = self.watcher.recorder.acknowledged();
         let blueprint = &self.watcher.blueprint;
         let rings: Vec<Vec<NodeId>> =
@@ -121,9 +122,27 @@ impl ClusterRun {
             let is_gone = survivor.version == 0 && acknowledged.is_deleted(key);
             if newest.is_newer_than(&survivor) && !is_gone {
                 lost += acknowledged.newer_than(key, &survivor).count() as u64;
+                example = acknowledged
+                    .find(key, |content| content.value == newest.value)
+                    .map(|write| (key, write))
+                    .or(example);
             }
         }
-        self.losses.found = self.losses.found.max(lost);
+        let (now, writes) = (self.world.now(), lost.saturating_sub(self.losses.found));
+        if writes > 0 {
+            self.losses.found = lost;
+            self.watcher.tell(now, Notable::Gone { lost: writes, is_of_ring: true });
+            if let Some((key, write)) = example {
+                self.watcher.tell(
+                    now,
+                    Notable::Violated(Violation {
+                        broken: Broken::Gone { writes },
+                        key,
+                        witnesses: vec![write],
+                    }),
+                );
+            }
+        }
     }
 
     /// Writes that were sent after a promotion and acknowledged by an earlier primary. An answer that was only slow is not among them.

@@ -100,8 +100,9 @@ pub enum Notable {
         node: NodeId,
         by: NodeId,
     },
-    /// So many more acknowledged writes of a cache that writes behind are neither there nor in its store.
+    /// So many more acknowledged writes of a cache that writes behind are neither there nor in its store; or no node of a ring has them.
     Gone {
+        is_of_ring: bool,
         lost: u64,
     },
     /// Something promised was broken, and these operations show it.

@@ -87,7 +87,10 @@ impl Verdict {
             }
             let by_weight = [&self.reacting, &self.defending, &self.time, &self.asking, &self.estimating];
             if let Some(skill) = by_weight.iter().find(|skill| skill.grade == Some(grade)) {
-                return format!("{}: {}", skill.title, skill.said);
+                let worst = skill.points.iter().find(|point| point.grade == grade);
+                let example =
+                    worst.map_or(String::new(), |point| format!(" “{}” {}", point.title, point.said));
+                return format!("{}: {}{example}", skill.title, skill.said);
             }
         }
         text!("verdict.nothing").to_string()

@@ -8,7 +8,7 @@
 use super::cause::Cause;
 use super::monitoring::{Look, Monitoring};
 use super::night::Night;
-use super::signal::{Dashboard, Metric};
+use super::signal::{Dashboard, Signal};
 use crate::scenario::ScenarioError;
 use crate::texts::text;
 use serde::{Deserialize, Serialize};
@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 const HARD_SIGNALS_MAX: usize = 3;
 const MEDIUM_SIGNALS_MAX: usize = 7;
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Difficulty {
     /// Signals that are offered.
     pub signals: usize,
@@ -26,11 +26,11 @@ pub struct Difficulty {
 }
 
 /// A wrong answer that was run.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Neighbour {
     pub cause: Cause,
-    /// Signals that would have looked different, each with the look that shows it; none for what users see.
-    pub telling: Vec<(Option<Look>, Metric)>,
+    /// Signals that would have looked different, as they would have looked, each with the look that shows it; none for what users see.
+    pub telling: Vec<(Option<Look>, Signal)>,
 }
 
 impl Difficulty {
@@ -76,11 +76,11 @@ impl Difficulty {
 }
 
 /// The signals that differ between two runs of one design.
-pub fn telling(real: &Monitoring, other: &Monitoring) -> Vec<(Option<Look>, Metric)> {
+pub fn telling(real: &Monitoring, other: &Monitoring) -> Vec<(Option<Look>, Signal)> {
     let pairs = dashboards(real).zip(dashboards(other)).flat_map(|((look, real), (_, other))| {
         let differing =
             real.signals.iter().zip(&other.signals).filter(|(real, other)| real.differs_from(other));
-        differing.map(move |(signal, _)| (look, signal.metric))
+        differing.map(move |(_, other)| (look, other.clone()))
     });
     pairs.collect()
 }

@@ -134,7 +134,8 @@ impl Monitoring {
         if let Some(differing) = run.diverged_rows() {
             // A write on its way from one store to the other is there at the next reading.
             let lasting = differing.min(std::mem::replace(differing_before, differing));
-            audit(Metric::RowsDiffer, lasting, text!("on_call.complaint.not_there"));
+            audit(Metric::RowsDiffer, lasting, text!("on_call.complaint.differ"));
+            self.complain(run, lasting > 0, text!("on_call.complaint.differ"));
         }
     }
 }
@@ -175,7 +176,7 @@ fn read_machine(
     readings.extend(readings_of_role(run, node, &mut counters.retries));
     let answers = !body.is_down() && !body.is_paused();
     for (metric, reading) in readings {
-        dashboard.read(metric, answers.then_some(reading));
+        dashboard.read(metric, (answers && !reading.is_nan()).then_some(reading));
     }
     if answers {
         let pings = listed(run, unreached).map(|machines| text!("on_call.log.no_ping", machines));
@@ -197,7 +198,8 @@ fn readings_of_role(run: &ClusterRun, node: NodeId, retries: &mut u64) -> Vec<(M
     match run.world().process(node) {
         Role::MySql(server) => vec![
             (Metric::Transactions, server.executed().sequence as f64),
-            (Metric::Lag, run.lag_of(node).unwrap_or(0.0)),
+            // Without its primary, a replica cannot know how far it is behind.
+            (Metric::Lag, run.lag_of(node).unwrap_or(if server.is_primary() { 0.0 } else { f64::NAN })),
             (Metric::GivenUp, server.errant() as f64),
         ],
         Role::Ring(ring) => {

@@ -12,12 +12,14 @@ use crate::engine::SimDuration;
 use crate::engine::random::mix;
 use crate::report::questions;
 use crate::scenario::fault::Selector;
+use crate::scenario::promise::Promise;
 use crate::scenario::{Scenario, ScenarioError};
 use crate::search::{self, Break, Quest, QuestError, Standing};
 use crate::session::Session;
-use crate::session::frame::{Evidence, Line};
+use crate::session::frame::{Evidence, Line, Severity};
 use crate::session::layout::layout;
 use crate::session::question::{Answer, Sight};
+use crate::texts::text;
 use thiserror::Error;
 
 /// Schedules that one search may try.
@@ -93,7 +95,15 @@ impl Night {
         // The place of a mend in the list says nothing of it.
         mends.rotate_left((mix(seed.into()) % incident.mends.len() as u64) as usize);
         let mark = found.evidence.map(|evidence| Sight::Mark { cluster: 0, at_ns: evidence.at_ns });
-        let sight = mark.or_else(|| first_failures(&session));
+        // Failed requests are no evidence of wrong data.
+        let is_about_answers = matches!(
+            incident.promise,
+            Promise::Answered { .. } | Promise::BackWithin { .. } | Promise::P99Below { .. }
+        );
+        let sight = mark.or_else(|| first_failures(&session).filter(|_| is_about_answers));
+        let mut account: Vec<Moment> = session.narration().map(moment).collect();
+        let (at_ms, text) = (session.end().0 / 1_000_000, text!("on_call.in_the_end", harm = found.harm));
+        account.push(Moment { at_ms, severity: Severity::Violation, text });
         let case = Case {
             title: incident.title.clone(),
             brief: incident.brief.clone(),
@@ -104,7 +114,7 @@ impl Night {
             monitoring,
             hidden,
             mends,
-            account: session.narration().map(moment).collect(),
+            account,
             evidence: sight.and_then(|sight| questions::look(&session, &sight).ok()),
             broken_at_ns: SimDuration::from_ms_f64(found.at_ms).0,
             address: found.address,

@@ -6,9 +6,10 @@ use super::case::Case;
 use super::cause::{Cause, Hidden};
 use super::harm::{Damage, Harm};
 use super::monitoring::Look;
+use serde::{Deserialize, Serialize};
 
 /// Something that takes the player time.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Deed {
     Look(Look),
     /// A try of a mend, by its place in [`Case::mends`].
@@ -16,11 +17,11 @@ pub enum Deed {
 }
 
 /// The player's deeds, in order, each once.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Shift(Vec<Deed>);
 
 /// A judged diagnosis.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Verdict {
     /// For each hidden fault, the answer that was taken to mean it.
     pub causes: Vec<Judged>,
@@ -28,7 +29,7 @@ pub struct Verdict {
     pub is_harm_right: bool,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Judged {
     pub said: Cause,
     pub is_place_right: bool,

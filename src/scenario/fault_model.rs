@@ -187,6 +187,7 @@ impl FaultModel {
             kinds = kinds.join(", "),
             at_a_time = self.at_a_time.min(self.in_all),
             in_all = self.in_all,
+            least = self.shortest_ms / 1e3,
             seconds = self.longest_ms / 1e3
         )];
         said.extend(self.zones.then(|| text!("model.zones").to_string()));

@@ -35,7 +35,7 @@ impl Promise {
         Promise::Linearizable,
         Promise::NeverOlderThan { ms: 1_000.0 },
         Promise::EveryViewCountedOnce,
-        Promise::Answered { percent: 99.0 },
+        Promise::Answered { percent: 95.0 },
         Promise::P99Below { ms: 100.0 },
         Promise::BackWithin { ms: 10_000.0 },
         Promise::OnePrimary,

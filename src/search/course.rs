@@ -47,6 +47,7 @@ pub struct Search {
     undecided: u32,
     shrink_runs: u32,
     simulated_ms: f64,
+    first_harm: Option<String>,
 }
 
 impl Search {
@@ -68,6 +69,7 @@ impl Search {
             undecided: 0,
             shrink_runs: 0,
             simulated_ms: 0.0,
+            first_harm: None,
         };
         search.begin_round(vec![calm]);
         Ok(search)
@@ -150,6 +152,7 @@ impl Search {
             promise: self.stage.promise,
             fault_model: self.stage.model.clone(),
             seed: self.quest.seed,
+            first_harm: self.first_harm.clone(),
             doubt: doubt(&self.stage).filter(|_| !self.has_found()),
             run_ms: self.stage.scenario.duration_ms,
             schedules: self.schedules,
@@ -192,6 +195,7 @@ impl Search {
             self.phase = Phase::Looking;
             return self.plan.survived(&self.stage, faults, tried);
         }
+        self.first_harm = Some(tried.standing.said);
         let planned = self.round.drain(..).filter_map(|slot| match slot.job {
             Job::Try { faults, .. } => Some(faults),
             _ => None,

@@ -45,6 +45,8 @@ pub struct Finding {
     /// The simulated time of all runs, each from its first fault.
     pub simulated_ms: f64,
     pub broken: Option<Break>,
+    /// What the first breaking schedule did, before it was made smaller.
+    pub first_harm: Option<String>,
     /// The schedule that came closest, if none broke the promise.
     pub closest: Option<Closest>,
     /// A simplification of the simulator that may be why the promise held.
@@ -124,7 +126,11 @@ impl Finding {
                 .iter()
                 .fold(text!("search.no-proof").to_string(), |said, doubt| format!("{said} {doubt}")),
             Some(broken) if broken.faults.is_empty() => text!("search.calm").to_string(),
-            Some(broken) if broken.is_smallest => text!("search.smallest", schedules = self.schedules),
+            Some(broken) if broken.is_smallest => text!(
+                "search.smallest",
+                schedules = self.schedules,
+                harm = self.first_harm.as_ref().unwrap_or(&broken.harm)
+            ),
             Some(_) => text!("search.not-smallest", schedules = self.schedules),
         }
     }

@@ -120,5 +120,5 @@ pub fn likely_promise(scenario: &Scenario, cluster: usize) -> Promise {
     let design = Design::of(&scenario.clusters[cluster]);
     let mut promises = checks.promised().chain(others.into_iter().flatten());
     let fitting = promises.find(|promise| misfit(*promise, &design, &scenario.workload).is_none());
-    fitting.unwrap_or(Promise::Answered { percent: 99.0 })
+    fitting.unwrap_or(Promise::Answered { percent: 95.0 })
 }

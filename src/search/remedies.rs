@@ -6,18 +6,21 @@
 use super::finding::{address, shortened};
 use super::rig::finished;
 use super::stage::Stage;
+use super::words::steps;
 use super::{Alone, Quest, Schedule};
+use crate::engine::NodeId;
 use crate::quantity::Unit;
 use crate::report::promises::{Standing, answered_percent};
 use crate::scenario::Scenario;
-use crate::scenario::design::draw;
+use crate::scenario::design::{Content, Wire, draw};
 use crate::scenario::document::{parse_tree, read};
 use crate::scenario::parse::from_tree;
+use crate::scenario::promise::Promise;
 use crate::session::measured::measure;
 use crate::sweep::path::tree_of;
 use crate::texts::text;
 use serde::{Deserialize, Serialize};
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 /// Schedules that a change meets after it has held against the one that was found.
 pub const FURTHER_SCHEDULES: u32 = 16;
@@ -38,13 +41,17 @@ struct Choice {
 /// A design with one choice made otherwise.
 pub struct Remedy {
     pub label: String,
-    scenario: Scenario,
+    /// The change in the words of a scenario file.
+    change: String,
+    pub scenario: Scenario,
 }
 
 /// What a remedy does, and what it costs.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Weighed {
     pub label: String,
+    /// The settings that differ.
+    pub change: String,
     /// Whether the promise holds against the schedule that was found.
     pub holds: bool,
     /// Whether it also holds against a short search.
@@ -69,28 +76,85 @@ pub fn remedies(stage: &Stage, faults: &Schedule) -> Vec<Remedy> {
     draw(&mut scenario);
     let tree = tree_of(&scenario);
     let parts = tree["clusters"][0]["design"]["parts"].as_object().cloned().unwrap_or_default();
-    let mut all = vec![Remedy { label: text!("search.remedy.none").to_string(), scenario }];
+    let mut all =
+        vec![Remedy { label: text!("search.remedy.none").to_string(), change: String::new(), scenario }];
+    all.extend(balanced(stage, &tree));
     for choice in choices.iter().filter(|choice| choice.helps.iter().any(|name| name == stage.promise.name()))
     {
         let of_kind: Vec<_> =
             parts.iter().filter_map(|(key, part)| Some((key, part.get(&choice.part)?))).collect();
-        for (key, old) in &of_kind {
-            let mut changed = tree.clone();
+        for (key, old) in of_kind.iter().filter(|(key, _)| can_matter(stage, faults, key)) {
+            let (mut changed, mut settings) = (tree.clone(), Vec::new());
             for (path, value) in &choice.set {
                 let part = &mut changed["clusters"][0]["design"]["parts"][key][&choice.part];
                 let field = path.split('/').fold(part, |section, name| &mut section[name]);
-                *field = worked_out(value, field, old);
+                let new = worked_out(value, field, old);
+                if new != *field {
+                    settings.push(format!("{} = {new}", path.replace('/', ".")));
+                    *field = new;
+                }
             }
             if let Ok(scenario) = from_tree(&changed, None)
                 && all.iter().all(|other| other.scenario != scenario)
             {
                 let label =
                     if of_kind.len() > 1 { format!("{key}: {}", choice.label) } else { choice.label.clone() };
-                all.push(Remedy { label, scenario });
+                all.push(Remedy { label, change: settings.join(", "), scenario });
             }
         }
     }
     all
+}
+
+fn is_about_answers(promise: Promise) -> bool {
+    matches!(promise, Promise::Answered { .. } | Promise::BackWithin { .. })
+}
+
+/// Requests that fail because of one part are not helped by a change behind it.
+fn can_matter(stage: &Stage, faults: &Schedule, key: &str) -> bool {
+    let hit = faults.iter().flat_map(|one| stage.directory.acts_on(&one.fault));
+    let mut parts: Vec<usize> = hit.map(|node| usize::from(stage.part(NodeId(node)))).collect();
+    parts.extend(parts.clone().into_iter().flat_map(|part| stage.design.callers_of(part)));
+    let is_cache = |part: &usize| matches!(stage.design.parts[*part].content, Content::Cache(_));
+    // Without its cache a store has more to do, and so have all parts under more load.
+    !is_about_answers(stage.promise)
+        || stage.design.kind != "design"
+        || parts.is_empty()
+        || parts.iter().any(|part| is_cache(part) || stage.design.parts[*part].key == key)
+}
+
+/// The one remedy that is a new part: a load balancer before a service that users call themselves.
+fn balanced(stage: &Stage, tree: &Value) -> Option<Remedy> {
+    let parts = &stage.design.parts;
+    let is_direct = |wire: &&Wire| {
+        matches!(
+            (&parts[wire.from].content, &parts[wire.to].content),
+            (Content::Users(_), Content::Service(_))
+        )
+    };
+    let wire = stage.design.wires.iter().find(is_direct).filter(|_| is_about_answers(stage.promise))?;
+    let (users, service, balancer) = (&parts[wire.from].key, &parts[wire.to].key, "balancer");
+    let mut changed = tree.clone();
+    let design =
+        Some(&mut changed["clusters"][0]["design"]).filter(|design| design["parts"][balancer].is_null())?;
+    design["parts"][balancer] = json!({"load_balancer": {"health_check": {"interval_ms": 200, "fall": 2}}});
+    let nodes = &mut design["parts"][service]["service"]["nodes"];
+    *nodes = nodes.as_u64().max(Some(2)).into();
+    let wires = design["wires"].as_array_mut()?;
+    *wires.iter_mut().find(|wire| **wire == json!([users, service]))? = json!([users, balancer]);
+    wires.push(json!([balancer, service]));
+    // The board finds new places for all parts.
+    design
+        .as_object_mut()?
+        .get_mut("board")
+        .and_then(Value::as_object_mut)
+        .map(|board| board.remove("places"));
+    let change = format!("{users} → {} → {service}", design["parts"][balancer]);
+    Some(Remedy {
+        label: text!("search.remedy.balancer").to_string(),
+        change,
+        scenario: from_tree(&changed, None).ok()?,
+    })
 }
 
 /// A value of the file for one field. `+1` is one more, `>=2` at least two, `majority` and `all` count a ring's copies,
@@ -111,7 +175,7 @@ fn worked_out(value: &Value, field: &Value, part: &Value) -> Value {
 
 pub(super) fn weigh(quest: &Quest, stage: &Stage, faults: &Schedule, number: usize) -> Weighed {
     const VALID: &str = "remedies are valid scenarios";
-    let Remedy { label, mut scenario } = remedies(stage, faults).swap_remove(number);
+    let Remedy { label, change, mut scenario } = remedies(stage, faults).swap_remove(number);
     let session = finished(scenario.clone(), 0).expect(VALID);
     let standing = Standing::of(stage.promise, &session.clusters()[0], session.script());
     let calm = measure(Scenario { faults: Vec::new(), ..scenario.clone() }, scenario.seed, 0).expect(VALID);
@@ -121,22 +185,28 @@ pub(super) fn weigh(quest: &Quest, stage: &Stage, faults: &Schedule, number: usi
         cluster: 0,
         schedules: FURTHER_SCHEDULES,
         is_guided: true,
+        shrinks: false,
         ..quest.clone()
     };
-    let holds_further = holds
-        && Alone::new(further).is_ok_and(|mut alone| {
+    let (holds_further, verdict) = match holds.then(|| Alone::new(further)) {
+        None => (false, text!("search.remedy.breaks", harm = standing.said)),
+        Some(Err(error)) => (false, error.to_string()),
+        Some(Ok(mut alone)) => {
             while !alone.search.has_found() && alone.step() {}
-            !alone.search.has_found()
-        });
-    let verdict = match (holds, holds_further) {
-        (false, _) => text!("search.remedy.breaks", harm = standing.said),
-        (true, false) => text!("search.remedy.only-this").to_string(),
-        (true, true) => text!("search.remedy.holds", count = FURTHER_SCHEDULES),
+            match alone.search.trying().filter(|_| alone.search.has_found()) {
+                Some(other) if other.is_empty() => (false, text!("search.calm").to_string()),
+                Some(other) => {
+                    (false, text!("search.remedy.only-this", steps = steps(alone.search.stage(), other)))
+                }
+                None => (true, text!("search.remedy.holds", count = alone.search.schedules())),
+            }
+        }
     };
     scenario.question = shortened(&text!("search.remedy.question", label));
     Weighed {
         label,
         holds,
+        change,
         holds_further,
         verdict,
         answered_percent: answered_percent(&session.clusters()[0]),

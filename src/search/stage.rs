@@ -28,6 +28,8 @@ const WARM_UP_MS: f64 = 2_000.0;
 const ROOM_MS: f64 = 7_000.0;
 /// The time after the last fault in which its damage shows.
 const AFTERMATH_MS: f64 = 6_000.0;
+/// The same for a promise about the whole run, whose length is the scenario's.
+const RECOVERY_MS: f64 = 2_500.0;
 /// The same for views, which are missing only when they are ten seconds late.
 const AFTERMATH_OF_VIEWS_MS: f64 = 16_000.0;
 
@@ -65,7 +67,10 @@ impl Stage {
         let own_ms = quest.scenario.duration_ms;
         let (from_ms, until_ms) = match aftermath_ms {
             Some(_) => (WARM_UP_MS, WARM_UP_MS + ROOM_MS + model.longest_ms),
-            None => (WARM_UP_MS.min(libm::floor(own_ms / 5.0)), own_ms),
+            None => (
+                WARM_UP_MS.min(libm::floor(own_ms / 5.0)),
+                own_ms - RECOVERY_MS.min(libm::floor(own_ms / 5.0)),
+            ),
         };
         model.longest_ms = model.longest_ms.min(until_ms - from_ms);
         model.shortest_ms = model.shortest_ms.min(model.longest_ms);

@@ -37,7 +37,7 @@ pub struct BegunFault {
 }
 
 fn counts(cluster: &ClusterRun) -> Counts {
-    cluster.recorder().counts
+    Counts { lost_writes: cluster.lost_acknowledged_writes(), ..cluster.recorder().counts }
 }
 
 impl BegunFault {

@@ -140,9 +140,13 @@ impl Narrator {
             Notable::StillAsked { node, by } => {
                 (Severity::Warning, text!("said.still_asked", node = name(run, *node), by = name(run, *by)))
             }
-            Notable::Gone { lost } => {
+            Notable::Gone { lost, is_of_ring } => {
                 let lost = self.count(Topic::WritesGone, *lost);
-                return Some((Some(Topic::WritesGone), Severity::Violation, text!("said.gone", lost)));
+                return Some((
+                    Some(Topic::WritesGone),
+                    Severity::Violation,
+                    text!("said.gone", lost, is_of_ring),
+                ));
             }
             Notable::Failing { outage, errors, cause } => {
                 let text = text!("said.failing", errors = whole(*errors), cause = cause.describe());

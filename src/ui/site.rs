@@ -83,6 +83,6 @@ pub fn bring(name: &str, text: &str) -> Option<()> {
 }
 
 /// Some browsers lock it away.
-fn of_this_tab() -> Option<Storage> {
+pub fn of_this_tab() -> Option<Storage> {
     web_sys::window()?.session_storage().ok().flatten()
 }

@@ -35,6 +35,9 @@ test("three workers find the faults and the run that the command line finds, als
   await press("Can it be broken?");
   await press("What would have held?");
   await page.locator(".remedies li", { hasText: "The design as it is" }).getByText(broken.harm).waitFor({ timeout: 90_000 });
+  await page.getByRole("button", { name: /^Use it: Commits wait for a replica/ }).click({ timeout: 90_000 });
+  // The change is a step of the board.
+  await page.locator(".board-tools").getByRole("button", { name: /^Undo/ }).click();
   opened.assertNoProblems();
   await opened.close();
 });

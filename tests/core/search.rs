@@ -241,3 +241,26 @@ fn an_answer_that_a_cut_delays_is_no_second_primary() {
     assert!(run.recorder().counts.split_brain_writes > 0, "no answer came after the promotion");
     assert_eq!(run.writes_of_deposed(), 0);
 }
+
+#[test]
+fn a_write_that_a_ring_loses_is_told_and_shown() {
+    let broken =
+        find(known("A ring that answers before")).expect("it can be searched").broken.expect("it breaks");
+    assert!(
+        broken.evidence.is_some()
+            && broken.story.iter().any(|(_, line)| line.contains("no node of the ring")),
+        "{:?}",
+        broken.story
+    );
+}
+
+#[test]
+fn a_crashed_service_is_offered_a_load_balancer_and_no_replica() {
+    let quest = Quest { promise: Promise::Answered { percent: 95.0 }, ..known("A write to two stores") };
+    let faults = find(quest.clone()).expect("it can be searched").broken.expect("it breaks").faults;
+    let labels: String = remedies(&Stage::new(&quest).expect("it is valid"), &faults)
+        .into_iter()
+        .map(|remedy| remedy.label)
+        .collect();
+    assert!(labels.contains("load balancer") && !labels.contains("replica"), "{labels}");
+}

@@ -50,6 +50,7 @@ fn a_search_goes_on_from_its_journal_and_overwrites_no_other_file() {
 
     let before = fs::read(&design).expect("it is there");
     assert!(error(&faultline(&["break", &design, "--journal", &design])).contains("no journal"));
+    assert!(error(&faultline(&["break", &design, "--out", &design])).contains("name another file"));
     assert_eq!(fs::read(&design).expect("it is there"), before);
 }
 

@@ -86,6 +86,13 @@ fn help() -> String {
 
 pub fn run(options: &BreakOptions) -> Result<ExitCode, Unusable> {
     let link = input::run(&options.scenario)?;
+    let place = |path: &Path| fs::canonicalize(path).ok();
+    if let Some(path) =
+        options.out.clone().filter(|out| out.exists() && place(out) == place(Path::new(&options.scenario)))
+    {
+        let error = std::io::Error::other("it is the scenario that is searched; name another file");
+        return Err(Unusable::Unwritable { path, error });
+    }
     let scenario = Scenario { seed: options.seed.unwrap_or(link.seed), ..link.scenario };
     let searches = searches(&scenario, options)?;
     if !(scenario.faults.is_empty() && link.commands.is_empty()) {
@@ -95,6 +102,7 @@ pub fn run(options: &BreakOptions) -> Result<ExitCode, Unusable> {
     }
     let jobs = options.jobs.unwrap_or_else(|| std::thread::available_parallelism().map_or(1, usize::from));
     let mut journal = Journal::open(options.journal.as_deref())?;
+    let designs: Vec<String> = searches.iter().map(|search| search.stage().design.name.clone()).collect();
     let (mut findings, mut weighed) = (Vec::new(), Vec::new());
     for mut search in searches {
         journal.begin(search.quest());
@@ -126,9 +134,11 @@ pub fn run(options: &BreakOptions) -> Result<ExitCode, Unusable> {
         print(&format!("{answer:#}\n"))?;
     } else {
         let mut paragraphs: Vec<String> = findings.iter().map(|finding| told(finding, &weighed)).collect();
-        if options.cluster.is_none() && !not_searched.is_empty() {
-            paragraphs
-                .push(format!("Not searched: {}. Name a design with --cluster.\n", not_searched.join(", ")));
+        if findings.len() < designs.len() {
+            paragraphs.push(format!(
+                "Not searched: {}. Name a design with --cluster.\n",
+                designs[findings.len()..].join(", ")
+            ));
         }
         print(&paragraphs.join("\n"))?;
     }
@@ -170,7 +180,12 @@ fn model(options: &BreakOptions) -> Result<FaultModel, Unusable> {
         _ if path.exists() || asked.ends_with(".json") => read_file(&input::text(path)?, |_| Vec::new())
             .map_err(|error| Unusable::Scenario { path: path.to_path_buf(), error })?,
         (Err(no_name), Err(no_kind)) => {
-            return Err(QuestError::Model(if asked.contains(',') { no_kind } else { no_name }).into());
+            return Err(QuestError::Model(if asked.contains(',') {
+                no_kind
+            } else {
+                format!("{no_name}; or list kinds, as in crash,cut")
+            })
+            .into());
         }
     };
     model.at_a_time = options.at_a_time.unwrap_or(model.at_a_time);
@@ -218,6 +233,9 @@ fn told(finding: &Finding, remedies: &[Weighed]) -> String {
         for remedy in remedies {
             let figures = remedy.figures(unchanged).map(|(title, figure)| format!("{title} {figure}"));
             let _ = writeln!(out, "  {}\n    {}\n    {}", remedy.label, remedy.verdict, figures.join(", "));
+            if !remedy.change.is_empty() {
+                let _ = writeln!(out, "    set: {}", remedy.change);
+            }
         }
     }
     if let Some(address) = &broken.address {

@@ -136,10 +136,10 @@ impl App {
                         { later!(board, ChallengePanel { name: name.clone(), running: self.running.clone() }) }
                     }
                     if self.is_interviewed { { self.interview() } }
-                    <div id="board-side"></div>
                     <button class="breaker" aria-haspopup="dialog" onclick={self.send.reform(|_| Message::OpenPopup(Popup::Breaking, None))}>
                         { icon("inspect") }{ text!("break.title") }
                     </button>
+                    <div id="board-side"></div>
                     // A run that is over can't be broken any more.
                     if run.moment.is_finished {
                         { later!(panels, EndingPanel {

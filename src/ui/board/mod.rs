@@ -51,18 +51,20 @@ pub struct Boards {
     pub are_beside: bool,
     /// The field of the setting that it was opened for, or words of it, empty for any; none where nobody pressed anything.
     pub sought: Option<AttrValue>,
+    /// A changed scenario (JSON) that the board takes as its next step, which Undo takes back.
+    pub proposed: Option<AttrValue>,
 }
 
 impl Boards {
     /// One design in front of the others, or none.
     pub fn one(open: Option<u8>, sought: Option<AttrValue>) -> Boards {
-        Boards { are_there: true, open, are_beside: false, sought }
+        Boards { are_there: true, open, are_beside: false, sought, proposed: None }
     }
 
     /// The same where that is enough. Designs that were drawn are small, and stand beside each other.
     pub fn open(layout: &Layout, open: u8, sought: Option<AttrValue>) -> Boards {
         let are_beside = layout.clusters.iter().all(|cluster| cluster.kind == "design");
-        Boards { are_there: true, open: Some(open), are_beside, sought }
+        Boards { are_there: true, open: Some(open), are_beside, sought, proposed: None }
     }
 
     /// Whether a design can be changed now.

@@ -103,6 +103,14 @@ fn storage() -> Option<Storage> {
 }
 
 impl Editor {
+    /// Makes a change that was proposed elsewhere, once.
+    pub(super) fn take_proposal(&self, all: &super::BoardEditors) {
+        if let Some(scenario) = &all.boards.proposed {
+            self.act.emit(Act::Fetched(written_out(scenario)));
+            all.send.emit(Message::ShowBoards(super::Boards { proposed: None, ..all.boards.clone() }));
+        }
+    }
+
     /// What stands on an empty board.
     pub(super) fn start(&self, act: &Callback<Act>) -> Html {
         let way = |words: &'static str, kinds: &'static [Kind]| {

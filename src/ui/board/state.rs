@@ -192,6 +192,7 @@ impl Component for Editor {
             editor.read(props);
         }
         editor.seek(props);
+        editor.take_proposal(props);
         editor
     }
 
@@ -204,6 +205,7 @@ impl Component for Editor {
         if all.boards != old.boards {
             self.touch(all.boards.open.unwrap_or(self.touched));
             self.seek(all);
+            self.take_proposal(all);
         }
         let answers = all.running.answers.wrapping_sub(old.running.answers);
         if answers > 0 {

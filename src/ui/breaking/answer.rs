@@ -52,7 +52,7 @@ pub fn answer(hunt: &Hunt, finding: &Finding, act: &Callback<Act>, send: &Callba
                     { open_at_moment(broken, send) }
                     if hunt.remedies.is_empty() { <button onclick={act.reform(|_| Act::Remedies)}>{ text!("break.remedies") }</button> }
                 </div>
-                if !hunt.remedies.is_empty() { { remedies(&hunt.remedies, send) } }
+                if !hunt.remedies.is_empty() { { remedies(&hunt.remedies, act, send) } }
             } else {
                 if let Some(closest) = &finding.closest { <p>{ closest.sentence.clone() }</p> }
                 <div class="form-foot">
@@ -117,8 +117,8 @@ fn story(broken: &Break) -> Html {
     }
 }
 
-fn remedies(all: &[(String, Option<Weighed>)], send: &Callback<Message>) -> Html {
-    let row = |(label, weighed): &(String, Option<Weighed>)| {
+fn remedies(all: &[(String, Option<Weighed>)], act: &Callback<Act>, send: &Callback<Message>) -> Html {
+    let row = |(number, (label, weighed)): (usize, &(String, Option<Weighed>))| {
         let Some((weighed, unchanged)) = weighed.as_ref().zip(all[0].1.as_ref()) else {
             return html! { <li>{ icon("open") }<div><b>{ label.clone() }</b><p class="hint">{ text!("break.waits") }</p></div></li> };
         };
@@ -134,9 +134,14 @@ fn remedies(all: &[(String, Option<Weighed>)], send: &Callback<Message>) -> Html
             <li data-mark={mark}>
                 { icon(mark) }
                 <div><b>{ label.clone() }</b><p>{ weighed.verdict.clone() }</p><dl>{ for figures }</dl></div>
-                if let Some(address) = &weighed.address {
-                    <button aria-label={text!("break.open-remedy-named", label)} onclick={opens(address, send)}>{ text!("break.open-remedy") }</button>
-                }
+                <div class="ways">
+                    if number > 0 {
+                        <button aria-label={text!("break.use-named", label)} onclick={act.reform(move |_| Act::Use(number))}>{ text!("break.use") }</button>
+                    }
+                    if let Some(address) = &weighed.address {
+                        <button aria-label={text!("break.open-remedy-named", label)} onclick={opens(address, send)}>{ text!("break.open-remedy") }</button>
+                    }
+                </div>
             </li>
         }
     };
@@ -146,7 +151,7 @@ fn remedies(all: &[(String, Option<Weighed>)], send: &Callback<Message>) -> Html
         <section class="remedies" aria-label={text!("break.remedies")}>
             <h3>{ text!("break.remedies") }</h3>
             <p class="hint">{ text!("break.remedies-about") }</p>
-            <ul>{ for all.iter().map(row) }</ul>
+            <ul>{ for all.iter().enumerate().map(row) }</ul>
             if none_holds { <p>{ text!("break.no-remedy") }</p> }
         </section>
     }

@@ -5,9 +5,11 @@ use super::answer::{answer, progress};
 use super::form::{Change, Form};
 use super::hunt::{Heard, Hunt};
 use crate::scenario::{self, Scenario};
+use crate::search::remedies::remedies;
 use crate::session::protocol::ToWorker;
 use crate::texts::text;
 use crate::ui::app::Message;
+use crate::ui::board::Boards;
 use crate::ui::dialog::Dialog;
 use crate::ui::route::Route;
 use std::cell::RefCell;
@@ -29,6 +31,8 @@ pub enum Act {
     GoOn,
     More,
     Remedies,
+    /// Changes the design that is open by the remedy with this number.
+    Use(usize),
     /// Back to the question.
     AskAnother,
     Heard(Heard),
@@ -85,6 +89,7 @@ impl Component for Breaking {
                 Err(why) => self.refusal = Some(why),
             },
             (Act::AskAnother, _) => self.hunt = None,
+            (Act::Use(number), Some(hunt)) => apply(hunt, number, context.props()).unwrap_or_default(),
             (Act::Stop, Some(hunt)) => hunt.stop(),
             (Act::More, Some(hunt)) => hunt.search.allow_more(SCHEDULES),
             (Act::Remedies, Some(hunt)) => hunt.ask_for_remedies(),
@@ -114,6 +119,7 @@ impl Component for Breaking {
             <Dialog title={text!("break.title")} class={classes!("breaking")} on_close={send.reform(|()| Message::ClosePopup)}>
                 <div class="breaking-body" ref={self.body.clone()} tabindex="-1">
                     if matches!(Route::current(), Route::Traffic(_)) { <p class="hint">{ text!("break.recorded") }</p> }
+                    if context.props().running.refusal.is_some() { <p class="refusal">{ text!("break.not-as-drawn") }</p> }
                     if let Some(hunt) = &self.hunt { { hunted(hunt, &act, send) } }
                     else if let Some(form) = &self.form { { form.view(&act) } }
                     if let Some(why) = &self.refusal { <p class="refusal" role="alert">{ why.clone() }</p> }
@@ -121,6 +127,18 @@ impl Component for Breaking {
             </Dialog>
         }
     }
+}
+
+fn apply(hunt: &Hunt, number: usize, BreakPanel { running, send, .. }: &BreakPanel) -> Option<()> {
+    let (stage, broken) = (hunt.search.stage(), hunt.finding.as_ref()?.broken.as_ref()?);
+    let mut scenario = scenario::parse(&running.text).ok()?;
+    let place = scenario.clusters.iter().position(|cluster| cluster.name() == stage.design.name)?;
+    let are_beside = scenario.clusters.iter().all(|cluster| cluster.kind() == "design");
+    scenario.clusters[place] = remedies(stage, &broken.faults).swap_remove(number).scenario.clusters.pop()?;
+    let proposed = Some(serde_json::to_string(&scenario).ok()?.into());
+    send.emit(Message::ClosePopup);
+    send.emit(Message::ShowBoards(Boards { proposed, are_beside, ..Boards::one(Some(place as u8), None) }));
+    Some(())
 }
 
 fn hunted(hunt: &Hunt, act: &Callback<Act>, send: &Callback<Message>) -> Html {

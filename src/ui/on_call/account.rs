@@ -27,6 +27,7 @@ impl Desk<'_> {
                 to_app.emit(Message::OpenNextAt { time_ns, sight: None });
             }
         };
+        let audited = case.monitoring.audit.signals.iter().filter(|signal| signal.peak() > 0.0);
         let mends = case.mends.iter().map(|mend| html! { <li>{ mend.label.clone() }{ outcome(mend) }</li> });
         html! {
             <div class="oc-account">
@@ -54,6 +55,12 @@ impl Desk<'_> {
                         <h2>{ text!("on_call.evidence") }</h2>
                         { evidence::show(picture, text!("evidence.legend")) }
                     </section>
+                } else if audited.clone().next().is_some() {
+                    <section>
+                        <h2>{ text!("on_call.evidence") }</h2>
+                        <p>{ text!("on_call.audited") }</p>
+                        <div class="oc-charts">{ for audited.map(|signal| self.chart(signal)) }</div>
+                    </section>
                 }
             </div>
         }
@@ -78,18 +85,25 @@ impl Desk<'_> {
         let monitoring = &self.case.monitoring;
         let telling = &difficulty.nearest().telling;
         // Several machines often show the same: one of them is enough.
-        let firsts = telling.iter().filter(|own| telling.iter().find(|other| other.1 == own.1) == Some(own));
-        let charts = firsts.take(CHARTS_MAX).filter_map(|(look, metric)| {
+        let firsts = telling
+            .iter()
+            .filter(|own| telling.iter().find(|other| other.1.metric == own.1.metric) == Some(own));
+        let charts = firsts.take(CHARTS_MAX).filter_map(|(look, otherwise)| {
             let (name, dashboard) =
                 look.map_or((text!("on_call.users"), &monitoring.users), |look| monitoring.shown(look));
-            let chart = self.chart(dashboard.signal(*metric)?);
-            Some(html! { <div><h3>{ name.to_string() }</h3>{ chart }</div> })
+            let chart = self.chart(dashboard.signal(otherwise.metric)?);
+            Some(html! {
+                <div class="oc-charts">
+                    <div><h3>{ text!("on_call.as_it_was", name) }</h3>{ chart }</div>
+                    <div><h3>{ text!("on_call.otherwise") }</h3>{ self.chart(otherwise) }</div>
+                </div>
+            })
         });
         html! {
             <>
                 <h2>{ text!("on_call.difficulty") }</h2>
                 <p>{ difficulty.told() }</p>
-                <div class="oc-charts">{ for charts }</div>
+                { for charts }
             </>
         }
     }

@@ -2,12 +2,14 @@
 
 use super::desk::Desk;
 use super::list::{self, Listed};
+use crate::engine::random::bytes_hash;
 use crate::on_call::case::{Case, Drawn};
 use crate::on_call::cause::{Cause, Kind, Place};
 use crate::on_call::difficulty::Difficulty;
 use crate::on_call::harm::Harm;
 use crate::on_call::monitoring::Look;
 use crate::on_call::shift::{Deed, Shift, Verdict};
+use crate::scenario::document::{parse_tree, read};
 use crate::session::protocol::FromWorker;
 use crate::session::question::{Answer, Question};
 use crate::texts::text;
@@ -43,7 +45,7 @@ pub enum Message {
 }
 
 /// What the player has done and chosen.
-#[derive(Default)]
+#[derive(Default, serde::Serialize, serde::Deserialize)]
 pub struct Play {
     pub shift: Shift,
     pub shown: Option<Look>,
@@ -66,6 +68,8 @@ pub struct OnCall {
     case: Option<Box<Case>>,
     difficulty: Option<Difficulty>,
     failure: Option<String>,
+    /// The entry in which this tab keeps the play, for a reload or a look into the run. It holds a hash of the whole case.
+    entry: String,
     play: Play,
     /// The heading of what has appeared last. It takes the focus from the button that is gone.
     news: NodeRef,
@@ -134,6 +138,12 @@ impl Component for OnCall {
             }
             Message::Tell => (play.is_told, self.has_news) = (true, true),
         }
+        if let (Some(storage), Some(_), Ok(play)) =
+            (site::of_this_tab(), &self.case, serde_json::to_string(&self.play))
+        {
+            // Without room, a reload begins the night anew.
+            let _ = storage.set_item(&self.entry, &play);
+        }
         true
     }
 
@@ -193,7 +203,13 @@ impl OnCall {
         match postcard::from_bytes(&drawn).unwrap_or_else(|error| Drawn::Failed(error.to_string())) {
             Drawn::Case(case) => {
                 set_title(&case.title);
-                self.play.causes = vec![(None, None); case.hidden.len()];
+                self.entry = format!("faultline-night-{:016x}", bytes_hash(&drawn));
+                let kept = site::of_this_tab()
+                    .and_then(|storage| read(&parse_tree(&storage.get_item(&self.entry).ok()??).ok()?).ok());
+                self.play = kept.unwrap_or_else(|| Play {
+                    causes: vec![(None, None); case.hidden.len()],
+                    ..Play::default()
+                });
                 (self.case, self.has_news) = (Some(case), true);
             }
             Drawn::Difficulty(difficulty) => {
