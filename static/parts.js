@@ -40,5 +40,8 @@ function load(file, first) {
 
 async function instantiate(file, first) {
   const { compile } = await import(new URL("web-assembly.js" + new URL(import.meta.url).search, import.meta.url));
-  return WebAssembly.instantiate(await compile(file, "A part of the page"), { __wasm_split: first });
+  const module = await compile(file, "A part of the page");
+  // One file carries all small modules.
+  const modules = [module, ...WebAssembly.Module.customSections(module, "small")];
+  return Promise.all(modules.map((module) => WebAssembly.instantiate(module, { __wasm_split: first })));
 }

@@ -468,6 +468,14 @@ impl Drawing {
     }
 
     fn push_wire(&mut self, from: &str, to: &str) {
+        // A counting service reaches a database through a query proxy.
+        if self.kind(from) == Some(Kind::Readers)
+            && self.part(to).is_some_and(|part| {
+                part.kind == Kind::Database && part.section["query_proxies"].as_u64().unwrap_or(0) == 0
+            })
+        {
+            self.set(to, "query_proxies", 1.into());
+        }
         if !self.has_wire(from, to) {
             let wire = [from, to].map(|end| Value::String(end.to_string())).to_vec();
             list(inner(&mut self.design, "wires")).push(Value::Array(wire));

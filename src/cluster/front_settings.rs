@@ -128,7 +128,11 @@ fn callee(plan: &Plan, wire: &Wire, stores: &[Option<Setup>]) -> Callee {
         _ => (false, Vec::<NodeId>::new()),
     };
     let carried = plan.carried(wire);
-    Callee { way: Rc::new(way_to(plan, called, stores)), carried, written: carried, is_pooled, told_by }
+    let mut way = way_to(plan, called, stores);
+    // A service's driver leaves a silent ring node or query proxy out until it answers again.
+    let is_service = matches!(plan.design.parts[wire.from].content, Content::Service(_));
+    way.tries_one_first = is_service && stores[called].is_some() && way.topology.owners.is_none();
+    Callee { way: Rc::new(way), carried, written: carried, is_pooled, told_by }
 }
 
 /// How a service writes to a log, which it gives up waiting for after a while. Otherwise as Kafka's producers do by default:

@@ -78,6 +78,7 @@ impl Candidate {
                     sitting.decisions(question).iter().enumerate().filter(|(number, _)| self.knows(*number))
                 {
                     sitting.explain(&decision.name, &decision.strong);
+                    (0..decision.points.len() as u8).for_each(|point| sitting.tick(&decision.name, point));
                 }
             }
             Phase::Defend => {

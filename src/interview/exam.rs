@@ -22,6 +22,8 @@ pub struct Examined {
     pub point: Point,
     /// The search behind it, if it is about faults.
     pub search: Option<(Quest, Finding)>,
+    /// The run at full load, if that judges it.
+    pub run: Option<Scenario>,
 }
 
 /// Every requirement that a design is held against, or why the drawing cannot run.
@@ -42,7 +44,10 @@ impl Exam {
                 Some(attack) => attacked(requirement, attack, &scenario, results)?,
                 None => {
                     let (grade, said) = measured(requirement, &facts);
-                    examined(requirement, grade, said, report["address"].as_str().map(String::from))
+                    Examined {
+                        run: Some(scenario.clone()),
+                        ..examined(requirement, grade, said, report["address"].as_str().map(String::from))
+                    }
                 }
             };
             if let (Grade::Defensible, Some(weaker)) = (examined.point.grade, &requirement.defensible) {
@@ -85,6 +90,7 @@ fn examined(requirement: &Requirement, grade: Grade, said: String, address: Opti
         requirement: requirement.clone(),
         point: Point { grade, title: requirement.label.clone(), said, address },
         search: None,
+        run: None,
     }
 }
 

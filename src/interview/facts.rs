@@ -4,6 +4,8 @@
 //! is *kept*, where this design keeps it and as often as it copies it.
 
 use super::brief::Brief;
+use super::question::Question;
+use crate::quantity::Unit;
 use crate::scenario::Scenario;
 use crate::scenario::design::{Content, Design};
 use crate::scenario::prices::{PriceSheet, is_managed};
@@ -42,6 +44,19 @@ pub fn answered(cluster: &Value) -> f64 {
         list(&cluster["causes"]).filter(|cause| cause["cause"] == text!("said.cause.condition_failed"));
     let answers = number(&operations["ok"]) + refused.map(|cause| number(&cause["count"])).sum::<f64>();
     answers / (number(&operations["invoked"]) - number(&operations["under_way"])).max(1.0)
+}
+
+/// What a candidate has to add to the board's bill, if the question keeps data.
+pub fn storage_prices(question: &Question) -> Option<String> {
+    question.keeps.first()?;
+    let prices = PriceSheet::of(&Brief::new(question, None).scenario(&question.candidates.strong).ok()?);
+    let by_gigabyte = [
+        prices.storage_usd_per_gb_month(true),
+        prices.storage_usd_per_gb_month(false),
+        prices.backups_usd_per_gb_month(),
+    ];
+    let [database, ring, objects] = by_gigabyte.map(|usd| Unit::Usd.written(usd * 1e3));
+    Some(text!("room.prices", database, ring, objects))
 }
 
 /// Dollars a month for all that is kept: on volumes of machines, and in object stores.

@@ -15,7 +15,10 @@ use crate::search::words::steps;
 use crate::texts::text;
 use serde_json::Value;
 
+/// Follow-ups about faults; one about full load comes after them.
 const FOLLOW_UPS_MAX: usize = 3;
+/// The factor within which a figure is near the border of a range.
+const NEAR: f64 = 1.3;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct FollowUp {
@@ -57,18 +60,41 @@ pub fn follow_ups(exam: &Exam, results: &Results) -> Result<Vec<FollowUp>, Work>
         } else {
             text!("follow-up.faults", rate, steps = steps(&stage, faults))
         };
-        let probes =
-            promised(quest.promise, report).into_iter().chain([failing(&scenario, report)]).collect();
+        let probes = promised(quest.promise, &report["checks"][0]["found"])
+            .into_iter()
+            .chain([failing(&scenario, report)])
+            .collect();
         let key = format!("{:016x}", fingerprint(&(faults, quest.promise.name())));
         if all.iter().all(|other| other.key != key) {
             all.push(FollowUp { key, says, probes, address: report["address"].as_str().map(String::from) });
         }
+    }
+    // Many designs need no fault to fail.
+    if let Some(scenario) = exam.all().iter().find_map(|one| one.run.as_ref()) {
+        let report = results.report(scenario)?;
+        let can_lose = exam
+            .all()
+            .iter()
+            .filter_map(|one| one.requirement.figure())
+            .any(|figure| figure.contains("lost"));
+        let lost =
+            promised(Promise::NoAcknowledgedWriteLost, &report["clusters"][0]["lost_acknowledged_writes"])
+                .filter(|_| can_lose);
+        all.push(FollowUp {
+            key: "busiest".to_string(),
+            says: text!("follow-up.busiest").to_string(),
+            probes: lost.into_iter().chain([failing(scenario, report)]).collect(),
+            address: report["address"].as_str().map(String::from),
+        });
     }
     Ok(all)
 }
 
 fn failing(scenario: &Scenario, report: &Value) -> Probe {
     let found = 1.0 - answered(&report["clusters"][0]);
+    // More fail than were sent while the faults lasted.
+    let faults_ms: f64 = scenario.faults.iter().filter_map(|fault| fault.for_ms).sum();
+    let is_late = faults_ms > 0.0 && found > 2.0 * faults_ms / scenario.duration_ms;
     Probe {
         ask: text!("follow-up.failing", time = Unit::Ms.written(scenario.duration_ms)),
         options: vec![
@@ -77,13 +103,13 @@ fn failing(scenario: &Scenario, report: &Value) -> Probe {
             (text!("follow-up.many"), f64::INFINITY),
         ],
         found,
-        said: text!("follow-up.failed", share = Unit::Share.written(found)),
+        said: text!("follow-up.failed", share = Unit::Share.written(found), is_late),
     }
 }
 
 /// The question about the promise itself. It does not name the promise's limit, which may never have been asked for.
-fn promised(promise: Promise, report: &Value) -> Option<Probe> {
-    let found = number(&report["checks"][0]["found"]);
+fn promised(promise: Promise, found: &Value) -> Option<Probe> {
+    let found = number(found);
     let count = Unit::Count.written(found);
     let whether = |ask: &str, said: String| Probe {
         ask: ask.to_string(),
@@ -129,13 +155,13 @@ impl Probe {
 }
 
 impl FollowUp {
-    /// Holds predictions against the run. An option is defensible if half or twice the figure would lie in it.
+    /// Holds predictions against the run. An option is defensible if the figure is near it.
     pub fn judged(&self, predicted: Option<&Vec<u8>>) -> Vec<Point> {
         let point = |(place, probe): (usize, &Probe)| {
             let given =
                 predicted.and_then(|predicted| predicted.get(place)).map(|option| usize::from(*option));
             let is_near =
-                [0.5, 2.0].iter().any(|factor| given == Some(probe.option_of(probe.found * factor)));
+                [1.0 / NEAR, NEAR].iter().any(|factor| given == Some(probe.option_of(probe.found * factor)));
             let grade = Grade::of(given == Some(probe.right()), is_near);
             let said = match given.and_then(|option| probe.options.get(option)) {
                 Some((given, _)) => {

@@ -32,7 +32,8 @@ type Pattern = Vec<Vec<Vec<String>>>;
 pub struct Hearing {
     /// The question's own topics come first.
     topics: Vec<(Topic, Vec<Pattern>)>,
-    own: usize,
+    /// By topic: the number of its patterns, from the first on, that the question's file has.
+    own: Vec<usize>,
     /// Every word of the patterns, with its stem.
     words: BTreeMap<String, String>,
     /// Groups that a pattern names and nobody has.
@@ -55,7 +56,7 @@ impl Hearing {
         }
         let mut hearing = Hearing {
             topics: Vec::new(),
-            own: question.topics.len(),
+            own: question.topics.iter().map(|topic| topic.patterns.len()).collect(),
             words: BTreeMap::new(),
             unknown_groups: BTreeSet::new(),
         };
@@ -113,9 +114,14 @@ impl Hearing {
     fn best(&self, clause: &str) -> Vec<&Topic> {
         let stems: Vec<String> = words_of(clause).iter().map(|word| self.meant(word)).collect();
         let score = |(place, (topic, patterns)): (usize, &(Topic, Vec<Pattern>))| {
-            let covered = patterns.iter().map(|pattern| covered(pattern, &stems)).max().unwrap_or(0);
-            // In doubt, the candidate asked something that matters.
-            (covered, !topic.useless, place < self.own)
+            let own = self.own.get(place).copied();
+            let fits = patterns
+                .iter()
+                .enumerate()
+                .map(|(number, pattern)| (covered(pattern, &stems), Some(number) < own));
+            let (covered, is_own) = fits.max().unwrap_or_default();
+            // In doubt, the candidate asked something that matters, and about this very question.
+            (covered, !topic.useless, is_own, own.is_some())
         };
         let scores: Vec<_> = self.topics.iter().enumerate().map(score).collect();
         let best = scores.iter().max().filter(|(covered, ..)| *covered > 0);

@@ -14,7 +14,7 @@ pub mod candidates;
 pub mod check;
 pub mod exam;
 pub mod export;
-mod facts;
+pub mod facts;
 pub mod follow_up;
 pub mod grade;
 pub mod guided;

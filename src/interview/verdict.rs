@@ -60,7 +60,7 @@ impl Verdict {
             reacting: changed
                 .as_ref()
                 .map_or_else(|| not_reached(text!("skill.reacting")), |changed| reacting(&exam, changed)),
-            time: time(sitting),
+            time: time(sitting, &exam),
             decisions: sitting.decisions(question).iter().filter_map(decided).collect(),
             practise: Vec::new(),
         };
@@ -136,10 +136,17 @@ fn asking(brief: &Brief, sitting: &Sitting, exam: &Exam) -> Skill {
         let untold: Vec<&String> =
             topic.tells.iter().filter(|name| !sitting.has_asked_for(question, name)).collect();
         let did_harm =
-            untold.iter().any(|name| exam.find(name).is_some_and(|one| one.point.grade != Grade::Right));
-        if !untold.is_empty() {
-            let said =
-                text!("skill.asking.never", answer = brief.say(&topic.answer), why = topic.why, did_harm);
+            untold.iter().any(|name| exam.find(name).is_some_and(|one| one.point.grade == Grade::Wrong));
+        // Another answer may have told the most of it.
+        let is_in_part = untold.len() < topic.tells.len();
+        if !is_in_part || did_harm {
+            let said = text!(
+                "skill.asking.never",
+                answer = brief.say(&topic.answer),
+                why = topic.why,
+                is_in_part,
+                did_harm
+            );
             points.push(Point {
                 grade: Grade::of(false, !did_harm),
                 title: topic.ask.clone(),
@@ -224,24 +231,19 @@ fn of_design(title: &'static str, exam: &Exam, mut points: Vec<Point>) -> Skill 
     Skill { title, grade: Some(grade), said, points }
 }
 
-/// What the first design had missed already is not held against the candidate twice.
+/// The change is the whole task here: a new miss is wrong. An old miss weighs as it did before.
 fn reacting(before: &Exam, after: &Exam) -> Skill {
-    let is_old_miss = |one: &&Examined| {
+    let is_new = |one: &&Examined| {
         let old = before.find(&one.requirement.name).filter(|old| old.requirement == one.requirement);
-        one.point.grade != Grade::Right && old.is_some_and(|old| old.point.grade <= one.point.grade)
+        one.point.grade < old.map_or(Grade::Right, |old| old.point.grade)
     };
-    let (old, counted): (Vec<_>, Vec<_>) = after.all().iter().partition(is_old_miss);
     let mut skill =
-        of_design(text!("skill.reacting"), after, counted.iter().map(|one| one.point.clone()).collect());
-    // The change is the whole task here, and a design that still fails has not shown that it can take it.
-    let best = Grade::of(
-        old.iter().all(|one| one.point.grade != Grade::Wrong),
-        count(&skill.points, Grade::Wrong) == 0,
-    );
-    skill.grade = skill.points.first().map(|worst| worst.grade.min(best)).or(skill.grade);
-    if !old.is_empty() {
-        skill.said = text!("skill.reacting.old", said = skill.said, count = old.len());
+        of_design(text!("skill.reacting"), after, after.all().iter().map(|one| one.point.clone()).collect());
+    let new: Vec<Grade> = after.all().iter().filter(is_new).map(|one| one.point.grade).collect();
+    if !new.is_empty() {
+        skill.said = text!("skill.reacting.new", said = skill.said, count = new.len());
     }
+    skill.grade = new.into_iter().chain(skill.grade).min();
     skill
 }
 
@@ -259,16 +261,19 @@ fn defending(question: &Question, sitting: &Sitting, exam: &Exam, results: &Resu
         return Ok(not_reached(text!("skill.defending")));
     }
     let decisions = sitting.decisions(question);
-    let reasons = decisions.iter().filter(|decision| sitting.reason(&decision.name).is_some()).count();
+    let ticks = decisions.iter().flat_map(|decision| {
+        (0..decision.points.len() as u8).map(|point| sitting.has_ticked(&decision.name, point))
+    });
+    let (ticked, to_tick) = (ticks.clone().filter(|is_ticked| *is_ticked).count(), ticks.count());
     let said = text!(
         "skill.defending.said",
         right = count(&points, Grade::Right),
         all = points.len(),
-        reasons,
-        decisions = decisions.len()
+        ticked,
+        to_tick
     );
-    // No program here reads the reasons. It only sees whether they are there.
-    let grade = Grade::together(&points).min(Grade::of(reasons == decisions.len(), true));
+    // No program here reads the reasons: the candidate's own ticks count.
+    let grade = Grade::together(&points).min(Grade::of(ticked * 2 >= to_tick, true));
     Ok(Skill { title: text!("skill.defending"), grade: Some(grade), said, points })
 }
 
@@ -282,7 +287,7 @@ fn decided(decision: &Decision, exam: &Exam) -> Option<Point> {
         .min_by_key(|point| point.grade)
 }
 
-fn time(sitting: &Sitting) -> Skill {
+fn time(sitting: &Sitting, exam: &Exam) -> Skill {
     let written = |seconds: u32| Unit::Ms.written(f64::from(seconds) * 1e3);
     let mut points = Vec::new();
     for ((phase, minutes), seconds) in Phase::TIMED.into_iter().zip(sitting.seconds) {
@@ -299,6 +304,9 @@ fn time(sitting: &Sitting) -> Skill {
     let (grade, said) = match sitting.cut_off_in {
         Some(phase) => {
             (Grade::of(false, phase == Phase::React), text!("skill.time.cut-off", phase = phase.title()))
+        }
+        None if sitting.spent() < SECONDS / 3 && exam.grade() != Grade::Right => {
+            (Grade::Defensible, text!("skill.time.hasty", time = written(sitting.spent())))
         }
         None => (
             Grade::of(

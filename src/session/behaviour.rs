@@ -9,7 +9,7 @@ use crate::texts::text;
 
 /// The behaviour of this simulator. A correction that changes trace hashes raises it by one; `tests/core/behaviours.rs`
 /// notices such a correction, and says what to do.
-pub const BEHAVIOUR: u16 = 5;
+pub const BEHAVIOUR: u16 = 6;
 
 /// The behaviour of all that says none: it was made before there was a number.
 pub const FIRST_BEHAVIOUR: u16 = 1;

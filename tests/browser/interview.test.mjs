@@ -10,8 +10,8 @@ let browser;
 before(async () => (browser = await launchBrowser()));
 after(() => browser.close());
 
-async function begin(mode, options = {}) {
-  const opened = await openPage(browser, { url: `${settings.url}#/interview/url-shortener`, ...options });
+async function begin(mode, options = {}, question = "url-shortener") {
+  const opened = await openPage(browser, { url: `${settings.url}#/interview/${question}`, ...options });
   const { page } = opened;
   const press = (name) => page.getByRole("button", { name, exact: true }).click();
   const ask = async (typed, answer) => {
@@ -28,15 +28,15 @@ test("a mock interview shows no judgement until its verdict, and goes on after r
   const isSilent = async () => assert.equal(await page.locator(".judgements, .side-by-side").count(), 0);
   await ask("how many requests per secnod", "clicks and");
   await ask("and the other thing?", "What do you mean?");
-  await ask("which programming language", "That took a minute");
+  await ask("which programming language", "cost you a minute");
   assert.match(await page.getByRole("timer").innerText(), /^1:/);
   await press("Go on to the estimates");
-  await page.getByLabel("All links that are kept").fill("1,5 TB");
+  await page.getByLabel("Storage for all links").fill("1,5 TB");
   await press("Go on to the board");
 
   await press("Hand in the design");
   await page.getByText("A design needs users").waitFor();
-  for (const part of ["Users", "Service", "Database"]) await page.locator(".board-palette").getByRole("button", { name: part }).click();
+  for (const part of ["Users", "Service", "Database"]) await page.locator(".board-palette").getByRole("button", { name: part, exact: true }).click();
   await page.waitForFunction(() => localStorage["faultline-interview-url-shortener"].includes('"database"'));
   await page.goto(`${settings.url}#/interview`);
   await page.reload();
@@ -83,7 +83,7 @@ test("practice helps on a phone, and tells no number that was not asked for", as
   await page.getByLabel("Clicks a second").fill("7k");
   await press("Hand in and compare");
   await page.locator('[data-grade="ok"]', { hasText: "You said 7,000/s" }).waitFor();
-  await page.getByText("This needs a number that you have not asked for").first().waitFor();
+  await page.getByText("You have not asked for").first().waitFor();
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), "the page is too wide");
   opened.assertNoProblems();
   await opened.close();
@@ -101,6 +101,30 @@ test("the interviewer speaks up when a phase runs over, and ends at 45 minutes",
   await page.getByText("We have 38 minutes left").waitFor();
   await spend(45 * 60 - 1);
   await page.getByText("The 45 minutes ended in the phase “Ask”").waitFor();
+  opened.assertNoProblems();
+  await opened.close();
+});
+
+test("a candidate makes a write conditional on the board, and may change no other traffic", async () => {
+  const { opened, page, press, ask } = await begin("Practise", {}, "booking-seats");
+  await ask("may a seat be sold twice?", "No seat may be sold twice");
+  for (const name of ["Go on to the estimates", "Hand in and compare", "Go on to the board", "Users", "Service", "Database"]) await press(name);
+  await press("Users: settings");
+  const steps = page.getByRole("textbox", { name: "What a request does" });
+  const written = await steps.inputValue();
+  const write = async (step, kept) => {
+    await steps.fill(written.replace("write seats", step));
+    await steps.blur();
+    await page.waitForFunction((kept) => localStorage["faultline-interview-booking-seats"].includes(kept), kept);
+  };
+  await write("read tickets", "read tickets");
+  await press("Hand in the design");
+  await page.getByText("The requests are the interviewer's").waitFor();
+  await write("write if unchanged seats", "write_if_unchanged");
+  await press("Check it");
+  await page.locator('.room [data-grade="ok"]').waitFor();
+  await press("Hand in the design");
+  await page.getByRole("heading", { name: "Booking seats: Say why" }).waitFor();
   opened.assertNoProblems();
   await opened.close();
 });

@@ -433,3 +433,46 @@ fn the_story_says_which_part_is_full_and_whom_a_service_waits_for() {
     let waits = told(json!({}), crash);
     assert!(waits.contains("Most of them wait for **db-mysql-1-1**"), "{waits}");
 }
+
+#[test]
+fn a_service_takes_the_answer_of_the_ring_node_that_an_update_was_passed_on_to() {
+    let all: Vec<serde_json::Value> =
+        serde_json::from_str(include_str!("../behaviours/runs.json")).expect("it is JSON");
+    let run = all.iter().find(|run| run["name"] == "passed-on").expect("it is there");
+    let counts = crate::runs::run(crate::runs::scenario(run)).clusters()[0].recorder().counts;
+    assert!(counts.ok > 300 && counts.errors() == 0, "{counts:?}");
+}
+
+#[test]
+fn a_counting_service_gets_a_query_proxy_on_the_board_and_is_refused_without_one() {
+    use faultline::board::{Drawing, Kind};
+    let mut drawing = Drawing::new(json!({"parts": {}}));
+    for kind in [Kind::Users, Kind::Database, Kind::Collectors] {
+        drawing.add(kind, None, None).expect("there is room");
+    }
+    let mut tree = json!({
+        "version": 1, "name": "counts", "title": "Counts", "duration_ms": 3000, "workload": {"rate_per_s": 50, "keys": 10},
+        "clusters": [{"design": drawing.design()}],
+    });
+    assert!(crate::runs::run(crate::runs::scenario(&tree)).clusters()[0].recorder().counts.ok > 100);
+    tree["clusters"][0]["design"]["parts"]["db"]["database"] = json!({});
+    let error = faultline::scenario::parse(&tree.to_string()).expect_err("nobody can be asked").to_string();
+    assert!(error.contains("query_proxies: is 0"), "{error}");
+}
+
+#[test]
+fn a_service_leaves_a_dead_ring_node_out_and_takes_it_back() {
+    let session = crate::runs::run(crate::runs::scenario(&json!({
+        "version": 1, "name": "dead", "title": "Dead", "duration_ms": 20000, "workload": {"rate_per_s": 100, "reads": 0},
+        "clusters": [{"design": {
+            "parts": {"people": {"users": {}}, "app": {"service": {"timeout_ms": 500}}, "ring": {"ring": {}}},
+            "wires": [["people", "app"], ["app", "ring"]],
+        }}],
+        "faults": [{"at_ms": 1000, "for_ms": 10000, "do": {"crash": {"nodes": {"nodes": ["ring-ring-1"]}}}}],
+    })));
+    let run = &session.clusters()[0];
+    // A third of the requests of one time-out, and then one try at a time.
+    assert!(run.recorder().counts.errors() < 40, "{:?}", run.recorder().counts);
+    let jobs = |name| run.world().body(run.world().find(name).expect(name)).machine().served_count();
+    assert!(jobs("ring-ring-1") * 3 > jobs("ring-ring-2"), "it got no work after it came back");
+}

@@ -14,7 +14,7 @@ use faultline::report::sentence::say;
 use faultline::scenario::Scenario;
 use faultline::session::link::{LinkError, ShareLink};
 use proptest::prelude::*;
-use serde_json::{Value, json};
+use serde_json::json;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};

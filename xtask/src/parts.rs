@@ -7,7 +7,7 @@
 
 use std::fmt::Write;
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, anyhow};
 use wasm_bindgen_cli_support::Bindgen;
@@ -18,8 +18,15 @@ use crate::{checkout, compile};
 /// The script from which the first part imports what loads the others, as `static/parts.js` says.
 pub const LOADERS: &str = "./parts.js";
 
-/// Puts the parts of the compiled module into `site`, and the script between the first one and the browser.
-pub fn cut(site: &Path) -> Result<()> {
+/// Each set of parts that share code has a module, and most of these are a function or two. Modules up to this size travel
+/// together in one file, which saves some two hundred requests.
+const SMALL_BYTES_MAX: u64 = 8 << 10;
+/// The name of that file, and of its sections.
+const SMALL: &str = "small";
+
+/// Puts the parts of the compiled module into `site`, and the script between the first one and the browser. Returns the
+/// modules that have to be [`pack`]ed.
+pub fn cut(site: &Path) -> Result<Vec<PathBuf>> {
     let linked = compile::module();
     let module = fs::read(&linked).with_context(|| format!("reading {}", linked.display()))?;
     let folder = checkout::target().join("parts");
@@ -34,11 +41,36 @@ pub fn cut(site: &Path) -> Result<()> {
     // Later parts need the first one's table of functions, which the linker has exported.
     bindgen.web(true)?.typescript(false).keep_lld_exports(true);
     bindgen.input_path(&first).out_name(compile::PROGRAM).generate(site).context("binding the first part")?;
+    let mut small = Vec::new();
     for part in &parts.split_modules {
         let name = part.file_name().context("a part without a name")?;
-        fs::copy(part, site.join(name)).with_context(|| format!("copying {}", part.display()))?;
+        let bytes = fs::copy(part, site.join(name)).with_context(|| format!("copying {}", part.display()))?;
+        if bytes <= SMALL_BYTES_MAX && name.to_string_lossy().starts_with("chunk") {
+            small.push(site.join(name));
+        }
     }
-    write_loaders(parts.prefetch_map.into_iter().collect(), site)
+    small.sort();
+    let mut files_of: Vec<(String, Vec<String>)> = parts.prefetch_map.into_iter().collect();
+    for (_, files) in &mut files_of {
+        files.retain(|file| !small.contains(&site.join(file).with_extension("wasm")));
+        files.push(SMALL.to_string());
+    }
+    write_loaders(files_of, site)?;
+    Ok(small)
+}
+
+/// Replaces modules by one empty module that has each of them as a custom section.
+pub fn pack(modules: &[PathBuf], site: &Path) -> Result<()> {
+    let mut packed = b"\0asm\x01\0\0\0".to_vec();
+    for module in modules {
+        let content = [&[SMALL.len() as u8][..], SMALL.as_bytes(), &fs::read(module)?].concat();
+        // Section 0, and its length as LEB128 in three bytes.
+        let length = content.len();
+        packed.extend([0, length as u8 | 0x80, (length >> 7) as u8 | 0x80, (length >> 14) as u8]);
+        packed.extend(content);
+        fs::remove_file(module)?;
+    }
+    Ok(fs::write(site.join(SMALL).with_extension("wasm"), packed)?)
 }
 
 /// Adds a loader for each later part to the script that the first part imports them from.

@@ -23,12 +23,13 @@ pub fn build(compiling: &Compiling) -> Result<()> {
     node::set_up()?;
     trunk::build(compiling)?;
     let site = checkout::dist();
-    parts::cut(&site)?;
+    let small = parts::cut(&site)?;
     let is_for_hosts = compiling.page_is_for == For::Hosts;
     if is_for_hosts {
         wasm_opt::run(&files_of(&["wasm"])?)?;
         import_names::shorten(&site.join("faultline-ui_bg.wasm"), &site.join("faultline-ui.js"))?;
     }
+    parts::pack(&small, &site)?;
     for module in files_of(&["wasm"])? {
         compress::run(&module, is_for_hosts)?;
     }

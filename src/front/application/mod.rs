@@ -403,11 +403,17 @@ impl Application {
         let Some(task) = self.tasks.get(id.0) else { return };
         let (Step::Call(place), Some((ticket, endpoint))) = (task.step, task.call) else { return };
         let place = usize::from(place);
+        let route = &self.called[place].route;
+        // A ring passes the update of a counter on to one of its replicas, and that node answers.
+        let is_passed_on = route.endpoints().contains(&from)
+            && (task.attempt == 0 || response.outcome.is_ok() && response.served_by == ServedBy::Nodes);
+        let counts = matches!(task.request.kind, OperationKind::Increment | OperationKind::Decrement);
         // Late: another was asked since, or it waits for a connection.
-        if self.called[place].route.node(endpoint) != from || self.calls.remove(ticket).is_none() {
+        if route.node(endpoint) != from && !(counts && is_passed_on) || self.calls.remove(ticket).is_none() {
             return;
         }
         self.connection_free(place, endpoint, ctx);
+        self.called[place].route.answered(endpoint);
         self.tell_breaker(place, response.outcome, ctx);
         if response.outcome.is_ok() {
             self.went_well(id, place, response, ctx);

@@ -16,7 +16,7 @@ mod requests;
 mod service;
 mod sharded_sql;
 
-use super::design::Design;
+use super::design::{Content, Design};
 use super::error::ScenarioError;
 use super::fault::FaultSpec;
 use super::limits::*;
@@ -193,6 +193,21 @@ fn queries(scenario: &Scenario) -> Checked {
         let design = Design::of(cluster);
         for (place, sql) in design.databases().filter(|_| design.service().is_none()) {
             design::queries(&part_path(index, &design, place), sql, scans + tops > 0.0)?;
+        }
+        let has_users = design.parts.iter().any(|part| matches!(part.content, Content::Users(_)));
+        let asks_sql =
+            design.service().is_some_and(|service| design.ring().is_none() || service.metadata.is_some());
+        if let Some((place, _)) = design.databases().next()
+            && has_users
+            && asks_sql
+            && design.databases().all(|(_, sql)| sql.query_proxies == 0)
+        {
+            let problem =
+                "is 0; give at least 1: a counting service reaches its database through query proxies";
+            return Err(ScenarioError::wrong(
+                format!("{}.query_proxies", part_path(index, &design, place)),
+                problem,
+            ));
         }
     }
     if scans + tops + joins > 1.0 {

@@ -29,11 +29,13 @@ impl Editor {
     pub(super) fn inspector(&self, props: &BoardEditor, drawing: &Drawing) -> Html {
         let side = web_sys::window().and_then(|window| window.document()?.get_element_by_id(SIDE));
         let Some(side) = side.filter(|_| props.is_open()) else { return Html::default() };
+        let is_interview = matches!(Route::current(), Route::Interview(_));
         let selected = self.selected.as_ref().and_then(|key| Some((key.as_str(), drawing.kind(key)?)));
         let Some((key, kind)) = selected else {
             // Of an empty board nothing can be set. Challenges and interviews have their own traffic.
             let has_settings = !drawing.parts().is_empty()
-                && !matches!(Route::current(), Route::Challenge(_) | Route::Interview(_));
+                && !matches!(Route::current(), Route::Challenge(_))
+                && !is_interview;
             let content = html! {
                 <>
                     if has_settings { { self.scenario(props) } }
@@ -49,7 +51,9 @@ impl Editor {
                 { self.ways(props, key, drawing) }
                 { self.wires(key, drawing) }
                 { self.data_rows(props, key, drawing) }
-                { self.settings(props, key, kind) }
+                // The traffic of an interview is the interviewer's, but for the steps of its requests.
+                if !is_interview || kind != Kind::Users { { self.settings(props, key, kind) } }
+                else if !self.design.draft["workload"]["requests"].is_null() { { super::requests::requests(&self.design.draft, &self.act) } }
             </section>
         };
         create_portal(content, side)

@@ -5,11 +5,13 @@ use super::talk::says;
 use super::verdict::points;
 use crate::interview::brief::Brief;
 use crate::interview::follow_up::{FollowUp, Probe};
-use crate::interview::question::{Decision, Estimate};
+use crate::interview::question::{Decision, Estimate, named_in};
 use crate::interview::sitting::{Phase, REASON_CHARS_MAX, SECONDS, Sitting};
 use crate::interview::verdict::{estimated, gives_away};
 use crate::interview::work::Work;
 use crate::quantity::typed::Field;
+use crate::scenario::design::{Design, Part};
+use crate::scenario::names::{CLIENT, seats};
 use crate::texts::text;
 use crate::ui::breaking::Attacked;
 use crate::ui::number_field::NumberField;
@@ -50,7 +52,7 @@ impl Room {
                     <section class="notebook" aria-label={text!("room.notes")}>
                         <h2>{ text!("room.notes") }</h2>{ self.notes(sitting) }
                         if sitting.phase > Phase::Draw { { self.design(sitting) } }
-                        { self.button(text!("room.anew"), "plain more", Act::Anew(true)) }
+                        { self.button(text!("room.anew"), "more", Act::Anew(true)) }
                     </section>
                 }
             </main>
@@ -124,6 +126,14 @@ impl Room {
             }
             let (id, name, unit) =
                 (format!("estimate-{}", estimate.name), estimate.name.clone(), estimate.unit.of_field());
+            let is_needed = |name: &str| {
+                named_in(&estimate.formula).chain(named_in(&estimate.working)).any(|named| named == name)
+            };
+            let lacking = brief
+                .requirements
+                .iter()
+                .filter(|one| is_needed(&one.name) && !sitting.knows(&self.question, &one.name));
+            let lacking: Vec<&str> = lacking.map(|one| one.label.as_str()).collect();
             let value = self
                 .typed
                 .get(&name)
@@ -134,7 +144,7 @@ impl Room {
                     <label for={id.clone()}>{ estimate.label.clone() }</label>
                     <NumberField {id} {value} {unit} field={Field::of(estimate.unit, &estimate.label)} is_answer=true is_live=true
                         disabled={sitting.is_handed_in} on_typed={self.act.reform(move |typed| Act::Estimate(name.clone(), typed))} />
-                    if sitting.is_handed_in { <p class="hint">{ text!("room.lacks-number") }</p> }
+                    if sitting.is_handed_in { <p class="hint">{ text!("room.lacks-number", labels = lacking.join("”, “")) }</p> }
                 </div>
             }
         };
@@ -164,9 +174,10 @@ impl Room {
                         <summary>{ text!("room.model") }</summary>
                         <p>{ question.model.clone() }</p>
                         if question.cells > 1.0 { <p>{ text!("room.cells", cells = question.cells) }</p> }
+                        if let Some(prices) = &self.prices { <p>{ prices.clone() }</p> }
                         <p>{ text!("room.rules") }</p>
                     </details>
-                    <details><summary>{ text!("room.notes") }</summary>{ self.notes(sitting) }{ self.button(text!("room.anew"), "plain more", Act::Anew(true)) }</details>
+                    <details><summary>{ text!("room.notes") }</summary>{ self.notes(sitting) }{ self.button(text!("room.anew"), "more", Act::Anew(true)) }</details>
                     if sitting.may_ask() { <details><summary>{ text!("room.ask-more") }</summary>{ self.talk(sitting, 1) }</details> }
                 </div>
                 { self.way_on(sitting) }
@@ -180,14 +191,12 @@ impl Room {
         let Ok(scenario) = sitting.told(&self.question).board(&sitting.first_drawing()) else {
             return Html::default();
         };
-        let design = crate::scenario::design::Design::of(&scenario.clusters[0]);
-        let seats = crate::scenario::names::seats(&design, &scenario.workload);
-        let part = |(place, part): (usize, &crate::scenario::design::Part)| {
-            let own = seats.iter().filter(|seat| {
-                usize::from(seat.part) == place && seat.role() != crate::scenario::names::CLIENT
-            });
+        let design = Design::of(&scenario.clusters[0]);
+        let seats = seats(&design, &scenario.workload);
+        let part = |(place, part): (usize, &Part)| {
+            let own = seats.iter().filter(|seat| usize::from(seat.part) == place && seat.role() != CLIENT);
             let names: Vec<String> = own.map(|seat| design.node_name(*seat)).collect();
-            html! { if !names.is_empty() { <li><span>{ part.name().to_string() }</span><small>{ names.join(", ") }</small></li> } }
+            html! { if !names.is_empty() { <li><span>{ part.content.kind().title() }</span><small>{ names.join(", ") }</small></li> } }
         };
         html! { <><h2>{ text!("room.design") }</h2><ul class="told-notes">{ for design.parts.iter().enumerate().map(part) }</ul></> }
     }
@@ -227,6 +236,9 @@ impl Room {
             }
             Judged::Checked(exam) => match &exam.0 {
                 Err(why) => html! { <p class="refusal" role="alert">{ why.clone() }</p> },
+                Ok(all) if all.is_empty() => {
+                    html! { <p role="status">{ text!("room.nothing-to-check") }</p> }
+                }
                 Ok(all) => html! {
                     <div role="status">
                         { points(&all.iter().map(|one| one.point.clone()).collect::<Vec<_>>()) }

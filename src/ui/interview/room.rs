@@ -15,6 +15,7 @@ use crate::quantity::typed::Typed;
 use crate::scenario::document::parse_tree;
 use crate::search::Finding;
 use crate::session::protocol::{FromWorker, ToWorker};
+use crate::sweep::path::tree_of;
 use crate::texts::text;
 use crate::ui::app::Message;
 use crate::ui::errand::Errand;
@@ -22,6 +23,7 @@ use crate::ui::route;
 use crate::ui::running::Running;
 use crate::ui::shared::Shared;
 use gloo::timers::callback::Interval;
+use serde_json::Value;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use web_sys::HtmlElement;
@@ -82,6 +84,8 @@ pub struct Room {
     pub act: Callback<Act>,
     pub question: Shared<Question>,
     pub hearing: Hearing,
+    /// What kept data costs, in words.
+    pub prices: Option<String>,
     /// None before the first interview on this question.
     pub sitting: Option<Sitting>,
     pub begins_anew: bool,
@@ -115,6 +119,7 @@ impl Component for Room {
             act,
             question: question.clone(),
             hearing: Hearing::new(question),
+            prices: crate::interview::facts::storage_prices(question),
             sitting: shared.as_deref().cloned().or_else(|| kept::read(&question.name)),
             begins_anew: false,
             is_shared: shared.is_some(),
@@ -142,6 +147,7 @@ impl Component for Room {
         let drawn = text(context.props()).filter(|new| Some(new) != text(old).as_ref());
         if let Some(drawing) = drawn.and_then(|text| drawing_in(&parse_tree(&text).ok()?))
             && let Some(sitting) = &mut self.sitting
+            && sitting.last_drawing() != drawing
         {
             sitting.draw(drawing);
             (self.is_kept, self.is_checking, self.refusal) = (kept::keep(sitting), false, None);
@@ -160,7 +166,7 @@ impl Component for Room {
             self.sitting = kept::read(&self.question.name).or(self.sitting.take());
         }
         let unchanged = self.sitting.clone();
-        let judges = matches!(act, Act::Check | Act::TryAgain | Act::Ask(_));
+        let judges = matches!(act, Act::Check | Act::TryAgain | Act::Ask(_) | Act::Tick(..));
         if step(self) == before {
             self.carry_out(act, context.props());
         }
@@ -266,8 +272,18 @@ impl Room {
         match &props.board {
             Some(board) if board.refusal.is_some() => Some(text!("room.board-refused").to_string()),
             Some(_) => {
-                admitted(&Brief::new(&self.question, sitting.twist(&self.question)), &sitting.last_drawing())
-                    .err()
+                let drawing = sitting.last_drawing();
+                let steps = |requests: &Value| {
+                    requests
+                        .as_object()
+                        .map(|all| all.values().map(|one| one["steps"].clone()).collect::<Vec<_>>())
+                };
+                match admitted(&Brief::new(&self.question, sitting.twist(&self.question)), &drawing) {
+                    Ok(judged) => (steps(&tree_of(&judged)["workload"]["requests"])
+                        != steps(&drawing["requests"]))
+                    .then(|| text!("room.other-steps").to_string()),
+                    Err(why) => Some(why),
+                }
             }
             None => self
                 .typed

@@ -61,7 +61,7 @@ impl Room {
             if sitting.had_help {
                 <div class="chips">{ for open.map(|topic| self.button(topic.ask.clone(), "", Act::Ask(topic.ask.clone()))) }</div>
             } else if !sitting.is_mock {
-                <div>{ self.button(text!("room.help"), "plain more", Act::Help) }</div>
+                <div>{ self.button(text!("room.help"), "more", Act::Help) }</div>
             }
         }
     }

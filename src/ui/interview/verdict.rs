@@ -31,7 +31,7 @@ pub fn points(all: &[Point]) -> Html {
             <li data-grade={mark(point.grade)}>
                 { icon(mark(point.grade)) }
                 <div>
-                    <p><b>{ point.title.clone() }</b>{ " " }<span class="grade">{ point.grade.word() }</span></p>
+                    <p><span class="grade">{ point.grade.word() }{ ": " }</span><b>{ point.title.clone() }</b></p>
                     <p>{ point.said.clone() }{ " " }if let Some(address) = &point.address { <a href={address.clone()}>{ text!("room.open-run") }</a> }</p>
                 </div>
             </li>
@@ -121,7 +121,7 @@ impl Room {
                     <div><dt>{ text!("room.strong") }</dt><dd>{ decision.strong.clone() }</dd></div>
                 </dl>
                 <fieldset><legend>{ text!("room.tick") }</legend>{ for (0..).zip(&decision.points).map(tick) }</fieldset>
-                if let Some(point) = judged { { points(std::slice::from_ref(point)) } }
+                if let Some(point) = judged { <p class="hint">{ text!("room.as-drawn") }</p>{ points(std::slice::from_ref(point)) } }
             </section>
         }
     }
