@@ -98,6 +98,17 @@ impl Drawing {
         if let Some(place) = place {
             self.move_to(&key, place);
         }
+        // The first store is the one that a counting service has waited for.
+        if kind.is_store()
+            && self.counts_views()
+            && self.parts().iter().filter(|part| part.kind.is_store()).count() == 1
+        {
+            let callers =
+                self.parts().into_iter().filter(|part| matches!(part.kind, Kind::Workers | Kind::Readers));
+            let callers: Vec<String> = callers.map(|part| part.key.to_string()).collect();
+            callers.iter().for_each(|caller| self.push_wire(caller, &key));
+            return Ok(Added { key, unwired: None });
+        }
         let unwired = beside.and_then(|beside| self.join(&key, beside).err());
         Ok(Added { key, unwired })
     }

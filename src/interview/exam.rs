@@ -8,6 +8,7 @@ use super::work::{Results, Work};
 use crate::quantity::Unit;
 use crate::report::expression::Expression;
 use crate::scenario::Scenario;
+use crate::search::words::zone_hit;
 use crate::search::{Attack, Finding, Quest, Search};
 use crate::texts::text;
 use serde_json::Value;
@@ -101,9 +102,10 @@ fn attacked(
     results: &Results,
 ) -> Result<Examined, Work> {
     let quest = attack.on(at_quiet_hour(scenario), 0);
-    if let Err(error) = Search::new(quest.clone()) {
-        return Ok(examined(requirement, Grade::Wrong, error.to_string(), None));
-    }
+    let search = match Search::new(quest.clone()) {
+        Ok(search) => search,
+        Err(error) => return Ok(examined(requirement, Grade::Wrong, error.to_string(), None)),
+    };
     let finding = results.finding(&quest)?;
     let weaker = requirement.defensible.as_ref().and_then(|weaker| weaker.survives.as_ref());
     let weaker = weaker.map(|attack| Quest { shrinks: false, ..attack.on(at_quiet_hour(scenario), 0) });
@@ -117,10 +119,9 @@ fn attacked(
         None => finding.closest.as_ref().and_then(|closest| closest.address.clone()),
     };
     let grade = Grade::of(finding.has_held(), is_defensible);
-    Ok(Examined {
-        search: Some((quest, finding.clone())),
-        ..examined(requirement, grade, finding.sentence(), address)
-    })
+    let zone = finding.broken.as_ref().and_then(|broken| zone_hit(search.stage(), &broken.faults));
+    let said = zone.iter().fold(finding.sentence(), |said, zone| format!("{said} {zone}"));
+    Ok(Examined { search: Some((quest, finding.clone())), ..examined(requirement, grade, said, address) })
 }
 
 fn measured(requirement: &Requirement, facts: &Value) -> (Grade, String) {

@@ -11,7 +11,7 @@ use crate::scenario::Scenario;
 use crate::scenario::promise::Promise;
 use crate::search::descent::fingerprint;
 use crate::search::stage::Stage;
-use crate::search::words::steps;
+use crate::search::words::{steps, zone_hit};
 use crate::texts::text;
 use serde_json::Value;
 
@@ -60,6 +60,7 @@ pub fn follow_ups(exam: &Exam, results: &Results) -> Result<Vec<FollowUp>, Work>
         } else {
             text!("follow-up.faults", rate, steps = steps(&stage, faults))
         };
+        let says = zone_hit(&stage, faults).iter().fold(says, |says, zone| format!("{says} {zone}"));
         let probes = promised(quest.promise, &report["checks"][0]["found"])
             .into_iter()
             .chain([failing(&scenario, report)])

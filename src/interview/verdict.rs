@@ -88,9 +88,9 @@ impl Verdict {
             let by_weight = [&self.reacting, &self.defending, &self.time, &self.asking, &self.estimating];
             if let Some(skill) = by_weight.iter().find(|skill| skill.grade == Some(grade)) {
                 let worst = skill.points.iter().find(|point| point.grade == grade);
-                let example =
-                    worst.map_or(String::new(), |point| format!(" “{}” {}", point.title, point.said));
-                return format!("{}: {}{example}", skill.title, skill.said);
+                let said =
+                    worst.map_or(skill.said.clone(), |point| format!("“{}”. {}", point.title, point.said));
+                return format!("{}: {said}", skill.title);
             }
         }
         text!("verdict.nothing").to_string()

@@ -63,6 +63,16 @@ fn step(stage: &Stage, scheduled: &ScheduledFault, is_first: bool) -> String {
     }
 }
 
+/// The machines that stand in the zone which a schedule hits first, as a sentence; none if it hits no zone.
+pub fn zone_hit(stage: &Stage, faults: &Schedule) -> Option<String> {
+    let zone = faults
+        .iter()
+        .filter_map(|one| one.fault.selectors().first().copied())
+        .find(|side| !side.zones.is_empty())?;
+    let machines: Vec<_> = stage.directory.machines(zone).iter().collect();
+    Some(text!("search.zone", zone = zone.describe(), machines = with_roles(stage, &stage.named(&machines))))
+}
+
 /// Names of nodes. A server that has replicas, or is one, is called so.
 fn with_roles(stage: &Stage, nodes: &Selector) -> String {
     let called = |name: &String| {

@@ -106,9 +106,9 @@ fn ended(figures: &Figures) -> u64 {
     figures.ok + figures.unanswered()
 }
 
-/// Writes that were confirmed and are gone, or views that were taken and are not counted.
+/// Writes that were confirmed and are gone, or views that were taken and should have been counted long ago.
 fn lost(figures: &Figures) -> u64 {
-    figures.service.map_or(figures.lost_acknowledged_writes, |service| service.views_missing)
+    figures.service.map_or(figures.lost_acknowledged_writes, |service| service.views_overdue)
 }
 
 fn is_answered(figures: &Figures) -> bool {

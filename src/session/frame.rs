@@ -194,6 +194,8 @@ pub struct ServiceFigures {
     pub views_counted: u64,
     /// Taken and not counted: on their way, or lost.
     pub views_missing: u64,
+    /// The missing views that are too late to be still on their way.
+    pub views_overdue: u64,
     pub views_counted_twice: u64,
     pub dead_letters: u64,
     /// Views in the log that no worker has counted yet.

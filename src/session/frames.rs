@@ -153,6 +153,7 @@ fn service_figures(run: &ClusterRun, over: bool) -> Option<ServiceFigures> {
         views_taken: compared.taken,
         views_counted: compared.counted,
         views_missing: compared.missing,
+        views_overdue: compared.overdue,
         views_counted_twice: compared.excess,
         dead_letters: summary.counts.dead_letters_malformed + summary.counts.dead_letters_late,
         log_lag: run.log_lag(),

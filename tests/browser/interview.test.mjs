@@ -128,3 +128,17 @@ test("a candidate makes a write conditional on the board, and may change no othe
   opened.assertNoProblems();
   await opened.close();
 });
+
+test("a counting service waits for its store, and its workers say what is stored", async () => {
+  const { opened, page, press } = await begin("Begin a mock interview", {}, "count-video-views");
+  for (const name of ["Go on to the estimates", "Go on to the board", "Users", "Counting service"]) await press(name);
+  await page.getByText("add a database or a ring").first().waitFor();
+  await press("Database");
+  await press("Workers: settings");
+  await page.getByLabel("What is stored", { exact: true }).selectOption({ label: "counts, and each view in the object store" });
+  await page.waitForFunction(() => localStorage["faultline-interview-count-video-views"].includes('"both"'));
+  await press("Hand in the design");
+  await page.getByRole("heading", { name: "Count video views: Say why" }).waitFor();
+  opened.assertNoProblems();
+  await opened.close();
+});

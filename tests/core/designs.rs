@@ -476,3 +476,35 @@ fn a_service_leaves_a_dead_ring_node_out_and_takes_it_back() {
     let jobs = |name| run.world().body(run.world().find(name).expect(name)).machine().served_count();
     assert!(jobs("ring-ring-1") * 3 > jobs("ring-ring-2"), "it got no work after it came back");
 }
+
+#[test]
+fn whatever_three_parts_are_added_to_users_the_board_runs_or_is_refused() {
+    use faultline::board::{Drawing, Kind};
+    let mut run = std::collections::BTreeSet::new();
+    for presses in Kind::ALL
+        .map(|one| Kind::ALL.map(|two| Kind::ALL.map(|three| [Kind::Users, one, two, three])))
+        .as_flattened()
+        .as_flattened()
+    {
+        let (mut drawing, mut selected) = (Drawing::new(json!({"parts": {}})), None::<String>);
+        for kind in presses {
+            selected = drawing.add(*kind, selected.as_deref(), None).ok().map(|added| added.key).or(selected);
+            let text = json!({
+                "version": 1, "name": "pressed", "title": "Pressed", "duration_ms": 2500,
+                "workload": {"rate_per_s": 10, "keys": 5, "reads": 0.5}, "clusters": [{"design": drawing.design()}],
+            });
+            match faultline::scenario::parse(&text.to_string()) {
+                Ok(scenario) if run.insert(text.to_string()) => drop(crate::runs::run(scenario)),
+                Err(error)
+                    if *kind == Kind::Database
+                        && presses[1..3] == [Kind::Collectors, Kind::Database]
+                        && presses[3] != *kind =>
+                {
+                    panic!("a store does not complete a counting service: {error}")
+                }
+                _ => {}
+            }
+        }
+    }
+    assert!(run.len() > 100, "only {} boards ran", run.len());
+}

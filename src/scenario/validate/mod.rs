@@ -197,6 +197,13 @@ fn queries(scenario: &Scenario) -> Checked {
         let has_users = design.parts.iter().any(|part| matches!(part.content, Content::Users(_)));
         let asks_sql =
             design.service().is_some_and(|service| design.ring().is_none() || service.metadata.is_some());
+        let readers = design.parts.iter().position(|part| matches!(part.content, Content::Readers(_)));
+        if let Some(readers) = readers.filter(|_| has_users && asks_sql && design.sql().is_none()) {
+            return Err(ScenarioError::wrong(
+                part_path(index, &design, readers),
+                "need a store for the counts; add a database or a ring",
+            ));
+        }
         if let Some((place, _)) = design.databases().next()
             && has_users
             && asks_sql

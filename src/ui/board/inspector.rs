@@ -223,6 +223,9 @@ impl View for PartSettings {
             let switch = design.switch_of(path).or_else(|| design.switch_of(&format!("{prefix}{path}")));
             switch.map(|switch| rows.row(&switch))
         };
+        // It is a setting of the whole counting service. People look for it at those who store.
+        let stored = prefix.split_once("parts.").filter(|_| ["workers", "object_store"].contains(&self.kind));
+        let stored = stored.map(|(design, _)| format!("{design}counting.store"));
         let scope = design.scopes.iter().position(|scope| scope.prefix() == *prefix);
         let mut others = scope.map_or_else(Vec::new, |scope| design.found(scope));
         others.retain(|switch| !few.iter().any(|path| path == switch.path()));
@@ -231,7 +234,7 @@ impl View for PartSettings {
         });
         html! {
             <div class="design board-settings">
-                <>{ for few.iter().filter_map(row) }</>
+                <>{ for stored.iter().chain(&few).filter_map(row) }</>
                 if let Some(scope) = scope.filter(|_| KINDS.contains(&self.kind)) {
                     <RealSystems kind={self.kind} {scope} design={design.clone()} change={change.clone()} />
                 }

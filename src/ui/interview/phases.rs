@@ -50,8 +50,8 @@ impl Room {
                 </article>
                 if !is_over {
                     <section class="notebook" aria-label={text!("room.notes")}>
-                        <h2>{ text!("room.notes") }</h2>{ self.notes(sitting) }
                         if sitting.phase > Phase::Draw { { self.design(sitting) } }
+                        <h2>{ text!("room.notes") }</h2>{ self.notes(sitting) }
                         { self.button(text!("room.anew"), "more", Act::Anew(true)) }
                     </section>
                 }

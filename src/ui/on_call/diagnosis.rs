@@ -55,13 +55,16 @@ impl Desk<'_> {
 
     fn cause(&self, fault: usize) -> Html {
         let places = self.case.places.clone();
+        let (said_place, said_kind) = &self.play.causes[fault];
+        let at_place = places.iter().position(|place| Some(place) == said_place.as_ref());
+        let at_kind = Kind::ALL.iter().position(|kind| Some(*kind) == *said_kind);
         let place = self.send.reform(move |at: usize| Message::Place(fault, places.get(at).cloned()));
         let kind = self.send.reform(move |at: usize| Message::Kind(fault, Kind::ALL.get(at).copied()));
         html! {
             <fieldset class="oc-cause">
                 if self.case.hidden.len() > 1 { <legend>{ text!("on_call.ask.fault", number = fault + 1) }</legend> }
-                { choice(text!("on_call.ask.place"), self.case.places.iter().map(Place::label).collect(), &place) }
-                { choice(text!("on_call.ask.kind"), Kind::ALL.map(|kind| kind.label().to_string()).to_vec(), &kind) }
+                { choice(text!("on_call.ask.place"), self.case.places.iter().map(Place::label).collect(), at_place, &place) }
+                { choice(text!("on_call.ask.kind"), Kind::ALL.map(|kind| kind.label().to_string()).to_vec(), at_kind, &kind) }
             </fieldset>
         }
     }
@@ -111,7 +114,7 @@ fn marked_line(is_good: bool, first: String, more: String) -> Html {
 }
 
 /// A list to choose from; `chosen` hears the place in it.
-fn choice(label: &'static str, options: Vec<String>, chosen: &Callback<usize>) -> Html {
+fn choice(label: &'static str, options: Vec<String>, now: Option<usize>, chosen: &Callback<usize>) -> Html {
     // The first option only asks for a choice, and cannot be chosen.
     let onchange = chosen.reform(|event: Event| {
         (event.target_unchecked_into::<HtmlSelectElement>().selected_index() - 1) as usize
@@ -120,8 +123,8 @@ fn choice(label: &'static str, options: Vec<String>, chosen: &Callback<usize>) -
         <label>
             <span>{ label }</span>
             <select {onchange}>
-                <option selected=true disabled=true>{ text!("on_call.choose") }</option>
-                { for options.into_iter().map(|option| html! { <option>{ option }</option> }) }
+                <option selected={now.is_none()} disabled=true>{ text!("on_call.choose") }</option>
+                { for options.into_iter().enumerate().map(|(at, option)| html! { <option selected={now == Some(at)}>{ option }</option> }) }
             </select>
         </label>
     }
