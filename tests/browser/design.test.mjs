@@ -199,7 +199,8 @@ test("a design goes back to its scenario, and forth again", async () => {
   await button(opened, "Back to the scenario").click();
   await opened.page.getByText("2 shards, 1 replica each").waitFor();
   await button(opened, "Design").waitFor();
-  await button(opened, "Take back").click();
+  // By key: the toast gets other words when the comparison arrives, and its button moves.
+  await button(opened, "Take back").press("Enter");
   await opened.page.getByText("4 shards, 1 replica each").waitFor();
   opened.assertNoProblems();
   await opened.close();
