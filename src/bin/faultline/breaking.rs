@@ -3,7 +3,7 @@
 use super::input::{self, Unusable};
 use super::journal::Journal;
 use super::right_size::cluster_of;
-use super::{UNKNOWN, VIOLATED, jobs_parser, print};
+use super::{UNKNOWN, VIOLATED, jobs_parser, output};
 use clap::{Args, value_parser};
 use faultline::scenario::Scenario;
 use faultline::scenario::fault_model::{FAULTS_MAX, FaultModel, LONGEST_MS_MAX};
@@ -85,6 +85,7 @@ fn help() -> String {
 }
 
 pub fn run(options: &BreakOptions) -> Result<ExitCode, Unusable> {
+    output::check_out(options.out.as_deref(), options.json)?;
     let link = input::run(&options.scenario)?;
     let place = |path: &Path| fs::canonicalize(path).ok();
     if let Some(path) =
@@ -131,7 +132,7 @@ pub fn run(options: &BreakOptions) -> Result<ExitCode, Unusable> {
             "scenario": scenario.name, "verdict": verdict, "sentence": findings.last().map(Finding::sentence),
             "designs": findings, "not_searched": not_searched, "remedies": weighed,
         });
-        print(&format!("{answer:#}\n"))?;
+        output::print_json(&answer)?;
     } else {
         let mut paragraphs: Vec<String> = findings.iter().map(|finding| told(finding, &weighed)).collect();
         if findings.len() < designs.len() {
@@ -140,11 +141,10 @@ pub fn run(options: &BreakOptions) -> Result<ExitCode, Unusable> {
                 designs[findings.len()..].join(", ")
             ));
         }
-        print(&paragraphs.join("\n"))?;
+        output::print_beside(options.out.as_deref(), &paragraphs.join("\n"))?;
     }
     if let (Some(path), Some(broken)) = (&options.out, broken) {
-        let text = serde_json::to_string_pretty(&broken.scenario).expect("a scenario is JSON") + "\n";
-        fs::write(path, text).map_err(|error| Unusable::Unwritable { path: path.clone(), error })?;
+        output::write(path, output::json_text(&broken.scenario))?;
     }
     Ok(ExitCode::from(code))
 }
@@ -177,8 +177,10 @@ fn model(options: &BreakOptions) -> Result<FaultModel, Unusable> {
     let (asked, path) = (&options.faults, Path::new(&options.faults));
     let mut model = match (FaultModel::named(asked), FaultModel::of_kinds(asked)) {
         (Ok(model), _) | (_, Ok(model)) => model,
-        _ if path.exists() || asked.ends_with(".json") => read_file(&input::text(path)?, |_| Vec::new())
-            .map_err(|error| Unusable::Scenario { path: path.to_path_buf(), error })?,
+        _ if input::exists(path) || asked.ends_with(".json") => {
+            read_file(&input::text(path)?, |_| Vec::new())
+                .map_err(|error| Unusable::Scenario { path: path.to_path_buf(), error })?
+        }
         (Err(no_name), Err(no_kind)) => {
             return Err(QuestError::Model(if asked.contains(',') {
                 no_kind

@@ -16,6 +16,7 @@ mod journal;
 mod ledger;
 mod lesson;
 mod on_call;
+mod output;
 mod right_size;
 mod run;
 mod shrink;
@@ -36,9 +37,7 @@ use faultline::search::shrink as smaller;
 use faultline::sweep::limits::JOBS_MAX;
 use faultline::sweep::plan::{Seeds, Slice};
 use faultline::sweep::right_size as cheapest;
-use input::Unusable;
-use std::fs;
-use std::io::{self, ErrorKind, Write};
+use output::print;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
@@ -501,7 +500,7 @@ pub fn main() -> ExitCode {
                 _ => format!("{:#}\n", json_schema()),
             };
             let written = match out {
-                Some(path) => fs::write(&path, text).map_err(|error| Unusable::Unwritable { path, error }),
+                Some(path) => output::check_out(Some(&path), false).and_then(|()| output::write(&path, text)),
                 None => print(&text),
             };
             written.map(|()| ExitCode::SUCCESS)
@@ -538,13 +537,4 @@ fn list() -> String {
         format!("{:width$}  {}\n", preset.name, scenario.question)
     };
     PRESETS.iter().map(line).collect()
-}
-
-/// Prints to standard output; a reader who has seen enough (`| head`) is no error.
-fn print(text: &str) -> Result<(), Unusable> {
-    let mut out = io::stdout().lock();
-    match out.write_all(text.as_bytes()).and_then(|()| out.flush()) {
-        Err(error) if error.kind() != ErrorKind::BrokenPipe => Err(Unusable::Output { error }),
-        _ => Ok(()),
-    }
 }

@@ -19,6 +19,7 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use thiserror::Error;
 
 /// Why nothing was run, or its results could not be written.
@@ -83,6 +84,28 @@ pub enum Unusable {
     Output { error: io::Error },
 }
 
+/// Whether a path means standard input.
+pub fn is_standard(path: &Path) -> bool {
+    path.as_os_str() == "-"
+}
+
+/// Whether there is something to read at a path.
+pub fn exists(path: &Path) -> bool {
+    is_standard(path) || path.exists()
+}
+
+/// Opens a file, or standard input for `-`. Every function here that takes a path reads through this one.
+pub fn open(path: &Path) -> io::Result<Box<dyn Read>> {
+    static IS_TAKEN: AtomicBool = AtomicBool::new(false);
+    if !is_standard(path) {
+        return Ok(Box::new(File::open(path)?));
+    }
+    if IS_TAKEN.swap(true, Ordering::Relaxed) {
+        return Err(io::Error::other("standard input can be read only once; give - for one file at most"));
+    }
+    Ok(Box::new(io::stdin()))
+}
+
 /// A scenario that comes with the program.
 pub fn preset(name: &str) -> Result<Preset, Unusable> {
     presets::find(name).ok_or_else(|| Unusable::NoSuchScenario { unknown: unknown(name) })
@@ -101,7 +124,7 @@ pub fn scenario(name_or_file: &str) -> Result<Scenario, Unusable> {
     let path = PathBuf::from(name_or_file);
     let parsed = match presets::find(name_or_file) {
         Some(preset) => preset.scenario(),
-        None if !path.exists() => {
+        None if !exists(&path) => {
             return Err(Unusable::NoSuchScenarioOrFile { unknown: unknown(name_or_file) });
         }
         None => scenario::parse(&text(&path)?),
@@ -159,7 +182,7 @@ pub fn text(path: &Path) -> Result<String, Unusable> {
 /// The text of a file; a longer one than allowed is cut, and still too long for its parser to take it.
 pub fn text_up_to(path: &Path, bytes_max: usize) -> Result<String, Unusable> {
     let unreadable = |error| Unusable::Unreadable { path: path.to_path_buf(), error };
-    let file = File::open(path).map_err(unreadable)?;
+    let file = open(path).map_err(unreadable)?;
     let mut bytes = Vec::new();
     file.take(bytes_max as u64 + 4).read_to_end(&mut bytes).map_err(unreadable)?;
     if bytes.len() > bytes_max {
@@ -182,7 +205,7 @@ pub fn text_up_to(path: &Path, bytes_max: usize) -> Result<String, Unusable> {
 pub fn recording(traffic: &Traffic) -> Result<Option<Rc<Recording>>, Unusable> {
     let Some(path) = &traffic.workload else { return Ok(None) };
     let unreadable = |error| Unusable::Unreadable { path: path.to_path_buf(), error };
-    let mut file = File::open(path).map_err(unreadable)?;
+    let mut file = open(path).map_err(unreadable)?;
     let mut bytes = Vec::new();
     (&mut file).take(recorded::TEXT_BYTES_MAX as u64).read_to_end(&mut bytes).map_err(unreadable)?;
     let left = lines_left(&mut file).map_err(unreadable)?;
@@ -207,7 +230,7 @@ pub fn recording(traffic: &Traffic) -> Result<Option<Rc<Recording>>, Unusable> {
 }
 
 /// Lines from here to the end of a file.
-fn lines_left(file: &mut File) -> io::Result<u64> {
+fn lines_left(file: &mut impl Read) -> io::Result<u64> {
     let mut buffer = [0; 64 << 10];
     let (mut lines, mut is_open) = (0, false);
     loop {
