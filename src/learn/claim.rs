@@ -42,6 +42,12 @@ pub enum Verdict {
 }
 
 impl Claim {
+    /// The number in its text as it is written there, with its sign.
+    pub(super) fn number(&self) -> Option<&str> {
+        let printed = Printed::of(&self.text)?;
+        Some(&self.text[self.text[..printed.begin].trim_end_matches(['-', '−']).len()..printed.end])
+    }
+
     /// Holds it against the report of its run.
     pub fn judge(&self, report: &Value) -> Result<Verdict, ExpressionError> {
         let measured = match Expression::parse(&self.expression)?.ask(report)? {
@@ -112,7 +118,11 @@ impl Printed<'_> {
 
     /// The text with another number, as finely.
     fn with(&self, measured: f64) -> String {
-        let rounded = if self.unit > 1.0 { (measured / self.unit).round() * self.unit } else { measured };
+        let rounded = if self.unit > 1.0 && measured.abs() >= self.unit {
+            (measured / self.unit).round() * self.unit
+        } else {
+            measured
+        };
         let number = format!("{:.*}", self.decimals, rounded.abs());
         let whole = number.find('.').unwrap_or(number.len());
         let mut grouped = String::new();

@@ -8,7 +8,6 @@
 //! them (`grading`), on the command line and in tests.
 
 pub mod claim;
-#[cfg(not(target_arch = "wasm32"))]
 pub mod examination;
 mod fields;
 pub mod figure;
@@ -21,8 +20,10 @@ pub mod lesson;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod lessons;
 mod markdown;
+mod mending;
 pub mod mistake;
 pub mod prediction;
+pub mod review;
 pub mod task;
 pub mod text;
 pub mod trial;

@@ -10,7 +10,6 @@ pub mod frontier;
 pub mod limits;
 pub mod path;
 pub mod plan;
-#[cfg(not(target_arch = "wasm32"))]
 pub mod pool;
 pub mod right_size;
 pub mod row;

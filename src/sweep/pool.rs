@@ -28,6 +28,11 @@ pub fn in_order<T: Send>(
     work: impl Fn(u64) -> T + Sync,
     mut take: impl FnMut(u64, T) -> bool,
 ) {
+    // A browser has no threads.
+    if cfg!(target_arch = "wasm32") {
+        numbers.into_iter().all(|number| take(number, work(number)));
+        return;
+    }
     let desk = Desk {
         next: numbers.start,
         end: numbers.end,

@@ -94,7 +94,7 @@ enum Command {
     RightSize(RightSizeOptions),
     /// Lists, prints and checks lessons.
     #[command(subcommand)]
-    Lesson(LessonCommand),
+    Lesson(lesson::LessonCommand),
     /// Grades what students handed in: runs it again, and prints a table.
     Grade(GradeOptions),
     /// Interviews: data files of questions to walk.
@@ -144,36 +144,6 @@ enum ChallengeCommand {
         #[arg(required = true, value_name = "FILE")]
         files: Vec<PathBuf>,
     },
-}
-
-#[derive(Subcommand)]
-enum LessonCommand {
-    /// Lists the lessons that come with the program.
-    List,
-    /// Prints a lesson that comes with the program; save it to change it.
-    Show { name: String },
-    /// Says what is wrong with lessons, with line and remedy.
-    Check(CheckOptions),
-}
-
-#[derive(Args)]
-#[command(after_help = "\
-Every figure is run: numbers in the text must be those of its run, tasks must be reached by their solution
-and not without it, predictions must have an answer. Scenarios are found by name among those that come with
-the program, beside the lesson, and in a folder `scenarios` beside the lesson's folder.
-Exit codes: 0 good, 1 something does not hold, 2 a lesson cannot be read or run.")]
-struct CheckOptions {
-    #[arg(required = true, value_name = "FILE")]
-    files: Vec<PathBuf>,
-    /// Also runs the tasks with the seeds of so many students.
-    #[arg(long, value_name = "N", default_value_t = 0, allow_negative_numbers = true, value_parser = clap::value_parser!(u64).range(0..=1000))]
-    students: u64,
-    /// Writes the numbers as they were measured into the files, where they are others.
-    #[arg(long)]
-    mend: bool,
-    /// Runs at once; as many as there are cores if not given.
-    #[arg(long, value_name = "N", allow_negative_numbers = true, value_parser = jobs_parser())]
-    jobs: Option<usize>,
 }
 
 #[derive(Args)]
@@ -514,11 +484,7 @@ pub fn main() -> ExitCode {
         Command::Explain(options) => explain::explain(&options),
         Command::Ledger(options) => ledger::ledger(&options),
         Command::Shrink(options) => shrink::shrink(&options),
-        Command::Lesson(LessonCommand::List) => print(&lesson::list()).map(|()| ExitCode::SUCCESS),
-        Command::Lesson(LessonCommand::Show { name }) => {
-            lesson::bundled(&name).and_then(|lesson| print(lesson.text)).map(|()| ExitCode::SUCCESS)
-        }
-        Command::Lesson(LessonCommand::Check(options)) => lesson::check(&options),
+        Command::Lesson(command) => lesson::carry_out(&command),
         Command::Grade(options) => grade::grade(&options),
         Command::OnCall(command) => on_call::run(&command),
         Command::Interview(command) => interview::run(&command),

@@ -2,18 +2,65 @@
 
 use super::input::{self, Unusable};
 use super::sweep::jobs;
-use super::{CheckOptions, UNUSABLE, VIOLATED, print};
-use faultline::learn::examination::{Finding, Scenarios, What, examine};
-use faultline::learn::hand_in::seed_of;
-use faultline::learn::lesson::{LESSON_BYTES_MAX, Lesson};
+use super::{UNUSABLE, VIOLATED, jobs_parser, print};
+use clap::{Args, Subcommand};
+use faultline::learn::lesson::LESSON_BYTES_MAX;
 use faultline::learn::lessons::{self, Bundled, LESSONS};
+use faultline::learn::review::{Remark, Review, Reviewer};
 use faultline::scenario::error::UnknownName;
 use faultline::scenario::presets::{self, PRESETS};
 use faultline::scenario::{self, Scenario};
-use serde_json::json;
+use serde_json::{Value, json};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
+
+#[derive(Subcommand)]
+pub enum LessonCommand {
+    /// Lists the lessons that come with the program.
+    List {
+        /// Prints them as JSON.
+        #[arg(long)]
+        json: bool,
+    },
+    /// Prints a lesson that comes with the program; save it to change it.
+    Show { name: String },
+    /// Says what is wrong with lessons, with line and remedy.
+    Check(CheckOptions),
+}
+
+#[derive(Args)]
+#[command(after_help = "\
+Every figure is run: numbers in the text must be those of its run, tasks must be reached by their solution
+and not without it, predictions must have an answer. Scenarios are found by name among those that come with
+the program, beside the lesson, and in a folder `scenarios` beside the lesson's folder.
+Exit codes: 0 good, 1 something does not hold, 2 a lesson cannot be read or run.")]
+pub struct CheckOptions {
+    /// Lessons; `-` is standard input.
+    #[arg(required = true, value_name = "FILE")]
+    files: Vec<PathBuf>,
+    /// Also runs the tasks with the seeds of so many students.
+    #[arg(long, value_name = "N", default_value_t = 0, allow_negative_numbers = true, value_parser = clap::value_parser!(u64).range(0..=1000))]
+    students: u64,
+    /// Writes the numbers as they were measured into the files, where they are others. A lesson from standard input goes to standard output.
+    #[arg(long)]
+    mend: bool,
+    /// Prints a list in JSON, with an entry for each file.
+    #[arg(long)]
+    json: bool,
+    /// Runs at once; as many as there are cores if not given.
+    #[arg(long, value_name = "N", allow_negative_numbers = true, value_parser = jobs_parser())]
+    jobs: Option<usize>,
+}
+
+pub fn carry_out(command: &LessonCommand) -> Result<ExitCode, Unusable> {
+    match command {
+        LessonCommand::List { json } => print(&list(*json))?,
+        LessonCommand::Show { name } => print(bundled(name)?.text)?,
+        LessonCommand::Check(options) => return check(options),
+    }
+    Ok(ExitCode::SUCCESS)
+}
 
 /// A lesson that comes with the program.
 pub fn bundled(name: &str) -> Result<Bundled, Unusable> {
@@ -23,89 +70,72 @@ pub fn bundled(name: &str) -> Result<Bundled, Unusable> {
     })
 }
 
-pub fn list() -> String {
+fn list(as_json: bool) -> String {
+    let lessons = LESSONS
+        .iter()
+        .map(|bundled| (bundled.name, bundled.lesson().expect("every bundled lesson can be read")));
+    if as_json {
+        let entries = lessons.map(|(name, lesson)| json!({ "name": name, "title": lesson.title, "about": lesson.about, "minutes": lesson.minutes }));
+        return format!("{:#}\n", entries.collect::<Value>());
+    }
     let width = LESSONS.iter().map(|lesson| lesson.name.len()).max().unwrap_or(0);
-    let line = |bundled: &Bundled| {
-        let lesson = bundled.lesson().expect("every bundled lesson can be read");
-        format!("{:width$}  {}\n", bundled.name, lesson.about)
-    };
-    LESSONS.iter().map(line).collect()
+    lessons.map(|(name, lesson)| format!("{name:width$}  {}\n", lesson.about)).collect()
 }
 
-pub fn check(options: &CheckOptions) -> Result<ExitCode, Unusable> {
-    let jobs = options.jobs.unwrap_or_else(jobs);
-    let mut worst = 0;
+fn check(options: &CheckOptions) -> Result<ExitCode, Unusable> {
+    let (mut worst, mut answers) = (0, Vec::new());
     for path in &options.files {
-        let mut text = input::text_up_to(path, LESSON_BYTES_MAX)?;
-        let mut findings = findings(&text, path, jobs, options.students);
-        if options.mend && mend(&mut text, &findings) {
-            fs::write(path, &text).map_err(|error| Unusable::Unwritable { path: path.clone(), error })?;
-            // What could not be mended is still told.
-            findings = self::findings(&text, path, jobs, options.students);
-            let is_left = findings.iter().any(|finding| matches!(finding.what, What::Number { .. }));
-            let which = if is_left { "some of its" } else { "its" };
-            eprintln!("{}: {which} numbers are now those of its runs", path.display());
-        }
-        for finding in &findings {
-            print(&format!("{}: {finding}\n", path.display()))?;
-        }
-        worst = match findings.iter().any(|finding| finding.what.is_unusable()) {
-            true => UNUSABLE,
-            false if findings.is_empty() => worst,
-            false => worst.max(VIOLATED),
+        let is_piped = path == Path::new("-");
+        let text = input::text_up_to(path, LESSON_BYTES_MAX)?;
+        let glossary = path.with_file_name("../glossary.json");
+        let glossary = glossary.is_file().then(|| input::text(&glossary)).transpose()?;
+        let reviewer = Reviewer {
+            glossary: glossary.as_deref(),
+            scenarios: &|name| scenario_near(path, name),
+            has_file: &|file| path.with_file_name(file).is_file(),
+            jobs: options.jobs.unwrap_or_else(jobs),
+            students: options.students,
         };
-        if findings.is_empty() {
-            print(&format!(
-                "{}: all that it says holds. Its line in index.json:\n  {}\n",
-                path.display(),
-                entry(path, &text)
-            ))?;
+        let file = if is_piped {
+            "lesson.md".into()
+        } else {
+            path.file_name().unwrap_or_default().to_string_lossy()
+        };
+        let mut review = reviewer.review(&file, &text);
+        if let Some(mended) = review.mended.as_ref().filter(|_| options.mend) {
+            if !is_piped {
+                fs::write(path, mended)
+                    .map_err(|error| Unusable::Unwritable { path: path.clone(), error })?;
+            }
+            for remark in review.remarks.extract_if(.., |remark| remark.is_mended) {
+                eprintln!("{}: mended {remark}", path.display());
+            }
         }
+        let code = |remark: &Remark| if remark.is_unusable { UNUSABLE } else { VIOLATED };
+        worst = review.remarks.iter().map(code).fold(worst, u8::max);
+        if options.json {
+            let Review { remarks, mended, entry } = review;
+            let file = path.to_string_lossy();
+            answers.push(json!({ "file": file, "holds": remarks.is_empty(), "remarks": remarks, "mended": mended, "entry": entry }));
+        } else if is_piped && options.mend {
+            eprint!("{}", told(path, &review));
+            print(review.mended.as_ref().unwrap_or(&text))?;
+        } else {
+            print(&told(path, &review))?;
+        }
+    }
+    if options.json {
+        print(&format!("{:#}\n", Value::from(answers)))?;
     }
     Ok(ExitCode::from(worst))
 }
 
-fn findings(text: &str, path: &Path, jobs: usize, students: u64) -> Vec<Finding> {
-    let lesson = match Lesson::parse(text) {
-        Ok(lesson) => lesson,
-        Err(mistakes) => return mistakes.into_iter().map(Finding::from).collect(),
-    };
-    let scenarios: Scenarios = &|name| scenario_near(path, name);
-    let mut findings = examine(&lesson, scenarios, jobs, None);
-    for student in 1..=students {
-        let seed = seed_of(&format!("student {student}"));
-        findings.extend(examine(&lesson, scenarios, jobs, Some(seed)).into_iter().map(|found| Finding {
-            what: What::ForStudent { seed, what: Box::new(found.what) },
-            line: found.line,
-        }));
+fn told(path: &Path, review: &Review) -> String {
+    let path = path.display();
+    match (review.remarks.as_slice(), &review.entry) {
+        ([], Some(entry)) => format!("{path}: all that it says holds. Its line in index.json:\n  {entry}\n"),
+        (remarks, _) => remarks.iter().map(|remark| format!("{path}: {remark}\n")).collect(),
     }
-    findings
-}
-
-/// What lists a lesson on a site.
-fn entry(path: &Path, text: &str) -> String {
-    let lesson = Lesson::parse(text).expect("it was read before");
-    let file = path.file_name().unwrap_or_default().to_string_lossy();
-    json!({ "file": file, "title": lesson.title, "about": lesson.about, "minutes": lesson.minutes })
-        .to_string()
-}
-
-/// Writes measured numbers into a text; false if there is none to write.
-fn mend(text: &mut String, findings: &[Finding]) -> bool {
-    let mut is_mended = false;
-    for finding in findings {
-        if let What::Number { claim, measured } = &finding.what {
-            // Markdown has two kinds of quotes, and within a string of TOML one of them is escaped.
-            for quote in ["\"", "\\\"", "'"] {
-                let link =
-                    |number: &str| format!("[{number}](#{} {quote}{}{quote})", claim.of, claim.expression);
-                let mended = text.replace(&link(&claim.text), &link(measured));
-                is_mended |= mended != *text;
-                *text = mended;
-            }
-        }
-    }
-    is_mended
 }
 
 /// A scenario that a lesson names: from the program, from beside the lesson, or from beside its folder, as a site has them.
