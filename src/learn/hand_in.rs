@@ -5,11 +5,12 @@
 //! changed or damaged from one that was not, no more: whoever can read this can compute it. That it was the student
 //! who did it, no file can prove; that two did not share one run, the seed can: it follows from the name.
 //!
-//! The behaviour of the simulator stands beside what the checksum is of, where older programs look past it. To change it
-//! wins nothing: every task is run again all the same.
+//! The behaviour of the simulator and the hash of what the lesson asks stand beside what the checksum is of, where older
+//! programs look past them. To change them wins nothing: every task is run again all the same.
 
 use super::lesson::Lesson;
 use super::prediction::Predicted;
+use super::question::ANSWER_CHARS_MAX;
 use crate::engine::SimTime;
 use crate::engine::random::{bytes_hash, mix, name_hash};
 use crate::report::run_report::hash_digits;
@@ -26,8 +27,10 @@ use thiserror::Error;
 pub const HAND_IN_VERSION: u32 = 1;
 /// Largest file.
 pub const HAND_IN_BYTES_MAX: usize = 1 << 20;
-/// Longest name of a student, in characters.
+/// Longest name, number or e-mail address of a student, in characters.
 pub const STUDENT_CHARS_MAX: usize = 100;
+/// Bytes of a file's name that tell who the student is. File systems allow 255 for the whole name.
+const FILE_NAME_BYTES_MAX: usize = 100;
 
 /// What somebody hands in for one lesson.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -38,7 +41,13 @@ pub struct HandIn {
     pub lesson: String,
     /// [`Lesson::hash`], 16 hexadecimal digits: the lesson as it then was.
     pub lesson_hash: String,
+    /// [`Lesson::asks`], 16 hexadecimal digits; none in older files. The file has it elsewhere.
+    #[serde(skip)]
+    pub lesson_asks: Option<String>,
     pub student: String,
+    /// The student's number or e-mail address; empty if none was given.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub student_id: String,
     /// Of every run: [`seed_of`] the student.
     pub seed: u64,
     /// By the prediction's name.
@@ -47,6 +56,9 @@ pub struct HandIn {
     /// By the task's name: the run that is to be graded.
     #[serde(default)]
     pub tasks: BTreeMap<String, TaskRun>,
+    /// Free-text answers, by the question's name.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub answers: BTreeMap<String, String>,
     /// Of the simulator that its tasks were run with. The file has it elsewhere.
     #[serde(skip)]
     pub behaviour: u16,
@@ -71,6 +83,8 @@ pub struct TaskRun {
 struct Sealed<'a> {
     hand_in: &'a HandIn,
     behaviour: u16,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    lesson_asks: Option<&'a str>,
     checksum: String,
 }
 
@@ -87,6 +101,10 @@ pub enum HandInError {
     Changed,
     #[error("the student's name must have 1 to {STUDENT_CHARS_MAX} characters")]
     Student,
+    #[error("the student's number or e-mail address must have at most {STUDENT_CHARS_MAX} characters")]
+    StudentId,
+    #[error("the answer to {0} must have at most {ANSWER_CHARS_MAX} characters")]
+    LongAnswer(String),
     #[error("task {task} has {commands} commands; at most {COMMANDS_MAX} are allowed")]
     TooManyCommands { task: String, commands: usize },
 }
@@ -106,6 +124,9 @@ impl HandIn {
             lesson: name.to_string(),
             lesson_hash: hash_digits(lesson.hash),
             student: student.trim().to_string(),
+            student_id: String::new(),
+            lesson_asks: Some(hash_digits(lesson.asks)),
+            answers: BTreeMap::new(),
             seed: seed_of(student),
             predictions: BTreeMap::new(),
             tasks: BTreeMap::new(),
@@ -113,10 +134,38 @@ impl HandIn {
         }
     }
 
+    /// A name for the file that no other student's has: `quorums-ada-lovelace-4711.json`, `quorums-李雷-5d1c07aa.json`.
+    ///
+    /// Digits of a hash follow where the name has more than a to z, digits and spaces, or is cut short. Signs are left out
+    /// here, and upload forms and zip programs drop the letters of other scripts.
+    pub fn file_name(&self) -> String {
+        let who = format!("{} {}", self.student, self.student_id).to_ascii_lowercase();
+        // Signs of other scripts are as good as letters, and telling them apart takes large tables.
+        let is_gap = |letter: char| {
+            letter.is_ascii_punctuation()
+                || letter.is_whitespace()
+                || letter.is_control()
+                || matches!(letter, '\u{200b}'..='\u{206f}')
+        };
+        let words: Vec<&str> = who.split(is_gap).filter(|word| !word.is_empty()).collect();
+        let name = words.join("-");
+        let short = &name[..name.floor_char_boundary(FILE_NAME_BYTES_MAX)];
+        if short == name && who.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b' ') {
+            format!("{}-{name}.json", self.lesson)
+        } else {
+            format!("{}-{short}-{}.json", self.lesson, &hash_digits(seed_of(&who))[8..])
+        }
+    }
+
     /// The text of the file.
     pub fn to_text(&self) -> Result<String, HandInError> {
         self.check()?;
-        let sealed = Sealed { hand_in: self, behaviour: self.behaviour, checksum: self.checksum() };
+        let sealed = Sealed {
+            hand_in: self,
+            behaviour: self.behaviour,
+            lesson_asks: self.lesson_asks.as_deref(),
+            checksum: self.checksum(),
+        };
         let text =
             serde_json::to_string(&sealed).map_err(|error| HandInError::Unreadable(error.to_string()))?;
         if text.len() > HAND_IN_BYTES_MAX { Err(HandInError::TooLarge(text.len())) } else { Ok(text) }
@@ -140,6 +189,7 @@ impl HandIn {
             Value::Null => FIRST_BEHAVIOUR,
             number => read(number).map_err(|_| unreadable(&"its `behaviour` must be a whole number"))?,
         };
+        hand_in.lesson_asks = tree["lesson_asks"].as_str().map(String::from);
         hand_in.check()?;
         if tree["checksum"] != hand_in.checksum() {
             return Err(HandInError::Changed);
@@ -151,6 +201,14 @@ impl HandIn {
         if !(1..=STUDENT_CHARS_MAX).contains(&self.student.trim().chars().count()) {
             return Err(HandInError::Student);
         }
+        if self.student_id.chars().count() > STUDENT_CHARS_MAX {
+            return Err(HandInError::StudentId);
+        }
+        if let Some((question, _)) =
+            self.answers.iter().find(|(_, text)| text.chars().count() > ANSWER_CHARS_MAX)
+        {
+            return Err(HandInError::LongAnswer(question.clone()));
+        }
         let too_many = self.tasks.iter().find(|(_, run)| run.commands.len() > COMMANDS_MAX);
         match too_many {
             Some((task, run)) => {
@@ -161,7 +219,7 @@ impl HandIn {
     }
 
     /// Of its content, however it is laid out.
-    fn checksum(&self) -> String {
+    pub(super) fn checksum(&self) -> String {
         let text = serde_json::to_string(self).unwrap_or_default();
         hash_digits(bytes_hash(text.as_bytes()))
     }

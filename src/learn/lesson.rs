@@ -1,6 +1,6 @@
 //! A lesson: a file that a teacher writes by hand, and that a site shows as it is.
 //!
-//! `static/lessons/*.md` is markdown behind a front matter in TOML. Four kinds of fenced blocks live in it, their
+//! `static/lessons/*.md` is markdown behind a front matter in TOML. Five kinds of fenced blocks live in it, their
 //! fields in TOML too (a hint is markdown):
 //!
 //! ````text
@@ -32,6 +32,10 @@
 //! reached = "[R 1, W 1].stale_reads == 0"
 //! solution.changes = { "clusters[0].r" = 2, "clusters[0].w" = 2 }
 //! ```
+//! ```question
+//! question = "Why is R + W > N enough?"
+//! answer = "Every read asks a replica that has the newest write."
+//! ```
 //! ```hint
 //! How many replicas have the newest write? How many does a read ask?
 //! ```
@@ -43,6 +47,7 @@
 //! - A change to `"off"` takes a part away, such as retries: what is `null` in a scenario.
 //! - A prediction is about the next figure, a task about the last one before it, unless `figure` names another.
 //! - Several steps are several tasks.
+//! - A prediction, task or question is worth one point, or its `weight`.
 //! - A link to a figure or task is a [claim](super::claim): true of its run.
 //! - A link to `glossary` explains a word; one to `quorums.md` leads to another lesson.
 
@@ -51,6 +56,8 @@ use super::figure::Figure;
 use super::markdown::{Piece, is_name, read, read_line};
 use super::mistake::{Mistake, Problem};
 use super::prediction::{Ask, Choice, Prediction, Tolerance};
+use super::question::Question;
+use super::score::WEIGHT_MAX;
 use super::task::{Attempt, Task};
 use super::text::{Inline, Text, lines, parts};
 use crate::engine::random::bytes_hash;
@@ -67,7 +74,7 @@ pub const NESTING_MAX: usize = 6;
 pub const CHOICES_MAX: usize = 8;
 
 /// The kinds of fenced blocks that mean something.
-pub const BLOCK_KINDS: [&str; 4] = ["figure", "predict", "task", "hint"];
+pub const BLOCK_KINDS: [&str; 5] = ["figure", "predict", "task", "question", "hint"];
 
 const FRONT_MATTER: &str = "+++";
 
@@ -82,6 +89,8 @@ pub struct Lesson {
     pub blocks: Vec<Block>,
     /// Of its text: hand-ins name the lesson as it was.
     pub hash: u64,
+    /// The hash of what is graded in it, whatever its prose says.
+    pub asks: u64,
     /// Hashes of former texts that ask the same, 16 hexadecimal digits each: hand-ins that name them are graded all the same.
     pub earlier: &'static [&'static str],
     /// The lesson as it was while it asked something else: hand-ins of that time are graded by it.
@@ -96,6 +105,7 @@ pub enum Block {
     Figure(Box<LiveFigure>),
     Predict(Prediction),
     Task(Task),
+    Question(Question),
     /// Folded; belongs to the block before it.
     Hint(Vec<Text>),
 }
@@ -139,6 +149,8 @@ struct PredictFields {
     within: Option<f64>,
     right: String,
     wrong: String,
+    #[serde(default)]
+    weight: Option<f64>,
 }
 
 #[derive(Deserialize)]
@@ -168,6 +180,19 @@ struct TaskFields {
     also: Vec<Attempt>,
     #[serde(default)]
     naive: Option<Attempt>,
+    #[serde(default)]
+    weight: Option<f64>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct QuestionFields {
+    #[serde(default)]
+    id: Option<String>,
+    question: String,
+    answer: String,
+    #[serde(default)]
+    weight: Option<f64>,
 }
 
 fn default_minutes() -> u32 {
@@ -195,6 +220,7 @@ impl Lesson {
             writer.mistakes.push(Problem::TooManyBlocks.at(body_line));
         }
         writer.refer();
+        let asks = super::asks::hash(&writer.blocks, &writer.figures, &writer.asked);
         let Writer { blocks, mut mistakes, .. } = writer;
         match front {
             Some(FrontMatter { title, about, minutes }) if mistakes.is_empty() => Ok(Lesson {
@@ -203,6 +229,7 @@ impl Lesson {
                 minutes,
                 blocks,
                 hash: bytes_hash(text.as_bytes()),
+                asks,
                 earlier: &[],
                 former: None,
             }),
@@ -230,6 +257,13 @@ impl Lesson {
     pub fn tasks(&self) -> impl Iterator<Item = &Task> {
         self.blocks.iter().filter_map(|block| match block {
             Block::Task(task) => Some(task),
+            _ => None,
+        })
+    }
+
+    pub fn questions(&self) -> impl Iterator<Item = &Question> {
+        self.blocks.iter().filter_map(|block| match block {
+            Block::Question(question) => Some(question),
             _ => None,
         })
     }
@@ -268,6 +302,9 @@ fn inlines<'a>(block: &'a Block, see: &mut impl FnMut(&'a Inline)) {
         Block::Text(text) => lines(std::slice::from_ref(text), &mut |line| parts(line, see)),
         Block::Hint(text) => lines(text, &mut |line| parts(line, see)),
         Block::Figure(figure) => parts(&figure.assumes, see),
+        Block::Question(asked) => {
+            [&asked.question, &asked.answer].into_iter().for_each(|line| parts(line, see))
+        }
         Block::Task(task) => [&task.goal, &task.done].into_iter().for_each(|line| parts(line, see)),
         Block::Predict(prediction) => {
             [&prediction.question, &prediction.right, &prediction.wrong]
@@ -289,6 +326,9 @@ struct Writer {
     mistakes: Vec<Mistake>,
     predictions: usize,
     tasks: usize,
+    questions: usize,
+    /// Fields of the predictions and tasks so far, by name.
+    asked: Vec<(String, serde_json::Value)>,
 }
 
 impl Writer {
@@ -305,6 +345,7 @@ impl Writer {
                 fields.and_then(|fields| match kind {
                     "figure" => self.figure(fields, line),
                     "predict" => self.prediction(&fields, line),
+                    "question" => self.question(&fields, line),
                     _ => self.task(&fields, line),
                 })
             }
@@ -394,8 +435,10 @@ impl Writer {
                 return None;
             }
         };
+        self.asked.push((id.clone(), fields.tree().clone()));
         Some(Block::Predict(Prediction {
             id,
+            weight: self.weight(read.weight, fields),
             figure: read.figure.unwrap_or_default(),
             question: read_line(&read.question, fields.line_of("question"), &mut self.mistakes),
             ask,
@@ -444,8 +487,10 @@ impl Writer {
             "" => Vec::new(),
             done => read_line(done, fields.line_of("done"), &mut self.mistakes),
         };
+        self.asked.push((id.clone(), fields.tree().clone()));
         Some(Block::Task(Task {
             id,
+            weight: self.weight(read.weight, fields),
             figure: read.figure.unwrap_or_default(),
             goal: read_line(&read.goal, fields.line_of("goal"), &mut self.mistakes),
             reached: read.reached,
@@ -456,6 +501,29 @@ impl Writer {
             naive: read.naive,
             line,
         }))
+    }
+
+    fn question(&mut self, fields: &Fields, line: usize) -> Option<Block> {
+        let read: QuestionFields = self.tried(fields.read())?;
+        self.questions += 1;
+        let id = read.id.unwrap_or_else(|| format!("question-{}", self.questions));
+        self.name(&id, fields.line_of("id"));
+        Some(Block::Question(Question {
+            id,
+            weight: self.weight(read.weight, fields),
+            question: read_line(&read.question, fields.line_of("question"), &mut self.mistakes),
+            answer: read_line(&read.answer, fields.line_of("answer"), &mut self.mistakes),
+            line,
+        }))
+    }
+
+    fn weight(&mut self, written: Option<f64>, fields: &Fields) -> f64 {
+        let weight = written.unwrap_or(1.0);
+        if !(0.0..=WEIGHT_MAX).contains(&weight) {
+            let problem = format!("is {weight}; it must be from 0 to {WEIGHT_MAX} points");
+            self.mistakes.push(Problem::field("weight", problem).at(fields.line_of("weight")));
+        }
+        weight
     }
 
     fn expression(&mut self, text: &str, line: usize) {
@@ -507,13 +575,14 @@ impl Writer {
                 Block::Figure(figure) => Some((figure.id.as_str(), figure.line)),
                 Block::Task(task) => Some((task.id.as_str(), task.line)),
                 Block::Predict(prediction) => Some((prediction.id.as_str(), prediction.line)),
+                Block::Question(question) => Some((question.id.as_str(), question.line)),
                 Block::Text(_) | Block::Hint(_) => None,
             };
             if let Some((id, line)) = named {
                 if names.contains(&id) {
                     self.mistakes.push(Problem::SameName(id.to_string()).at(line));
                 }
-                if !matches!(block, Block::Predict(_)) {
+                if matches!(block, Block::Figure(_) | Block::Task(_)) {
                     claimed.push(id.to_string());
                 }
                 names.push(id);

@@ -7,6 +7,7 @@
 //! A [`trial`] runs a figure without a page: lessons are held against theirs (`examination`), hand-ins graded by
 //! them (`grading`), on the command line and in tests.
 
+mod asks;
 pub mod claim;
 pub mod examination;
 mod fields;
@@ -23,7 +24,9 @@ mod markdown;
 mod mending;
 pub mod mistake;
 pub mod prediction;
+pub mod question;
 pub mod review;
+pub mod score;
 pub mod task;
 pub mod text;
 pub mod trial;

@@ -16,6 +16,8 @@ pub struct Prediction {
     /// What is said to whoever was right, and to whoever was not; after the run.
     pub right: Vec<Inline>,
     pub wrong: Vec<Inline>,
+    /// Points that it is worth.
+    pub weight: f64,
     pub line: usize,
 }
 

@@ -33,6 +33,8 @@ pub struct Task {
     pub also: Vec<Attempt>,
     /// What most try first, and which does not reach it.
     pub naive: Option<Attempt>,
+    /// Points that it is worth.
+    pub weight: f64,
     pub line: usize,
 }
 

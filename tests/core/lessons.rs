@@ -61,6 +61,7 @@ fn every_lesson_is_short_and_has_something_to_predict_to_reach_and_to_play_with(
                 Block::Text(part) => lines(std::slice::from_ref(part), &mut add),
                 Block::Hint(part) => lines(part, &mut add),
                 Block::Figure(figure) => add(&figure.assumes),
+                Block::Question(asked) => add(&asked.question),
                 Block::Task(task) => [&task.goal, &task.done].into_iter().for_each(|line| add(line)),
                 Block::Predict(asked) => {
                     [&asked.question, &asked.right, &asked.wrong].into_iter().for_each(|line| add(line));

@@ -28,13 +28,15 @@ use yew::prelude::*;
 pub struct HandingIn {
     /// As it is typed.
     pub student: String,
+    /// The student's number or e-mail address, as it is typed.
+    pub student_id: String,
     saving: Saving,
 }
 
 enum Saving {
     Nothing,
     /// Who runs, once it is known what.
-    Running(Option<Runner>),
+    Running(Option<Box<Runner>>),
     /// With the tasks that are not reached with the student's seed, by name.
     Saved(Vec<String>),
     Failed(String),
@@ -42,7 +44,11 @@ enum Saving {
 
 impl Default for HandingIn {
     fn default() -> Self {
-        HandingIn { student: progress::student(), saving: Saving::Nothing }
+        HandingIn {
+            student: progress::student(),
+            student_id: progress::student_id(),
+            saving: Saving::Nothing,
+        }
     }
 }
 
@@ -78,7 +84,7 @@ impl Open {
             self.hand_in.saving = Saving::Failed(text!("learn.no_name").to_string());
             return;
         }
-        progress::keep_student(&student);
+        progress::keep_student(&student, self.hand_in.student_id.trim());
         self.hand_in.saving = Saving::Running(None);
         let (lesson, tasks, send) = (self.lesson.clone(), self.progress.tasks.clone(), send.clone());
         yew::platform::spawn_local(async move {
@@ -98,9 +104,16 @@ impl Open {
         let predictions = &self.progress.predictions;
         hand_in.predictions =
             predictions.iter().map(|(id, answered)| (id.clone(), answered.predicted)).collect();
+        hand_in.student_id = self.hand_in.student_id.trim().to_string();
+        // An answer that was typed counts, also where its button was never pressed.
+        for (id, written) in
+            self.progress.answers.iter().filter(|(_, written)| !written.text.trim().is_empty())
+        {
+            hand_in.answers.insert(id.clone(), written.text.trim().to_string());
+        }
         let mut runner = Runner { worker, jobs, has_asked: false, hand_in, missed: Vec::new() };
         if runner.begin() {
-            self.hand_in.saving = Saving::Running(Some(runner));
+            self.hand_in.saving = Saving::Running(Some(Box::new(runner)));
         } else {
             self.save(runner);
         }
@@ -120,7 +133,7 @@ impl Open {
                     && let Saving::Running(Some(runner)) =
                         std::mem::replace(&mut self.hand_in.saving, Saving::Nothing)
                 {
-                    self.save(runner);
+                    self.save(*runner);
                 }
             }
             Rerun::Heard(FromWorker::Refused(why)) | Rerun::Failed(why) => {
@@ -133,8 +146,8 @@ impl Open {
 
     fn save(&mut self, runner: Runner) {
         let saved = runner.hand_in.to_text().map_err(|error| error.to_string()).and_then(|text_of| {
-            let file = format!("{}-{}.json", self.name, file_name(&runner.hand_in.student));
-            download(&file, &text_of).ok_or_else(|| text!("learn.not_saved").to_string())
+            download(&runner.hand_in.file_name(), &text_of)
+                .ok_or_else(|| text!("learn.not_saved").to_string())
         });
         self.hand_in.saving = match saved {
             Ok(()) => Saving::Saved(runner.missed.clone()),
@@ -206,24 +219,6 @@ impl Drop for Runner {
     }
 }
 
-/// A name as files can have it everywhere: `ada-lovelace`, `anna-müller`, `李雷`.
-fn file_name(student: &str) -> String {
-    let mut name = String::new();
-    for letter in student.chars() {
-        // Signs of other scripts are as good as letters, and telling them apart takes large tables.
-        let is_part = letter.is_ascii_alphanumeric() || !letter.is_ascii() && !letter.is_control();
-        if is_part && !matches!(letter, '\u{a0}' | '\u{3000}') {
-            name.push(letter.to_ascii_lowercase());
-        } else if !name.ends_with('-') {
-            name.push('-');
-        }
-    }
-    match name.trim_matches('-') {
-        "" => "hand-in".to_string(),
-        name => name.to_string(),
-    }
-}
-
 /// The form, with what came of it.
 pub fn hand_in(open: &Open, send: &Callback<Message>) -> Html {
     let oninput = send.reform(|event: InputEvent| {
@@ -233,7 +228,10 @@ pub fn hand_in(open: &Open, send: &Callback<Message>) -> Html {
         event.prevent_default();
         Message::Save
     });
-    let HandingIn { student, saving } = &open.hand_in;
+    let on_id = send.reform(|event: InputEvent| {
+        Message::StudentId(event.target_unchecked_into::<HtmlInputElement>().value())
+    });
+    let HandingIn { student, student_id, saving } = &open.hand_in;
     let is_running = matches!(saving, Saving::Running(_));
     html! {
         <section class="hand-in" aria-labelledby="hand-in-title">
@@ -242,7 +240,11 @@ pub fn hand_in(open: &Open, send: &Callback<Message>) -> Html {
             <form {onsubmit}>
                 <label>
                     <span>{ text!("learn.name") }</span>
-                    <input type="text" autocomplete="name" maxlength={STUDENT_CHARS_MAX.to_string()} value={student.clone()} {oninput} />
+                    <input type="text" autocomplete="name" maxlength={STUDENT_CHARS_MAX.to_string()} value={student.clone()} readonly={is_running} {oninput} />
+                </label>
+                <label>
+                    <span>{ text!("learn.student_id") }</span>
+                    <input type="text" autocapitalize="off" spellcheck="false" maxlength={STUDENT_CHARS_MAX.to_string()} value={student_id.clone()} oninput={on_id} />
                 </label>
                 <button class="primary" type="submit" disabled={is_running}>{ text!("learn.save") }</button>
             </form>

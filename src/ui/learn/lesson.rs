@@ -89,6 +89,7 @@ impl Learn {
             },
             Block::Predict(asked) => prediction(open, asked, send),
             Block::Task(asked) => task(open, asked, send),
+            Block::Question(asked) => super::question::question(open, asked, send),
             Block::Hint(parts) => html! {
                 <details class="to-think">
                     <summary>{ text!("learn.hint") }</summary>
@@ -129,7 +130,7 @@ impl Learn {
             <>
                 if progress.parts > 0 {
                     <section class="sum">
-                        <p>{ sum }</p>
+                        <p>{ sum }{ " " }{ progress.points(&open.lesson) }</p>
                         if !open.is_kept { <p role="alert">{ text!("learn.not_kept") }</p> }
                         if progress.is_begun() {
                             <button class="plain" onclick={self.send.reform(|_| Message::BeginAnew)}>{ text!("learn.begin_anew") }</button>

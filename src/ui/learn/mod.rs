@@ -13,6 +13,7 @@ mod lesson;
 mod open;
 mod prediction;
 mod progress;
+mod question;
 mod state;
 mod task;
 mod way;

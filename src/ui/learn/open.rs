@@ -74,7 +74,7 @@ impl Open {
             run: None,
         };
         let mut progress = Progress::of(name);
-        progress.parts = lesson.predictions().count() + lesson.tasks().count();
+        progress.parts = lesson.predictions().count() + lesson.tasks().count() + lesson.questions().count();
         // The lesson may have been another one when they were made.
         progress.predictions.retain(|id, answered| {
             lesson
@@ -82,6 +82,7 @@ impl Open {
                 .any(|prediction| prediction.id == *id && fits(prediction, answered.predicted))
         });
         progress.tasks.retain(|id, _| lesson.tasks().any(|task| task.id == *id));
+        progress.answers.retain(|id, _| lesson.questions().any(|question| question.id == *id));
         Open {
             name: name.to_string(),
             figures: lesson.figures().enumerate().map(live).collect(),
@@ -186,7 +187,7 @@ impl Open {
         }
     }
 
-    fn keep(&mut self) {
+    pub fn keep(&mut self) {
         self.is_kept = self.progress.keep(&self.name);
     }
 

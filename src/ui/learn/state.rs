@@ -47,6 +47,13 @@ pub enum Message {
         predicted: Option<Predicted>,
     },
     Predict(String),
+    /// The answer to a free-text question, as far as it is typed.
+    Write {
+        question: String,
+        text: String,
+    },
+    /// The answer to this question is final.
+    Answer(String),
     /// The search that a task asks for is over.
     Searched(String, Box<Result<crate::search::Finding, String>>),
     /// The run of a figure has paused, is over, or goes on.
@@ -61,6 +68,8 @@ pub enum Message {
 
     /// The student's name.
     Student(String),
+    /// The student's number or e-mail address.
+    StudentId(String),
     /// Saves what was done, to be handed in.
     Save,
     /// What has to run for it, or why it cannot.
@@ -232,6 +241,12 @@ fn update(open: &mut Open, message: Message, send: &Callback<Message>) -> bool {
         }
         Message::Came { figure, came } => open.hear(figure, &came),
         Message::Student(name) => open.hand_in.student = name,
+        Message::StudentId(id) => open.hand_in.student_id = id,
+        Message::Write { question, text } => open.write(question, text),
+        Message::Answer(id) => {
+            open.answer(&id);
+            focus_soon(format!("{id}-outcome"));
+        }
         Message::Save => open.plan(send),
         Message::Planned(jobs) => open.begin_reruns(jobs, send),
         Message::Rerun(said) => return open.hear_rerun(said),
