@@ -1,13 +1,69 @@
 //! Makes the English texts of `static/texts/en.json` known to the compiler, so that each stands in the program where it
-//! is said, and one that is missing is an error. See `src/texts.rs`.
+//! is said, and one that is missing is an error. See `src/texts.rs`. And builds the site for a program that is being installed.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
+use std::process::Command;
 use std::{env, fs, path::Path};
 
 const TEXTS: &str = "static/texts/en.json";
 
+/// `yes` builds the site into the program, `no` leaves it out. Without it, only `cargo install --git` builds it.
+const WITH_PAGE: &str = "FAULTLINE_WITH_PAGE";
+const BROWSER: &str = "wasm32-unknown-unknown";
+
 fn main() {
+    write_texts();
+    println!("cargo::rerun-if-env-changed={WITH_PAGE}");
+    // Cargo leaves this file in what it has fetched. In a developer's checkout, every changed line would cost minutes.
+    let is_wanted =
+        env::var(WITH_PAGE).map_or_else(|_| Path::new(".cargo-ok").exists(), |said| said == "yes");
+    if is_wanted && told("TARGET") != BROWSER {
+        build_site();
+    }
+}
+
+fn told(name: &str) -> String {
+    env::var(name).unwrap_or_else(|_| panic!("cargo sets {name}"))
+}
+
+/// Has xtask write the site as a zip, which `src/bin/faultline/site.rs` includes.
+fn build_site() {
+    let library =
+        Command::new(told("RUSTC")).args(["--print", "target-libdir", "--target", BROWSER]).output();
+    let library =
+        library.map(|said| String::from_utf8_lossy(&said.stdout).trim().to_owned()).unwrap_or_default();
+    for source in ["src", "static", "index.html", "xtask/src", &library] {
+        println!("cargo::rerun-if-changed={source}");
+    }
+    if !Path::new(&library).is_dir() {
+        let why = format!(
+            "Rust could not compile for the browser. Run `rustup target add {BROWSER}`, then install again with --force"
+        );
+        println!("cargo::warning=the page is left out: {why}");
+        println!("cargo::rustc-env=FAULTLINE_NO_PAGE={why}");
+        return;
+    }
+    let folder = Path::new(&told("OUT_DIR")).join("site");
+    let mut cargo = Command::new(told("CARGO"));
+    cargo
+        .args(["xtask", "build", "--to-install"])
+        .env("CARGO_TARGET_DIR", &folder)
+        .env("FAULTLINE_BUILD_IN", &folder);
+    // These are meant for the program, not for the page.
+    for name in ["CARGO_ENCODED_RUSTFLAGS", "RUSTFLAGS", "CARGO_BUILD_TARGET", "RUSTC_WORKSPACE_WRAPPER"] {
+        cargo.env_remove(name);
+    }
+    let is_built = cargo.stdout(std::io::stderr()).status().is_ok_and(|status| status.success());
+    assert!(
+        is_built,
+        "the page could not be built, see above; {WITH_PAGE}=no installs the program without it"
+    );
+    println!("cargo::rustc-cfg=site_inside");
+    println!("cargo::rustc-env=FAULTLINE_SITE_ZIP={}", folder.join("site.zip").display());
+}
+
+fn write_texts() {
     println!("cargo::rerun-if-changed={TEXTS}");
     let texts = fs::read_to_string(TEXTS).unwrap_or_else(|error| panic!("{TEXTS}: {error}"));
     let texts: BTreeMap<String, String> = serde_json::from_str(&texts)
@@ -22,7 +78,7 @@ fn main() {
         "    ($key:tt) => {{ compile_error!(concat!(\"{TEXTS} has no text \", stringify!($key))) }};"
     )
     .expect("a string takes everything");
-    let folder = env::var("OUT_DIR").expect("cargo names a folder");
+    let folder = told("OUT_DIR");
     let rules = format!("macro_rules! english {{\n{arms}}}\n");
     fs::write(Path::new(&folder).join("english.rs"), rules).expect("the folder can be written to");
 }

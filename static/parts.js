@@ -1,10 +1,8 @@
-// Loads later parts of the site's WebAssembly. The build cuts the module into parts (xtask/src/parts.rs), and bundles
+// Loads later parts of the site's WebAssembly. The build cuts the module into parts (xtask/src/parts.rs), and puts
 // this file into faultline-ui.js, which stands between the first part and the browser, in the page and in its workers.
 //
 // Parts share the first one's memory and its table of functions: a part that is loaded puts its own functions
 // into places that were kept free for them.
-
-import { initSync } from "./faultline-ui.js";
 
 /** What was asked for: a promise for each file. */
 const loaded = new Map();
@@ -13,7 +11,7 @@ const loaded = new Map();
  * A function that loads `files`, for WebAssembly to call: then `whenDone`, a place in the table of functions, is
  * called with `data` and whether all are there.
  */
-export function loader(files) {
+function loader(files) {
   return async (whenDone, data) => {
     // It was initialised long ago, and is only given back.
     const first = initSync();

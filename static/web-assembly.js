@@ -58,6 +58,8 @@ async function decompressed(stream, what, where) {
   const first = await firstBytes(beginning, XZ_BEGINNING.length);
   const beginsWith = (bytes) => bytes.every((byte, index) => first[index] === byte);
   if (beginsWith(XZ_BEGINNING)) return new XzReadableStream(whole);
+  // A site that was built by `cargo install` has gzip in place of xz.
+  if (beginsWith([0x1f, 0x8b])) return whole.pipeThrough(new DecompressionStream("gzip"));
   if (beginsWith(WEB_ASSEMBLY_BEGINNING)) return whole;
   const hexadecimal = first.map((byte) => byte.toString(16).padStart(2, "0")).join(" ");
   throw new CannotLoad(`${what} could not be read: ${where} is something else. ${RELOAD}`, {

@@ -4,7 +4,7 @@ set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 project=$here/../..
 mkdir -p "$1"/src/{ring,sql} "$1/tests/core" "$1/static"
-cp "$here/Cargo.toml" "$1/"
+cp "$here/manifest.toml" "$1/Cargo.toml"
 cp "$project"/{Cargo.lock,build.rs} "$1/"
 cp -r "$project/static/texts" "$1/static/"
 cp "$project/src/texts.rs" "$1/src/"

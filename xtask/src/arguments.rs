@@ -4,6 +4,8 @@ use std::fmt;
 
 use lexopt::Arg::{Long, Short, Value};
 
+use crate::compile::For;
+
 /// Where `play` serves the site when no `--port` is given.
 pub const DEFAULT_PORT: u16 = 8080;
 
@@ -15,9 +17,13 @@ Usage: cargo xtask COMMAND
 
   play [--open] [--port N]    build the site and serve it on http://127.0.0.1:8080;
                               --open also opens it in the browser
-  test [--no-browser]         run every test; --no-browser leaves out those that need Chromium
+  test [--no-browser|--long]  run the tests; --no-browser leaves out those that need Chromium,
+                              --long adds those that take an hour and more
   build [--quick]             build the static site into dist/, small, for a host; --quick
-                              builds it as play does: soon, and three times as large
+                              builds it as play does: soon, and three times as large;
+                              --to-install as `cargo install` does: without Node.js
+  package                     write the program with the site inside, and the site alone,
+                              as two zips into target/package/
   swarm --runs N [--seed S]   run N random simulations, the first from seed S (default 1)
   help                        print this
 
@@ -33,8 +39,9 @@ Environment:
 pub enum Command {
     Help,
     Play { open: bool, port: u16 },
-    Test { browser: bool },
-    Build { quick: bool },
+    Test { browser: bool, long: bool },
+    Build(For),
+    Package,
     Swarm { runs: u64, seed: u64 },
 }
 
@@ -62,18 +69,21 @@ pub fn parse(mut parser: lexopt::Parser) -> Result<Command, NotUnderstood> {
     };
     match name.as_str() {
         "help" => without_options(parser, &name, Command::Help),
-        "build" => Ok(match flag(parser, &name, "quick")? {
-            Some(quick) => Command::Build { quick },
+        "package" => without_options(parser, &name, Command::Package),
+        "build" => Ok(match flags(parser, &name, ["quick", "to-install"])? {
+            Some([_, true]) => Command::Build(For::Installing),
+            Some([true, _]) => Command::Build(For::ThisMachine),
+            Some(_) => Command::Build(For::Hosts),
             None => Command::Help,
         }),
         "play" => parse_play(parser),
-        "test" => Ok(match flag(parser, &name, "no-browser")? {
-            Some(no_browser) => Command::Test { browser: !no_browser },
+        "test" => Ok(match flags(parser, &name, ["no-browser", "long"])? {
+            Some([no_browser, long]) => Command::Test { browser: !no_browser, long },
             None => Command::Help,
         }),
         "swarm" => parse_swarm(parser),
         _ => Err(NotUnderstood(format!(
-            "there is no command `{name}`; there are play, test, build, swarm and help"
+            "there is no command `{name}`; there are play, test, build, swarm, package and help"
         ))),
     }
 }
@@ -91,14 +101,20 @@ fn parse_play(mut parser: lexopt::Parser) -> Result<Command, NotUnderstood> {
     Ok(Command::Play { open, port })
 }
 
-/// Whether the one option stands there that a command has; nothing where help is asked for.
-fn flag(mut parser: lexopt::Parser, command: &str, name: &str) -> Result<Option<bool>, NotUnderstood> {
-    let mut is_there = false;
+/// Which of a command's options stand there; nothing where help is asked for.
+fn flags<const N: usize>(
+    mut parser: lexopt::Parser,
+    command: &str,
+    names: [&str; N],
+) -> Result<Option<[bool; N]>, NotUnderstood> {
+    let mut is_there = [false; N];
     while let Some(argument) = next(&mut parser)? {
-        match argument {
-            Long(found) if found == name => is_there = true,
-            Long("help") | Short('h') => return Ok(None),
-            other => return Err(unknown(command, &spelled(&other), &format!("--{name}"))),
+        match (names.iter().position(|name| argument == Long(name)), argument) {
+            (Some(at), _) => is_there[at] = true,
+            (_, Long("help") | Short('h')) => return Ok(None),
+            (_, other) => {
+                return Err(unknown(command, &spelled(&other), &format!("--{}", names.join(" and --"))));
+            }
         }
     }
     Ok(Some(is_there))
@@ -177,10 +193,12 @@ mod tests {
         assert_eq!(parsed("test --help"), Ok(Command::Help));
         assert_eq!(parsed("play"), Ok(Command::Play { open: false, port: 8080 }));
         assert_eq!(parsed("play --open --port 9000"), Ok(Command::Play { open: true, port: 9000 }));
-        assert_eq!(parsed("test"), Ok(Command::Test { browser: true }));
-        assert_eq!(parsed("test --no-browser"), Ok(Command::Test { browser: false }));
-        assert_eq!(parsed("build"), Ok(Command::Build { quick: false }));
-        assert_eq!(parsed("build --quick"), Ok(Command::Build { quick: true }));
+        assert_eq!(parsed("test"), Ok(Command::Test { browser: true, long: false }));
+        assert_eq!(parsed("test --long"), Ok(Command::Test { browser: true, long: true }));
+        assert_eq!(parsed("package"), Ok(Command::Package));
+        assert_eq!(parsed("test --no-browser"), Ok(Command::Test { browser: false, long: false }));
+        assert_eq!(parsed("build"), Ok(Command::Build(For::Hosts)));
+        assert_eq!(parsed("build --quick"), Ok(Command::Build(For::ThisMachine)));
         assert_eq!(parsed("swarm --runs 5 --seed=7"), Ok(Command::Swarm { runs: 5, seed: 7 }));
     }
 

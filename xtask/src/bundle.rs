@@ -18,8 +18,7 @@ pub fn run(files: &[PathBuf]) -> Result<()> {
     process::run(&mut command).context("bundling scripts and styles")
 }
 
-// One after the other, for a script may take in another one: wasm-bindgen's the loaders. It names a file once for each
-// function that it imports from there.
+// wasm-bindgen's script names the loaders once for each function that is imported from them.
 const BUNDLE: &str = "const [packages, ...files] = process.argv.slice(1); const { buildSync } = require(`${packages}/esbuild`); \
      for (const file of files) buildSync({ \
      entryPoints: [file], outfile: file, allowOverwrite: true, bundle: file.endsWith('.js'), format: 'esm', \

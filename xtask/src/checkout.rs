@@ -11,13 +11,18 @@ pub fn root() -> &'static Path {
 
 /// Where the finished static site is put.
 pub fn dist() -> PathBuf {
-    root().join("dist")
+    elsewhere().unwrap_or_else(|| root().to_owned()).join("dist")
 }
 
 /// Everything that can be deleted and made again. `CARGO_TARGET_DIR` is not heeded: what this crate keeps
 /// there must not be shared between checkouts.
 pub fn target() -> PathBuf {
-    root().join("target")
+    elsewhere().unwrap_or_else(|| root().join("target"))
+}
+
+/// The folder that `build.rs` names: while a program is installed, nothing may be written beside its source.
+fn elsewhere() -> Option<PathBuf> {
+    std::env::var_os("FAULTLINE_BUILD_IN").map(PathBuf::from)
 }
 
 /// The browser's tests and their Node packages.

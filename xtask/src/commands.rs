@@ -5,16 +5,16 @@ use std::ffi::OsString;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command as Program;
-use std::thread;
 
 use anyhow::{Context, Result, bail};
+use site_server::Server;
 
 use crate::arguments::{Command, HELP};
 use crate::compile::{Compiling, For};
 use crate::meanwhile::Meanwhile;
-use crate::server::Server;
+use crate::process::native_cargo as cargo;
 use crate::steps::Steps;
-use crate::{checkout, chromium, compile, process, site, trunk};
+use crate::{checkout, chromium, compile, installing, package, process, site, trunk};
 
 /// The profile in `Cargo.toml` that all tests run with.
 const CHECKED: &str = "checked";
@@ -23,15 +23,21 @@ const CHECKED: &str = "checked";
 pub fn run(command: Command) -> Result<()> {
     match command {
         Command::Help => println!("{HELP}"),
-        Command::Build { quick } => {
-            let page_is_for = if quick { For::ThisMachine } else { For::Hosts };
+        Command::Build(page_is_for) => {
             site::build(&Compiling::set_up(page_is_for)?)?;
+            if page_is_for == For::Installing {
+                package::zip(&checkout::dist(), &checkout::target().join("site.zip"))?;
+            }
+        }
+        Command::Package => {
+            site::build(&Compiling::set_up(For::Hosts)?)?;
+            package::write("release", &checkout::target().join("package"))?;
         }
         Command::Play { open, port } => play(open, port)?,
         Command::Swarm { runs, seed } => swarm(runs, seed)?,
-        Command::Test { browser } => {
+        Command::Test { browser, long } => {
             let mut steps = Steps::begin();
-            let result = test(browser, &mut steps);
+            let result = test(browser, long, &mut steps);
             steps.print_table();
             result?;
             if !browser {
@@ -44,17 +50,11 @@ pub fn run(command: Command) -> Result<()> {
 
 fn play(open: bool, port: u16) -> Result<()> {
     // First of all: that the port is in use should not be said after minutes of building.
-    let server = Server::listen(checkout::dist(), port)?;
+    let server = Server::listen(Box::new(|name| fs::read(checkout::dist().join(name)).ok()), port)?;
     say_how_long();
     site::build(&Compiling::set_up(For::ThisMachine)?)?;
-    let url = server.is_ready();
-    println!("Faultline runs on {} (Ctrl+C ends it).", url.trim_end_matches('/'));
-    if open && let Err(error) = open_in_browser(url) {
-        println!("The browser could not be opened ({error:#}); open the address yourself.");
-    }
-    loop {
-        thread::park();
-    }
+    println!("{}", server.greeting());
+    server.serve(open)
 }
 
 /// What somebody who waits for the first page wants to know.
@@ -66,17 +66,6 @@ fn say_how_long() {
     }
 }
 
-fn open_in_browser(url: &str) -> Result<()> {
-    let mut program = if cfg!(windows) {
-        let mut program = Program::new("cmd");
-        program.args(["/C", "start"]);
-        program
-    } else {
-        Program::new(if cfg!(target_os = "macos") { "open" } else { "xdg-open" })
-    };
-    process::run(program.arg(url))
-}
-
 fn swarm(runs: u64, seed: u64) -> Result<()> {
     let mut cargo =
         cargo(&["test", "--release", "--test", "core", "--", "--ignored", "--nocapture", "swarm_many"]);
@@ -86,7 +75,7 @@ fn swarm(runs: u64, seed: u64) -> Result<()> {
 
 /// The cheapest step first; the browser's tests, which need all the others, last. The site is built beside all of them: most
 /// of that is one long step for one core.
-fn test(browser: bool, steps: &mut Steps) -> Result<()> {
+fn test(browser: bool, long: bool, steps: &mut Steps) -> Result<()> {
     run_component(steps, "format", "fmt", &["fmt", "--all", "--check"])?;
     let compiling = steps.run("set up building the site", || Compiling::set_up(For::Hosts))?;
     let site = Meanwhile::start("build site", Program::new(env::current_exe()?).arg("build"))?;
@@ -94,12 +83,24 @@ fn test(browser: bool, steps: &mut Steps) -> Result<()> {
     run_component(steps, "lint", "clippy", &lint)?;
     // The page is compiled for the browser alone.
     if compiling.is_by_our_rust() {
-        let lint = ["clippy", "--target", compile::TARGET, "--bin", compile::PROGRAM, "--", "-D", "warnings"];
+        let lint = [
+            "clippy",
+            "--features=page",
+            "--target",
+            compile::TARGET,
+            "--bin",
+            compile::PROGRAM,
+            "--",
+            "-D",
+            "warnings",
+        ];
         run_component(steps, "lint of the page", "clippy", &lint)?;
     } else {
         steps.skip("lint of the page", "the Rust that compiles for the browser has no linter");
     }
-    steps.run("tests of xtask", || process::run(&mut cargo(&["test", "--package", "xtask"])))?;
+    steps.run("tests of xtask", || {
+        process::run(&mut cargo(&["test", "--package", "xtask", "--package", "site_server"]))
+    })?;
     steps.run("core tests", || process::run(&mut cargo(&["test", "--profile", CHECKED])))?;
     site.finish(steps)?;
     if trunk::is_installed() {
@@ -112,7 +113,18 @@ fn test(browser: bool, steps: &mut Steps) -> Result<()> {
         return Ok(());
     }
     let chromium = steps.run("set up browser", chromium::set_up)?;
-    steps.run("browser tests", || browser_tests(&chromium))
+    let mut node = Program::new("node");
+    node.env(
+        "FAULTLINE_FROM_PACKAGE",
+        steps.run("install from a package", || installing::from_package(CHECKED))?,
+    );
+    if long {
+        node.env("FAULTLINE_FROM_GIT", steps.run("install from git", installing::from_git)?);
+        node.env("FAULTLINE_LONG", "yes");
+    } else {
+        steps.skip("install from git", "it compiles everything anew; --long does it");
+    }
+    steps.run("browser tests", || browser_tests(node, &chromium))
 }
 
 /// Runs a cargo command that is a rustup component, which a machine may lack.
@@ -124,10 +136,9 @@ fn run_component(steps: &mut Steps, name: &'static str, component: &str, argumen
     steps.run(name, || process::run(&mut cargo(arguments)))
 }
 
-fn browser_tests(chromium: &Path) -> Result<()> {
+fn browser_tests(mut node: Program, chromium: &Path) -> Result<()> {
     let screenshots = checkout::target().join("screenshots");
     fs::create_dir_all(&screenshots)?;
-    let mut node = Program::new("node");
     // It serves the site to them, too.
     node.arg(checkout::browser_tests().join("run.mjs")).args(test_files()?);
     node.current_dir(checkout::root());
@@ -155,12 +166,5 @@ fn test_files() -> Result<Vec<OsString>> {
 
 /// The browser's tests compare the page's trace hashes with this program's. The core tests have built it.
 fn command_line_program() -> PathBuf {
-    checkout::target().join(CHECKED).join(format!("faultline{}", env::consts::EXE_SUFFIX))
-}
-
-/// Cargo for this machine's own programs, which go where `command_line_program` looks for one of them.
-fn cargo(arguments: &[&str]) -> Program {
-    let mut cargo = process::cargo();
-    cargo.current_dir(checkout::root()).args(arguments).env("CARGO_TARGET_DIR", checkout::target());
-    cargo
+    checkout::target().join(CHECKED).join(package::program())
 }

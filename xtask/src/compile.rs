@@ -24,6 +24,13 @@ const SOON: [(&str, &str); 5] = [
     ("CARGO_PROFILE_SITE_STRIP", "debuginfo"),
 ];
 
+/// Settings of [`PROFILE`] for a page that comes from the user's own disk: its speed matters more than its size.
+const INSTALLED: [(&str, &str); 3] = [
+    ("CARGO_PROFILE_SITE_OPT_LEVEL", "2"),
+    ("CARGO_PROFILE_SITE_LTO", "false"),
+    ("CARGO_PROFILE_SITE_CODEGEN_UNITS", "8"),
+];
+
 /// Who the page is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum For {
@@ -31,6 +38,8 @@ pub enum For {
     Hosts,
     /// Whoever builds it, on this machine.
     ThisMachine,
+    /// Whoever installs the program by cargo, and may have nothing but Rust.
+    Installing,
 }
 
 /// All that it takes to compile the page.
@@ -42,6 +51,10 @@ pub struct Compiling {
 impl Compiling {
     /// Finds or sets up what is needed.
     pub fn set_up(page_is_for: For) -> Result<Compiling> {
+        if page_is_for == For::Installing {
+            // `build.rs` has found the target. Installing one program is no permission to install others.
+            return Ok(Compiling { rust: WasmRust::Rustup, page_is_for });
+        }
         // Trunk works offline: what the browser's part depends on is fetched here.
         process::run(process::cargo().current_dir(checkout::root()).args(["fetch", "--quiet"]))
             .context("the crates that Faultline depends on could not be fetched; is there a network?")?;
@@ -56,9 +69,12 @@ impl Compiling {
         command.env("CARGO_TARGET_DIR", target_folder());
         // By these the module is cut into parts.
         command.env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS", "-Clink-arg=--emit-relocs");
-        if self.page_is_for == For::ThisMachine {
-            command.envs(SOON);
-        }
+        let settings: &[_] = match self.page_is_for {
+            For::Hosts => &[],
+            For::ThisMachine => &SOON,
+            For::Installing => &INSTALLED,
+        };
+        command.envs(settings.iter().copied());
         Ok(())
     }
 
@@ -73,6 +89,7 @@ impl Compiling {
         self.configure(&mut cargo, &[])?;
         cargo.current_dir(checkout::root()).args([
             "build",
+            "--features=page",
             "--bin",
             PROGRAM,
             "--target",

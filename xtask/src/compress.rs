@@ -5,9 +5,10 @@
 
 use std::fs;
 use std::io::Write;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
+use flate2::{Compression, write::GzEncoder};
 use lzma_rust2::{CheckType, XzOptions, XzWriter};
 
 /// How far back a repetition is looked for. The page has to hold as much while it decompresses, and a module
@@ -27,6 +28,24 @@ pub fn run(file: &Path, as_small_as_it_gets: bool) -> Result<()> {
     println!("{name}.xz: {} KB, {} KB after xz", module.len() / 1000, compressed.len() / 1000);
     fs::write(file.with_file_name(format!("{name}.xz")), compressed)?;
     fs::remove_file(file)?;
+    Ok(())
+}
+
+/// For a site that is built without npm, which has the decoder of xz: compresses `modules` with gzip, which browsers undo
+/// themselves, and tells the scripts and pages that load them.
+pub fn by_gzip(modules: &[PathBuf], loaders: &[PathBuf]) -> Result<()> {
+    for module in modules {
+        let mut writer = GzEncoder::new(Vec::new(), Compression::best());
+        writer.write_all(&fs::read(module)?)?;
+        fs::write(module.with_extension("wasm.gz"), writer.finish()?)?;
+        fs::remove_file(module)?;
+    }
+    for file in loaders {
+        let text = fs::read_to_string(file)?.replace(".wasm.xz", ".wasm.gz");
+        let lines: Vec<&str> =
+            text.lines().filter(|line| !line.ends_with("from \"xz-decompress\";")).collect();
+        fs::write(file, lines.join("\n"))?;
+    }
     Ok(())
 }
 

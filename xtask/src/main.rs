@@ -21,7 +21,7 @@
 //! | [`parts`] | what of the site's WebAssembly is loaded at first, and what later |
 //! | [`wasm_opt`], [`import_names`], [`compress`], [`bundle`], [`content_version`] | the finishing steps of the site |
 //! | [`pages`], [`offline`] | what is written into its pages, and what is kept of it without a network |
-//! | [`server`] | serving the site on this machine |
+//! | [`package`], [`installing`] | the program with the site inside, and installing it as users do |
 //! | [`commands`] | what each command does with all these |
 
 // The lists in clippy.toml keep wall clocks and hash maps out of the simulation; this crate is not part of
@@ -39,14 +39,15 @@ mod content_version;
 mod debian;
 mod fingerprint;
 mod import_names;
+mod installing;
 mod meanwhile;
 mod model_cards;
 mod node;
 mod offline;
+mod package;
 mod pages;
 mod parts;
 mod process;
-mod server;
 mod site;
 mod stand_in;
 mod steps;

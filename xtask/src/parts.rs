@@ -73,16 +73,25 @@ pub fn pack(modules: &[PathBuf], site: &Path) -> Result<()> {
     Ok(fs::write(site.join(SMALL).with_extension("wasm"), packed)?)
 }
 
-/// Adds a loader for each later part to the script that the first part imports them from.
+/// Puts a loader for each later part into the first part's script, in place of its import of them.
 fn write_loaders(mut files_of: Vec<(String, Vec<String>)>, site: &Path) -> Result<()> {
     // The site's version is a hash over all of it.
     files_of.sort();
     let source = checkout::root().join("static/parts.js");
     let mut script = fs::read_to_string(&source).with_context(|| format!("reading {}", source.display()))?;
+    script += "const loaders = {};\n";
     for (part, files) in files_of {
         let files: Vec<String> = files.iter().map(|file| format!("\"{file}.wasm.xz\"")).collect();
-        writeln!(script, "export const __wasm_split_load_{part} = loader([{}]);", files.join(", "))?;
+        writeln!(script, "loaders.__wasm_split_load_{part} = loader([{}]);", files.join(", "))?;
     }
-    fs::write(site.join(LOADERS), script)?;
+    let bound = site.join(compile::PROGRAM).with_extension("js");
+    for line in fs::read_to_string(&bound)?.lines() {
+        let import = line.strip_prefix("import * as ").filter(|rest| rest.contains(LOADERS));
+        match import.and_then(|rest| rest.split_once(' ')) {
+            Some((name, _)) => writeln!(script, "const {name} = loaders;")?,
+            None => writeln!(script, "{line}")?,
+        }
+    }
+    fs::write(bound, script)?;
     Ok(())
 }

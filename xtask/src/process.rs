@@ -2,12 +2,15 @@
 
 use std::env;
 use std::ffi::OsString;
-use std::path::PathBuf;
+use std::fs;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail};
+
+use crate::checkout;
 
 /// How often a program with a time limit is asked whether it has ended.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -61,6 +64,21 @@ pub fn cargo() -> Command {
     let mut command = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     forget_outer_cargo(&mut command);
     command
+}
+
+/// Cargo for this machine's own programs, which go to the checkout's `target/`.
+pub fn native_cargo(arguments: &[&str]) -> Command {
+    let mut cargo = cargo();
+    cargo.current_dir(checkout::root()).args(arguments).env("CARGO_TARGET_DIR", checkout::target());
+    cargo
+}
+
+/// Leaves an empty `folder` for a program to write into.
+pub fn empty(folder: &Path) -> Result<()> {
+    if folder.exists() {
+        fs::remove_dir_all(folder).with_context(|| format!("deleting the old {}", folder.display()))?;
+    }
+    fs::create_dir_all(folder).with_context(|| format!("creating {}", folder.display()))
 }
 
 /// Takes away what `cargo run` told us about ourselves, which would otherwise be taken for facts about what

@@ -19,8 +19,11 @@ use crate::{
 
 /// Builds the site.
 pub fn build(compiling: &Compiling) -> Result<()> {
-    // Before the minutes of compiling: without Node.js there is no site.
-    node::set_up()?;
+    let has_node = compiling.page_is_for != For::Installing;
+    if has_node {
+        // A missing Node.js is reported before the minutes of compiling.
+        node::set_up()?;
+    }
     trunk::build(compiling)?;
     let site = checkout::dist();
     let small = parts::cut(&site)?;
@@ -30,12 +33,14 @@ pub fn build(compiling: &Compiling) -> Result<()> {
         import_names::shorten(&site.join("faultline-ui_bg.wasm"), &site.join("faultline-ui.js"))?;
     }
     parts::pack(&small, &site)?;
-    for module in files_of(&["wasm"])? {
-        compress::run(&module, is_for_hosts)?;
+    if has_node {
+        for module in files_of(&["wasm"])? {
+            compress::run(&module, is_for_hosts)?;
+        }
+        bundle::run(&files_of(&["js", "css"])?)?;
+    } else {
+        compress::by_gzip(&files_of(&["wasm"])?, &files_of(&["js", "html"])?)?;
     }
-    bundle::run(&files_of(&["js", "css"])?)?;
-    // It is in faultline-ui.js now.
-    fs::remove_file(site.join(parts::LOADERS))?;
     model_cards::write(&site.join("static/model-cards"))?;
     pages::write(&site)?;
     let version = content_version::stamp(&site)?;

@@ -23,7 +23,7 @@ const SETTINGS: &str = "Trunk.toml";
 
 /// Fills `dist/` by Trunk, or as Trunk would.
 pub fn build(compiling: &Compiling) -> Result<()> {
-    match find() {
+    match find().filter(|_| compiling.page_is_for != compile::For::Installing) {
         Some(trunk) => build_by(&trunk, compiling, &checkout::dist()),
         None => build_alone(compiling, &checkout::dist()),
     }
@@ -88,10 +88,7 @@ fn build_by(trunk: &Path, compiling: &Compiling, site: &Path) -> Result<()> {
 /// Does without Trunk what it would do, into `site`.
 fn build_alone(compiling: &Compiling, site: &Path) -> Result<()> {
     compiling.run()?;
-    if site.exists() {
-        fs::remove_dir_all(site).with_context(|| format!("deleting the old {}", site.display()))?;
-    }
-    fs::create_dir_all(site).with_context(|| format!("creating {}", site.display()))?;
+    process::empty(site)?;
     let source = checkout::root().join("index.html");
     let html = fs::read_to_string(&source).with_context(|| format!("reading {}", source.display()))?;
     let page = Page::read(&html, &Patterns::read()?)?;

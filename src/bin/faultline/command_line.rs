@@ -20,6 +20,7 @@ mod output;
 mod right_size;
 mod run;
 mod shrink;
+mod site;
 mod sweep;
 mod systems;
 
@@ -61,6 +62,10 @@ struct CommandLine {
 
 #[derive(Subcommand)]
 enum Command {
+    /// Serves the page on this computer, and says where.
+    Play(site::PlayOptions),
+    /// Writes the page into a folder, for a static host or a USB stick.
+    Site(site::SiteOptions),
     /// Lists the scenarios that come with the program.
     List,
     /// Prints a scenario that comes with the program; save it to change it.
@@ -476,6 +481,8 @@ pub fn main() -> ExitCode {
             written.map(|()| ExitCode::SUCCESS)
         }
         Command::Systems => print(&systems::page()).map(|()| ExitCode::SUCCESS),
+        Command::Play(options) => site::play(&options),
+        Command::Site(options) => site::write(&options),
         Command::Run(options) => run::run(&options),
         Command::Break(options) => breaking::run(&options),
         Command::Sweep(options) => sweep::sweep(&options),

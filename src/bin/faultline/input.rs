@@ -62,6 +62,8 @@ pub enum Unusable {
     NoSuchSystem { unknown: Box<UnknownName> },
     #[error("--defaults-of: {system} is a part of the kind `{kind}`, and this scenario has none")]
     NoPartFor { system: String, kind: &'static str },
+    #[error("{0}")]
+    Site(String),
     #[error("--twist: {unknown}")]
     NoSuchTwist { unknown: Box<UnknownName> },
     #[error("--cluster: {unknown}")]

@@ -1,19 +1,27 @@
 //! Serving the site on this machine, for `play`.
 
-use std::fs;
-use std::net::Ipv4Addr;
-use std::path::{Path, PathBuf};
+use std::io;
+use std::net::{Ipv4Addr, TcpListener};
+use std::path::Path;
+use std::process::{Command, Stdio};
 use std::sync::{Arc, OnceLock};
+use std::thread;
+use std::time::Duration;
 
-use anyhow::{Context, Result};
 use oxhttp::model::header::{CACHE_CONTROL, CONTENT_TYPE};
 use oxhttp::model::{Body, Method, Request, Response, StatusCode};
+use percent_encoding::percent_decode_str;
 
 /// Only this machine can reach what is served.
 const ADDRESS: Ipv4Addr = Ipv4Addr::LOCALHOST;
 
 /// More than a browser opens to one server.
 const CONNECTIONS_MAX: usize = 64;
+/// A connection that is silent for this long gives its place to another.
+const SILENCE_MAX: Duration = Duration::from_secs(120);
+
+/// The content of a file, by its name below the site's root.
+type Read = dyn Fn(&str) -> Option<Vec<u8>> + Send + Sync;
 
 /// A server on this machine, until the program ends. Each connection has a thread of its own: browsers keep some open
 /// that they ask nothing on.
@@ -24,17 +32,23 @@ pub struct Server {
 }
 
 impl Server {
-    /// Takes `port` for the files of `folder`. Requests wait until they are [ready](Self::is_ready).
-    pub fn listen(folder: PathBuf, port: u16) -> Result<Self> {
+    /// Takes `port`, or any free one for 0. Requests wait until the files are [ready](Self::is_ready).
+    ///
+    /// # Errors
+    /// If the port can't be had; the message names the way out.
+    pub fn listen(read: Box<Read>, port: u16) -> io::Result<Self> {
+        let port = if port == 0 { free_port()? } else { port };
         let is_ready = Arc::new(OnceLock::new());
         let waits_for = Arc::clone(&is_ready);
         let server = oxhttp::Server::new(move |request| {
             waits_for.wait();
-            answer(request, &folder)
+            answer(request, &read)
         });
-        let server = server.with_max_concurrent_connections(CONNECTIONS_MAX).bind((ADDRESS, port)).spawn();
-        server.with_context(|| {
-            format!("can't serve on port {port} of {ADDRESS}; if it is in use, name another with `--port N`")
+        let server = server.with_max_concurrent_connections(CONNECTIONS_MAX).with_global_timeout(SILENCE_MAX);
+        server.bind((ADDRESS, port)).spawn().map_err(|error| {
+            io::Error::other(format!(
+                "cannot serve on port {port} of {ADDRESS}: {error}; name another with `--port N`"
+            ))
         })?;
         Ok(Self { url: format!("http://{ADDRESS}:{port}/"), is_ready })
     }
@@ -44,31 +58,65 @@ impl Server {
         self.is_ready.get_or_init(|| ());
         &self.url
     }
+
+    /// Serves until the program is ended, and shows the site in the user's browser if `open`.
+    pub fn serve(self, open: bool) -> ! {
+        let url = self.is_ready();
+        if open && !open_in_browser(url) {
+            eprintln!("The browser could not be opened; open the address yourself.");
+        }
+        loop {
+            thread::park();
+        }
+    }
+
+    /// The sentence that tells people where to go.
+    pub fn greeting(&self) -> String {
+        format!("Faultline runs on {} (Ctrl+C ends it).", self.url.trim_end_matches('/'))
+    }
 }
 
-fn answer(request: &Request<Body>, folder: &Path) -> Response<Body> {
-    if request.method() != Method::GET {
-        return text("only GET is served", StatusCode::METHOD_NOT_ALLOWED);
+fn free_port() -> io::Result<u16> {
+    Ok(TcpListener::bind((ADDRESS, 0))?.local_addr()?.port())
+}
+
+fn open_in_browser(url: &str) -> bool {
+    let (program, arguments): (_, &[&str]) = match std::env::consts::OS {
+        "windows" => ("cmd", &["/C", "start"]),
+        "macos" => ("open", &[]),
+        _ => ("xdg-open", &[]),
+    };
+    Command::new(program)
+        .args(arguments)
+        .arg(url)
+        .stdout(Stdio::null())
+        .status()
+        .is_ok_and(|status| status.success())
+}
+
+fn answer(request: &Request<Body>, read: &Read) -> Response<Body> {
+    if ![Method::GET, Method::HEAD].contains(request.method()) {
+        return text("only GET and HEAD are served", StatusCode::METHOD_NOT_ALLOWED);
     }
-    let content = file_for(request.uri().path(), folder).and_then(|file| Some((fs::read(&file).ok()?, file)));
-    match content {
-        Some((bytes, file)) => respond(StatusCode::OK, media_type(&file), bytes),
+    let response = match name_for(request.uri().path()).and_then(|name| Some((read(&name)?, name))) {
+        Some((bytes, name)) => respond(StatusCode::OK, media_type(Path::new(&name)), bytes),
         None => text("there is no such file", StatusCode::NOT_FOUND),
+    };
+    if request.method() == Method::HEAD { response.map(|_| Body::empty()) } else { response }
+}
+
+/// The file that a request's `path` names, if that can be a file of the site.
+fn name_for(path: &str) -> Option<String> {
+    let mut name = percent_decode_str(path.strip_prefix('/')?).decode_utf8().ok()?.into_owned();
+    if name.is_empty() || name.ends_with('/') {
+        name += "index.html";
     }
+    name.split('/').all(is_plain).then_some(name)
 }
 
-/// The file that `path` names, if it can be one of `folder`'s. Names in the site need no percent encoding, so
-/// none is undone, and what is no plain name is refused.
-fn file_for(path: &str, folder: &Path) -> Option<PathBuf> {
-    let name = path.strip_prefix('/')?;
-    let name =
-        if name.is_empty() || name.ends_with('/') { format!("{name}index.html") } else { name.to_owned() };
-    name.split('/').all(is_plain).then(|| folder.join(name))
-}
-
-/// Whether one part of a path is a name: neither a way up nor, on any platform, a way elsewhere.
+/// Whether one part of a path is a name: not hidden, not a way up nor, on any platform, a way elsewhere.
 fn is_plain(part: &str) -> bool {
-    !part.is_empty() && part != "." && part != ".." && !part.contains(['\\', ':', '%'])
+    !part.is_empty() && !part.starts_with('.') && !part.contains(['\\', ':'])
 }
 
 fn media_type(file: &Path) -> &'static str {
@@ -84,6 +132,7 @@ fn media_type(file: &Path) -> &'static str {
         "svg" => "image/svg+xml",
         "png" => "image/png",
         "jpg" | "jpeg" => "image/jpeg",
+        "gif" => "image/gif",
         "webp" => "image/webp",
         "ico" => "image/x-icon",
         "woff2" => "font/woff2",
@@ -103,20 +152,13 @@ fn respond(status: StatusCode, media_type: &str, content: Vec<u8>) -> Response<B
 
 #[cfg(test)]
 mod tests {
-    use std::io::{Read, Write};
-    use std::net::{TcpListener, TcpStream};
-    use std::thread;
-    use std::time::Duration;
+    use std::io::{Read as _, Write};
+    use std::net::TcpStream;
 
     use super::*;
 
-    fn free_port() -> u16 {
-        let listener = TcpListener::bind((ADDRESS, 0)).expect("some port is free");
-        listener.local_addr().expect("it has an address").port()
-    }
-
-    fn here() -> PathBuf {
-        PathBuf::from(env!("CARGO_MANIFEST_DIR"))
+    fn here() -> Box<Read> {
+        Box::new(|name| std::fs::read(Path::new(env!("CARGO_MANIFEST_DIR")).join(name)).ok())
     }
 
     fn ask(port: u16) -> String {
@@ -130,11 +172,11 @@ mod tests {
 
     #[test]
     fn a_path_names_a_file_below_the_folder_or_none() {
-        let site = Path::new("site");
-        let file = |path| file_for(path, site);
-        assert_eq!(file("/"), Some(site.join("index.html")));
-        assert_eq!(file("/scenarios/one.json"), Some(site.join("scenarios/one.json")));
+        assert_eq!(name_for("/").as_deref(), Some("index.html"));
+        assert_eq!(name_for("/lessons/%C3%9Cbung%201.md").as_deref(), Some("lessons/Übung 1.md"));
         for elsewhere in [
+            "/.git/config",
+            "/%2Fetc/passwd",
             "",
             "boot.js",
             "/../secret",
@@ -144,13 +186,13 @@ mod tests {
             "/..\\secret",
             "/C:/secret",
         ] {
-            assert_eq!(file(elsewhere), None, "{elsewhere}");
+            assert_eq!(name_for(elsewhere), None, "{elsewhere}");
         }
     }
 
     #[test]
     fn a_port_in_use_is_said_to_be_so_and_the_way_out_named() {
-        let port = free_port();
+        let port = free_port().expect("some port is free");
         let _first = Server::listen(here(), port).expect("it is free");
         let Err(error) = Server::listen(here(), port) else { panic!("two servers on one port") };
         assert!(format!("{error:#}").contains("--port N"), "{error:#}");
@@ -158,7 +200,7 @@ mod tests {
 
     #[test]
     fn requests_wait_for_the_site_and_idle_connections_keep_nobody_waiting() {
-        let port = free_port();
+        let port = free_port().expect("some port is free");
         let server = Server::listen(here(), port).expect("it is free");
         let idle: Vec<_> = (0..8).map(|_| TcpStream::connect((ADDRESS, port)).expect("it listens")).collect();
         let early = thread::spawn(move || ask(port));

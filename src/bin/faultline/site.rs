@@ -1,0 +1,162 @@
+//! The site that the program carries: `play` serves it, `site` writes it out for a host.
+//!
+//! `build.rs` puts it inside during `cargo install --git`, and `cargo xtask package` for a download. A developer's build has
+//! none, and takes the checkout's `dist/`.
+
+use super::input::Unusable;
+use super::output::{self, print};
+use clap::Args;
+use serde_json::json;
+use site_server::Server;
+use std::collections::BTreeMap;
+use std::fs;
+use std::io::{self, Cursor, Read};
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+use zip::ZipArchive;
+
+#[cfg(site_inside)]
+const INSIDE: Option<&[u8]> = Some(include_bytes!(env!("FAULTLINE_SITE_ZIP")));
+#[cfg(not(site_inside))]
+const INSIDE: Option<&[u8]> = None;
+
+/// Largest site that is read from a folder.
+const BYTES_MAX: u64 = 512 << 20;
+
+/// The content of each file, by its name in a URL.
+pub type Files = BTreeMap<String, Vec<u8>>;
+
+#[derive(Args)]
+pub struct PlayOptions {
+    /// The port on 127.0.0.1; 0 takes any free one. A browser keeps progress for each port apart
+    #[arg(long, value_name = "N", default_value_t = 8080)]
+    port: u16,
+    /// Opens the page in the browser
+    #[arg(long)]
+    open: bool,
+    /// Serves this folder, written by `faultline site`, in place of the program's own site
+    #[arg(long, value_name = "DIR")]
+    site: Option<PathBuf>,
+    /// Prints the address as one line of JSON
+    #[arg(long)]
+    json: bool,
+}
+
+#[derive(Args)]
+pub struct SiteOptions {
+    /// A new or empty folder
+    #[arg(value_name = "DIR")]
+    folder: PathBuf,
+    /// Prints the names of the files as JSON
+    #[arg(long)]
+    json: bool,
+}
+
+enum Source {
+    Inside(Files),
+    Folder(PathBuf),
+}
+
+pub fn play(options: &PlayOptions) -> Result<ExitCode, Unusable> {
+    let source = source(options.site.as_deref())?;
+    // A folder is read at each request, so that an author sees a change at the next reload.
+    let read = move |name: &str| match &source {
+        Source::Inside(files) => files.get(name).cloned(),
+        Source::Folder(folder) => fs::read(folder.join(name)).ok(),
+    };
+    let server =
+        Server::listen(Box::new(read), options.port).map_err(|error| Unusable::Site(error.to_string()))?;
+    let said = if options.json { json!({ "url": server.is_ready() }).to_string() } else { server.greeting() };
+    print(&format!("{said}\n"))?;
+    server.serve(options.open)
+}
+
+pub fn write(SiteOptions { folder, json }: &SiteOptions) -> Result<ExitCode, Unusable> {
+    let shown = folder.display();
+    if fs::read_dir(folder).is_ok_and(|mut entries| entries.next().is_some()) {
+        return Err(Unusable::Site(format!(
+            "{shown} is not empty, and your own lessons may be listed there; name a new folder"
+        )));
+    }
+    let files = files(None)?;
+    for (name, content) in &files {
+        let path = folder.join(name);
+        let written =
+            fs::create_dir_all(path.parent().unwrap_or(folder)).and_then(|()| fs::write(&path, content));
+        written.map_err(|error| Unusable::Unwritable { path, error })?;
+    }
+    if *json {
+        output::print_json(
+            &json!({ "folder": shown.to_string(), "files": files.keys().collect::<Vec<_>>() }),
+        )?;
+    } else {
+        print(&format!(
+            "The site is in {shown}. Copy it to any static host, or try it:\n  faultline play --site {shown}\n"
+        ))?;
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+/// The site in `folder`, or the program's own.
+pub fn files(folder: Option<&Path>) -> Result<Files, Unusable> {
+    match source(folder)? {
+        Source::Inside(files) => Ok(files),
+        Source::Folder(path) => read_folder(&path).map_err(|error| Unusable::Unreadable { path, error }),
+    }
+}
+
+fn source(folder: Option<&Path>) -> Result<Source, Unusable> {
+    let is_site =
+        |folder: &Path| ["index.html", "version.txt"].iter().all(|name| folder.join(name).is_file());
+    let built = Path::new(env!("CARGO_MANIFEST_DIR")).join("dist");
+    match (folder, INSIDE) {
+        (Some(folder), _) if is_site(folder) => Ok(Source::Folder(folder.to_owned())),
+        (Some(folder), _) => Err(Unusable::Site(format!(
+            "--site: {} is no site of Faultline, which has index.html and version.txt; `faultline site DIR` writes one",
+            folder.display()
+        ))),
+        (None, Some(zip)) => Ok(Source::Inside(unpacked(zip).expect("the build wrote this zip"))),
+        (None, None) if is_site(&built) => Ok(Source::Folder(built)),
+        (None, None) => {
+            let remedy = option_env!("FAULTLINE_NO_PAGE").unwrap_or(
+                "install it again with FAULTLINE_WITH_PAGE=yes in the environment, or run `cargo xtask build` in its checkout",
+            );
+            Err(Unusable::Site(format!("this program was built without the page: {remedy}")))
+        }
+    }
+}
+
+fn unpacked(zip: &[u8]) -> io::Result<Files> {
+    let mut archive = ZipArchive::new(Cursor::new(zip))?;
+    let mut files = Files::new();
+    for at in 0..archive.len() {
+        let mut file = archive.by_index(at)?;
+        let name = String::from_utf8_lossy(file.name_raw()).into_owned();
+        file.read_to_end(files.entry(name).or_default())?;
+    }
+    Ok(files)
+}
+
+/// Hidden files, such as `.git`, are no part of a site.
+fn read_folder(root: &Path) -> io::Result<Files> {
+    let (mut files, mut bytes, mut folders) = (Files::new(), 0, vec![String::new()]);
+    while let Some(folder) = folders.pop() {
+        for entry in fs::read_dir(root.join(&folder))? {
+            let entry = entry?;
+            let name = entry.file_name().to_string_lossy().into_owned();
+            if name.starts_with('.') {
+                continue;
+            }
+            if entry.file_type()?.is_dir() {
+                folders.push(format!("{folder}{name}/"));
+            } else if entry.path().is_file() {
+                bytes += fs::metadata(entry.path())?.len();
+                if bytes > BYTES_MAX {
+                    return Err(io::Error::other(format!("a site may have {} MiB at most", BYTES_MAX >> 20)));
+                }
+                files.insert(format!("{folder}{name}"), fs::read(entry.path())?);
+            }
+        }
+    }
+    Ok(files)
+}
