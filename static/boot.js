@@ -19,10 +19,31 @@ document.documentElement.dataset.theme = chosenTheme() ?? systemTheme();
 
 document.getElementById("failed-reload").addEventListener("click", () => location.reload());
 
-if (typeof WebAssembly !== "object") {
-  fail("This browser has no WebAssembly, which the simulation is made of. Any browser since 2020 has it.", "");
+// What the page has read at this address: see changes.js.
+globalThis.faultline_read = {};
+addEventListener("hashchange", () => (globalThis.faultline_read = {}));
+
+// index.html names the browsers, so that they are told where this script cannot run.
+const browsers = document.getElementById("browsers").textContent;
+document.getElementById("no-scripts").remove();
+
+const lacks = (name) => !globalThis[name];
+const needed = ["WebAssembly", "Worker", "BigInt", "ReadableStream", "ResizeObserver"].find(lacks);
+if (needed) {
+  fail(`This browser has no ${needed}, or it is switched off. ${browsers}`, "");
 } else {
+  warnOfAge();
   await start();
+}
+
+/** Asks for what came last in each browser. Much works without it, so the page starts all the same. */
+function warnOfAge() {
+  const hasStyles = CSS.supports("selector(:has(a)) and (color: color-mix(in srgb, red, red))");
+  if (hasStyles && !["HTMLDialogElement", "CompressionStream"].some(lacks)) return;
+  const notice = document.getElementById("old-browser");
+  notice.querySelector("p").textContent = `This browser is too old for parts of the page. ${browsers}`;
+  notice.querySelector("button").onclick = () => notice.remove();
+  notice.hidden = false;
 }
 
 async function start() {
@@ -32,13 +53,15 @@ async function start() {
     // Its failure is handled below; here, only not reported twice.
     page.catch(() => {});
     // A figure begins its own when somebody sees it.
-    if (!location.pathname.endsWith("/embed.html")) {
+    if (document.documentElement.dataset.page !== "embed") {
       beginWorker();
       askForFirstScenario().catch(() => {});
     }
     const { compile } = await import(siteUrl("web-assembly.js"));
     const webAssembly = await compile("faultline-ui_bg.wasm.xz", "The simulation");
     const { default: startPage } = await page;
+    // In a course, the student's earlier work has to be there first: see scorm.js.
+    await globalThis.faultline_ready;
     await startPage({ module_or_path: webAssembly });
   } catch (error) {
     if (error.name === "CannotLoad") {

@@ -31,6 +31,8 @@ async function show() {
   });
   document.getElementById("entries").replaceChildren(...items);
   document.getElementById("nothing").hidden = all.length > 0;
+  document.getElementById("blocked").hidden = Boolean(storage());
+  document.getElementById("forgets").hidden = all.length === 0;
   document.getElementById("delete-all").hidden = all.length < 2;
 }
 
@@ -40,9 +42,18 @@ async function entries() {
   const stored = keys.sort().map((key) => {
     return { key, bytes: read(key).length, delete: () => storage().removeItem(key) };
   });
-  const names = "caches" in self ? (await caches.keys()).filter((name) => name.startsWith(OWN)) : [];
+  const names = await ownCaches();
   if (names.length > 0) stored.push({ key: "site", bytes: await bytesIn(names), delete: () => forget(names) });
   return stored;
+}
+
+/** Browsers have none over plain http, and refuse to list them where storage is blocked. */
+async function ownCaches() {
+  try {
+    return (await caches.keys()).filter((name) => name.startsWith(OWN));
+  } catch {
+    return [];
+  }
 }
 
 async function bytesIn(names) {
@@ -67,6 +78,8 @@ function read(key) {
 /** Some browsers lock it away. */
 function storage() {
   try {
+    // Some give it out, and refuse when it is used.
+    localStorage.getItem(PREFIX);
     return localStorage;
   } catch {
     return undefined;

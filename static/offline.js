@@ -1,26 +1,18 @@
-// Keeps the site for use without a network, and offers new versions of it. Nothing here matters to a page that runs.
+// Keeps the site for use without a network, and offers new versions of it. afterwards.js loads it once the page is up.
 //
 // Browsers have service workers only over https and on the own computer, and some not in private windows: then nothing is kept.
 
-/** Once the page is up, so long that its first run is not disturbed, in ms. */
-const CALM = 2_000;
 /** A page that stays open looks for a new version this often, when it is looked at again, in ms. */
 const LOOK_AGAIN = 60 * 60 * 1_000;
 
-const workers = navigator.serviceWorker;
 const notice = document.getElementById("update");
+let workers;
 
-// Some browsers have it and refuse it.
-if (workers) pageIsUp().then(install).catch(() => {});
-
-/** The page has replaced what it says while it loads. */
-async function pageIsUp() {
-  const wait = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
-  while (document.querySelector("#app .waiting")) await wait(500);
-  await wait(CALM);
-}
+// Where storage is blocked, even asking for service workers can fail.
+install().catch(() => {});
 
 async function install() {
+  workers = navigator.serviceWorker;
   const registration = await workers.register("service-worker.js");
   // One that was installed earlier, and waits until no page is open.
   if (registration.waiting) offer(registration.waiting);
@@ -38,9 +30,14 @@ async function install() {
     lookedAt = Date.now();
     // Without a network there is nothing new.
     registration.update().catch(() => {});
+    registration.active?.postMessage("keep what is listed");
   };
   if (registration.active) look();
   document.addEventListener("visibilitychange", look);
+  addEventListener("online", () => {
+    lookedAt = 0;
+    look();
+  });
 }
 
 async function offer(worker) {

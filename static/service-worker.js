@@ -5,6 +5,9 @@
 //
 // A version is kept whole or not at all, in a cache of its own, under names without `?v=`. Whoever asks for a version gets
 // files of that version: a page that was opened before an update goes on with its own.
+//
+// Teachers add, change and remove content without building. So content is asked of the host first, and at each visit all that the
+// host's index files list is kept anew, with the scenarios and images that lessons name.
 
 /** Several copies of the site may stand on one host, at different paths. */
 const OWN = `faultline ${self.registration.scope} `;
@@ -15,10 +18,18 @@ const AT_ONCE = 4;
 const PATIENCE = 1_500;
 /** How long its answer holds, in ms. */
 const ANSWER_HOLDS = 10_000;
+/** How long the host is waited for when nobody else waits, in ms. */
+const PATIENCE_MAX = 20_000;
+/** The folders whose `index.json` lists what is in them. */
+const LISTING = ["lessons", "scenarios", "interviews", "challenges", "incidents", "texts"].map((name) => `static/${name}/`);
+/** The most files that are kept because they are listed or named. */
+const LISTED_MAX = 2_000;
 
 self.addEventListener("install", (event) => event.waitUntil(install()));
 self.addEventListener("activate", (event) => event.waitUntil(takeOver()));
-self.addEventListener("message", ({ data, ports }) => {
+self.addEventListener("message", (event) => {
+  const { data, ports } = event;
+  if (data === "keep what is listed") event.waitUntil(keepListed(refreshed));
   // Only when it was asked for: see offline.js.
   if (data === "take over") self.skipWaiting();
   if (data === "which version") ports[0].postMessage(SITE.version);
@@ -33,21 +44,67 @@ self.addEventListener("fetch", (event) => {
 /** Keeps every file. What an interrupted try has kept already is right, and stays. */
 async function install() {
   const cache = await caches.open(CACHE);
-  const waiting = [...SITE.files];
-  const keepNext = async () => {
-    for (let file = waiting.shift(); file; file = waiting.shift()) {
-      if (!(await cache.match(file[0]))) await cache.put(file[0], await right(file));
-    }
-  };
-  await Promise.all(Array.from({ length: AT_ONCE }, keepNext));
+  // Many hosts refuse to give out serve.py, or try to run it. No page needs it.
+  const files = SITE.files.filter(([name]) => name !== "serve.py");
+  await inTurns(files, async (file) => {
+    const response = (await cache.match(file[0])) ? undefined : await right(file);
+    if (response) await cache.put(file[0], response);
+  });
+  await keepListed(async (name) => (await cache.match(name)) ?? refreshed(name));
 }
 
-/** A file as this version has it. Hosts and what stands before them may still give out an older one. */
+/** Does something with each entry of a list, with a few at the same time. */
+async function inTurns(list, act) {
+  const waiting = [...list];
+  const work = async () => {
+    while (waiting.length > 0) await act(waiting.shift());
+  };
+  await Promise.all(Array.from({ length: AT_ONCE }, work));
+}
+
+/** Goes from the index files to all that they lead to. `kept` keeps a file, and gives it back. */
+async function keepListed(kept) {
+  const seen = new Set();
+  for (let names = LISTING.map((folder) => `${folder}index.json`); names.length > 0; ) {
+    const found = new Set();
+    await inTurns(names, async (name) => {
+      seen.add(name);
+      try {
+        for (const other of await namedBy(name, await kept(name))) found.add(other);
+      } catch {
+        // One file with a mistake keeps no other from being kept. The page tells whoever opens it.
+      }
+    });
+    names = [...found].filter((name) => isContent(name) && !seen.has(name)).slice(0, LISTED_MAX - seen.size);
+  }
+}
+
+/** The files that an index lists, or that a lesson names. A name too many does no harm, so lessons are searched and not parsed. */
+async function namedBy(name, response) {
+  if (!response?.ok) return [];
+  let named = [];
+  if (name.endsWith("/index.json")) {
+    named = (await response.json()).map((entry) => entry.file ?? `${entry.name ?? entry}.json`);
+  } else if (name.endsWith(".md")) {
+    const text = await response.text();
+    const all = (pattern) => Array.from(text.matchAll(pattern), (match) => match[1]);
+    const scenarios = all(/(?:\bscenario["']?\s*=\s*["']+|#\/s\/)([a-z0-9-]+)/g).map((scenario) => `../scenarios/${scenario}.json`);
+    named = [...scenarios, ...all(/\][(:]\s*<?([^\n"<>:[\]]{1,200}?\.(?:png|jpe?g|gif|svg|webp|avif|md))(?![\w.])/gi)];
+  }
+  const { scope } = self.registration;
+  const addresses = named.map((other) => new URL(other, scope + name).href);
+  return addresses.filter((address) => address.startsWith(scope)).map((address) => address.slice(scope.length));
+}
+
+/** A file as this version has it; nothing if a teacher has removed it. Hosts and what stands before them may still give out an older one. */
 async function right([name, , hash]) {
   const url = `${name}?v=${SITE.version}`;
   // The page has loaded some by this very address: the browser need not load them twice. But content may have changed since.
   for (const cache of isContent(name) ? ["no-cache"] : ["default", "reload"]) {
     const response = await fetch(url, { cache });
+    // A bucket answers 403 for a file that it does not have, and some hosts answer with their first page.
+    const isMissing = [403, 404, 410].includes(response.status) || (response.ok && isPage(response));
+    if (isMissing && !name.endsWith("/index.json") && LISTING.some((folder) => name.startsWith(folder))) return undefined;
     if (!response.ok) continue;
     const bytes = await response.arrayBuffer();
     if (await isRight(name, hash, response, bytes)) return asKept(response, bytes);
@@ -57,7 +114,7 @@ async function right([name, , hash]) {
 
 async function isRight(name, hash, response, bytes) {
   // Teachers add to these without building: what the host has is right, unless it is a page about a missing file.
-  if (isContent(name)) return !(response.headers.get("Content-Type") ?? "").includes("html");
+  if (isContent(name)) return !isPage(response);
   // Some hosts write something of their own into pages.
   if (name.endsWith(".html")) return new TextDecoder().decode(bytes).includes(`?v=${SITE.version}`);
   const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", bytes));
@@ -82,6 +139,10 @@ function asKept(response, bytes) {
   return new Response(bytes, { headers });
 }
 
+function isPage(response) {
+  return (response.headers.get("Content-Type") ?? "").includes("html");
+}
+
 /** Scenarios, lessons, texts: what is read, not run. */
 function isContent(name) {
   return name.startsWith("static/");
@@ -100,29 +161,30 @@ async function answer(event, url) {
   const version = url.searchParams.get("v") ?? SITE.version;
   const kept = await caches.match(name, { cacheName: OWN + version });
   if (!isContent(name) || version !== SITE.version) return kept ?? fetch(event.request);
-  const ofHost = askHost(event, name);
-  // A host that is slow keeps nobody waiting: what it then has is there the next time.
+  const ofHost = refreshed(name);
+  // A host that is slow keeps nobody waiting. What it then has is offered by changes.js, which prefers to wait.
   event.waitUntil(ofHost);
-  const patience = new Promise((resolve) => kept && setTimeout(resolve, PATIENCE));
+  const patienceMs = event.request.headers.has("Prefer") ? PATIENCE_MAX : PATIENCE;
+  const patience = new Promise((resolve) => kept && setTimeout(resolve, patienceMs));
   return (await Promise.race([ofHost, patience])) ?? kept ?? fetch(event.request);
 }
 
-/** What the host has now, where it can be reached and has this version. Teachers change content without building. */
-async function askHost(event, name) {
-  // Whatever the browser has kept; an unchanged file is not sent again.
-  const asking = fetch(event.request.url, { cache: "no-cache" }).catch(() => undefined);
-  const [response, isThisVersion] = await Promise.all([asking, hostHasThisVersion()]);
-  if (!isThisVersion || !response || response.status >= 500) return undefined;
-  const copy = response.clone();
-  event.waitUntil(keep(name, copy));
-  return response;
-}
-
-/** In place of what was kept before; what the host no longer has is forgotten. */
-async function keep(name, response) {
-  const cache = await caches.open(CACHE);
-  if (response.ok) await cache.put(name, asKept(response, await response.arrayBuffer()));
-  else await cache.delete(name);
+/** What the host has now, where it can be reached and has this version. That is kept; what the host no longer has is forgotten. */
+async function refreshed(name) {
+  try {
+    // Whatever the browser has kept; an unchanged file is not sent again.
+    const asking = fetch(`${name}?v=${SITE.version}`, { cache: "no-cache" });
+    const [response, isThisVersion] = await Promise.all([asking, hostHasThisVersion()]);
+    const isGone = [403, 404, 410].includes(response.status);
+    if (!isThisVersion || !(isGone || (response.ok && !isPage(response)))) return undefined;
+    const bytes = await response.clone().arrayBuffer();
+    // Somebody may have deleted the cache on kept.html, or the disk may be full: the new text is shown all the same.
+    const cache = (await caches.has(CACHE)) ? await caches.open(CACHE) : undefined;
+    await (isGone ? cache?.delete(name) : cache?.put(name, asKept(response, bytes)))?.catch(() => {});
+    return response;
+  } catch {
+    return undefined;
+  }
 }
 
 let asked;
@@ -130,9 +192,10 @@ let asked;
 /** Whether the host can be reached and has this version: then it is asked for content, which may have been added to. */
 function hostHasThisVersion() {
   if (!asked) {
-    const answered = fetch("version.txt", { cache: "no-store", signal: AbortSignal.timeout(PATIENCE) });
+    const answered = fetch("version.txt", { cache: "no-store", signal: AbortSignal.timeout(PATIENCE_MAX) });
     asked = answered.then(async (response) => response.ok && (await response.text()).trim() === SITE.version).catch(() => false);
-    setTimeout(() => (asked = undefined), ANSWER_HOLDS);
+    // A network that was away may be back in a moment.
+    asked.then((has) => setTimeout(() => (asked = undefined), has ? ANSWER_HOLDS : 0));
   }
   return asked;
 }

@@ -43,7 +43,7 @@ export async function compile(name, what) {
     // A damaged file may decompress for a while, to what is no WebAssembly.
     const why =
       cause instanceof WebAssembly.CompileError
-        ? `${what} could not be compiled: ${where} is damaged, or this browser is older than 2022.`
+        ? `${what} could not be compiled: ${where} is damaged, or this browser is too old.`
         : `${what} arrived incomplete or damaged from ${where}.`;
     throw new CannotLoad(`${why} ${RELOAD}`, { cause });
   }

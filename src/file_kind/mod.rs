@@ -53,6 +53,8 @@ pub enum Kind {
     Address(String),
     Lesson,
     HandIn,
+    /// What somebody has done of lessons and challenges.
+    Progress,
     Interview,
     /// Of any store, to be checked.
     History,
@@ -143,6 +145,8 @@ fn of_fields(names: &[&str]) -> Option<Kind> {
         Kind::History
     } else if has("hand_in") {
         Kind::HandIn
+    } else if has("faultline_progress") {
+        Kind::Progress
     } else if has("steps") || has("requirements") {
         Kind::Interview
     } else if has("simulated_ms") {

@@ -24,6 +24,7 @@ mod markdown;
 mod mending;
 pub mod mistake;
 pub mod prediction;
+pub mod progress_file;
 pub mod question;
 pub mod review;
 pub mod score;

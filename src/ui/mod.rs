@@ -46,6 +46,7 @@ mod opening;
 mod picture;
 mod player;
 mod playground;
+mod progress_file;
 mod route;
 mod run;
 mod running;

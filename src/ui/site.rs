@@ -73,8 +73,16 @@ async fn text_of(name: String, brought: Option<String>, asked: Option<Promise>) 
         return Err(text!("page.file-refused", name, status = response.status()));
     }
     let text = JsFuture::from(response.text().map_err(failed)?).await.map_err(failed)?;
+    note(&name, &text);
     // A browser reads all as UTF-8: in UTF-16 every other byte is then a zero.
     text.as_string().filter(|text| !text.contains('\0')).ok_or_else(|| text!("page.file-no-text", name))
+}
+
+/// Notes what a file said when it was first read at this address. `changes.js` asks the host whether it still says so.
+fn note(name: &str, text: &JsValue) -> Option<bool> {
+    let (read, name) = (Reflect::get(&js_sys::global(), &"faultline_read".into()).ok()?, name.into());
+    Reflect::get(&read, &name).ok().filter(JsValue::is_undefined)?;
+    Reflect::set(&read, &name, text).ok()
 }
 
 /// Puts a text where the site would have a file of this name, until the tab is closed. None where the browser refuses.

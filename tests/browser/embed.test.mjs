@@ -32,7 +32,7 @@ const LIVE = {
 
 const clock = async (frame) => Number(await frame.locator(".clock b").innerText());
 
-/** As README.md tells whoever has a page. */
+/** As docs/hosting.md tells whoever has a page. */
 function pageAround(address) {
   return `<!doctype html><html lang="en"><title>A course</title><body>
     <h1>A course</h1><p style="height: 2000px">Much to read.</p>

@@ -50,6 +50,7 @@ mod pbs;
 mod presets;
 mod prices;
 mod probe;
+mod progress_file;
 mod published;
 mod queueing;
 mod quorums;

@@ -40,6 +40,7 @@ impl App {
     }
 
     pub(super) fn share(&mut self) -> bool {
+        clipboard::reserve();
         self.tell(ToWorker::Share)
     }
 

@@ -3,6 +3,7 @@
 use super::{FOLDER, won};
 use crate::texts::text;
 use crate::ui::icon::icon;
+use crate::ui::progress_file::ProgressFile;
 use crate::ui::site;
 use serde::Deserialize;
 use yew::prelude::*;
@@ -40,7 +41,12 @@ impl Component for List {
             None => html! { <p class="loading" role="status">{ text!("page.loading") }</p> },
             Some(Err(why)) => html! { <p class="loading" role="alert">{ why.clone() }</p> },
             Some(Ok(entries)) => {
-                html! { <ol class="cards challenges">{ for entries.iter().enumerate().map(card) }</ol> }
+                html! {
+                    <>
+                        <ol class="cards challenges">{ for entries.iter().enumerate().map(card) }</ol>
+                        <ProgressFile is_begun={entries.iter().any(|entry| won::is_won(&entry.name))} />
+                    </>
+                }
             }
         };
         html! {

@@ -2,12 +2,14 @@
 //!
 //! - a share link: that very run;
 //! - `/s/primary-crash`: a scenario of the site;
+//! - `/learn/quorums`: a whole lesson, which [`framed`] draws;
 //! - `{"scenario": "primary-crash", "show": ["picture"]}`: a figure as data, as lessons have them, percent-encoded.
 
 use super::{LiveFigure, Props};
 use crate::learn::figure::{Control, Figure};
 use crate::scenario::document;
 use crate::texts::text;
+use crate::ui::learn::framed;
 use crate::ui::route::{self, Route};
 use crate::ui::theme::Theme;
 use gloo::events::EventListener;
@@ -21,6 +23,9 @@ pub fn start(root: Element) {
         // Another address in the same frame is another figure.
         let location = window.location();
         EventListener::new(&window, "hashchange", move |_| drop(location.reload())).forget();
+    }
+    if framed::start(&root) {
+        return;
     }
     match asked_for(&route::hash()) {
         Ok((figure, link)) => {

@@ -16,6 +16,7 @@ use crate::ui::dialog::Dialog;
 use crate::ui::figure::LiveFigure;
 use crate::ui::gallery;
 use crate::ui::icon::icon;
+use crate::ui::progress_file::ProgressFile;
 use yew::prelude::*;
 
 impl Learn {
@@ -135,6 +136,7 @@ impl Learn {
                         if progress.is_begun() {
                             <button class="plain" onclick={self.send.reform(|_| Message::BeginAnew)}>{ text!("learn.begin_anew") }</button>
                         }
+                        if open.is_kept { <ProgressFile is_begun={progress.is_begun()} /> }
                     </section>
                 }
                 if !open.cards.is_empty() {

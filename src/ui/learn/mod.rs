@@ -6,6 +6,7 @@
 //! it, and [`progress`] what is kept of that. [`way`] draws the map, [`lesson`] a lesson, out of [`words`], [`prediction`]s,
 //! [`task`]s and live figures; [`hand_in`] runs for a teacher once more what was done, and [`handed_in`] shows it to them.
 
+pub mod framed;
 mod glossary;
 mod hand_in;
 mod handed_in;

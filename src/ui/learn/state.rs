@@ -183,6 +183,9 @@ impl Component for Learn {
     }
 
     fn rendered(&mut self, _: &Context<Self>, _: bool) {
+        if let Reading::Open(open) = &self.reading {
+            super::framed::tell(open);
+        }
         // It has to be read first.
         if self.arrives && focus(TITLE) {
             self.arrives = false;

@@ -4,6 +4,7 @@ use super::progress::Progress;
 use super::state::{Entry, Learn, Message, TITLE};
 use crate::texts::text;
 use crate::ui::icon::icon;
+use crate::ui::progress_file::ProgressFile;
 use yew::prelude::*;
 
 /// Where the line passes the lessons, in % of its width, over and over. The style sheet puts their marks there.
@@ -49,6 +50,7 @@ impl Learn {
                 } else if !entries.is_empty() { <p>{ text!("learn.all_done") }</p> }
                 <p><a href="#/learn/glossary">{ text!("learn.glossary") }</a></p>
                 if is_begun { { self.kept() } }
+                <ProgressFile {is_begun} />
             </aside>
         }
     }

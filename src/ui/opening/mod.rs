@@ -177,6 +177,10 @@ async fn bring(file: &str, opened: Opened, send: &Callback<Message>) -> Result<M
             }
             Message::Replay { file_name: file.to_string(), text: text.into(), link: first_run().await? }
         }
+        Kind::Progress => {
+            super::progress_file::restore(&text)?;
+            Message::GoTo { hash: "/learn".to_string(), said: text!("progress.restored", file) }
+        }
         Kind::Other(other) => return Err(refusal(file, other)),
     })
 }

@@ -1,0 +1,234 @@
+// Connects the lesson of a SCORM 1.2 package (src/learn/scorm.rs) to the learning management system (LMS) that shows it.
+//
+// The LMS hears status, score and time, and it keeps the student's work. For that, this page gets another `localStorage`, whose
+// entries are in `cmi.suspend_data`. So the work follows a student to any computer, and the next student at this one sees none of it.
+//
+// src/ui/learn/framed.rs writes `data-progress`, and puts `data-course` into words.
+
+/** The characters that SCORM 1.2 allows in `cmi.suspend_data`. */
+const SUSPENDED_CHARS_MAX = 4_096;
+/** How many frames above this one are searched for the LMS. */
+const FRAMES_MAX = 50;
+/** How often the time is reported, and a report that failed is repeated, in ms. */
+const REPORT_AGAIN = 60_000;
+/** The fields of tasks and written answers that are left out where the work is too long, the least needed first. The score needs none. */
+const DISPENSABLE = ["told", "text", "commands", "changes"];
+/** The key of an entry with a random name for this attempt. The browser's copy of long work stands under that name. */
+const ATTEMPT = "attempt";
+/** The key of an entry that is there when fields were left out. */
+const SHORTENED = "shortened";
+
+const root = document.documentElement;
+const LESSON = `faultline-lesson-${root.dataset.lesson}`;
+const lms = findLms(window) ?? findLms(top.opener);
+const ofBrowser = tried(() => localStorage);
+
+/** What the page takes for `localStorage`. */
+let entries = new Map();
+/** The entries as the LMS is to keep them. */
+let suspended = { text: "", isWhole: true };
+/** Ends when `suspended` is up to date. */
+let packing = Promise.resolve();
+let isFinished = false;
+/** The time in sight before `seenSince`, in ms. */
+let seenMs = 0;
+/** The moment since which the page is in sight; nothing while it is hidden. */
+let seenSince = document.hidden ? undefined : performance.now();
+
+// boot.js waits for it.
+globalThis.faultline_ready = begin();
+
+async function begin() {
+  // After a reload of this frame alone, some systems refuse to begin again and go on working.
+  if (!call("LMSInitialize", "") && !get("cmi.core.student_id")) return say("missing");
+  Object.defineProperty(window, "localStorage", { value: storage() });
+  await resume();
+  if (["review", "browse"].includes(get("cmi.core.lesson_mode"))) {
+    addEventListener("pagehide", () => call("LMSFinish", ""));
+    return say("review");
+  }
+  new MutationObserver(save).observe(root, { attributeFilter: ["data-progress"] });
+  setInterval(() => packing.then(report), REPORT_AGAIN);
+  addEventListener("online", () => packing.then(report));
+  document.addEventListener("visibilitychange", () => {
+    seenMs = timeSeenMs();
+    seenSince = document.hidden ? undefined : performance.now();
+    report();
+  });
+  addEventListener("pagehide", () => {
+    report();
+    isFinished = true;
+    call("LMSFinish", "");
+  });
+  // A page that the browser brings back from its memory has ended its session.
+  addEventListener("pageshow", ({ persisted }) => persisted && location.reload());
+  say("connected");
+}
+
+/** The LMS puts `API` into a window above this one, or above the one that opened it. */
+function findLms(from) {
+  for (let frames = 0, at = from; at && frames < FRAMES_MAX; frames += 1, at = at.parent) {
+    // A window of another origin cannot be looked into.
+    if (tried(() => at.API.LMSInitialize)) return at.API;
+  }
+  return undefined;
+}
+
+/** As much of a `Storage` as the page uses. */
+function storage() {
+  let waiting;
+  const changed = () => {
+    // Somebody who types changes an entry with each letter.
+    packing = packing.then(suspend);
+    waiting ??= setTimeout(() => {
+      waiting = undefined;
+      packing.then(report);
+    }, 2_000);
+  };
+  return {
+    get length() {
+      return entries.size;
+    },
+    key: (place) => [...entries.keys()][place] ?? null,
+    getItem: (key) => entries.get(key) ?? null,
+    setItem(key, value) {
+      if (entries.get(key) === value) return;
+      entries.set(key, value);
+      changed();
+    },
+    removeItem(key) {
+      if (entries.delete(key)) changed();
+    },
+  };
+}
+
+/** Takes up what the student did earlier in this attempt. */
+async function resume() {
+  suspended.text = get("cmi.suspend_data");
+  try {
+    entries = new Map(await unpacked(suspended.text));
+  } catch {
+    // The attempt was begun with a package of another program.
+  }
+  if (!entries.has(ATTEMPT)) entries.set(ATTEMPT, crypto.getRandomValues(new Uint32Array(2)).join("-"));
+  if (entries.has(SHORTENED)) tried(fillFromCopy);
+  // The LMS says "Lovelace, Ada".
+  const name = get("cmi.core.student_name").replace(/^([^,]*),\s*(.*)$/, "$2 $1").trim();
+  entries = new Map([["faultline-student", name], ["faultline-student-id", get("cmi.core.student_id")], ...entries]);
+}
+
+function save() {
+  packing = packing.then(suspend).then(report);
+}
+
+/** Packs the entries. If they do not fit, the LMS gets what the score rests on, and this browser keeps a copy of all. */
+async function suspend() {
+  if (root.dataset.course === "review") return;
+  const kept = new Map(entries);
+  const whole = kept.get(LESSON);
+  try {
+    let text = await packed([...kept]);
+    for (const field of DISPENSABLE) {
+      if (text.length <= SUSPENDED_CHARS_MAX) break;
+      tried(() => ofBrowser.setItem(copyName(), whole));
+      text = await packed([...kept.set(LESSON, without(field, kept.get(LESSON))).set(SHORTENED, "yes")]);
+    }
+    suspended = { text: text.length <= SUSPENDED_CHARS_MAX ? text : suspended.text, isWhole: !kept.has(SHORTENED) };
+  } catch {
+    // A browser that cannot compress leaves what the LMS has. boot.js has said that it is too old.
+  }
+}
+
+/** A lesson's progress, as JSON, without one field of its tasks and written answers. */
+function without(field, text) {
+  const progress = JSON.parse(text);
+  for (const part of [progress.tasks, progress.answers].flatMap(Object.values)) delete part[field];
+  return JSON.stringify(progress);
+}
+
+/** Puts back what was left out. Work that was done on another computer since then stays. */
+function fillFromCopy() {
+  const [progress, copy] = [entries.get(LESSON), ofBrowser.getItem(copyName())].map((text) => JSON.parse(text));
+  if (!copy) return;
+  for (const kind of ["tasks", "answers"]) {
+    for (const [name, part] of Object.entries(progress[kind])) {
+      const empty = DISPENSABLE.filter((field) => Object.keys(part[field] ?? "").length === 0);
+      for (const field of empty) part[field] = copy[kind][name]?.[field];
+    }
+  }
+  entries.set(LESSON, JSON.stringify(progress)).delete(SHORTENED);
+}
+
+function copyName() {
+  return `faultline-course-${entries.get(ATTEMPT)}`;
+}
+
+function report() {
+  if (isFinished || !root.dataset.progress || root.dataset.course === "review") return;
+  const { done, parts, percent, is_complete: isComplete } = JSON.parse(root.dataset.progress);
+  const score = done > 0 && percent !== null ? percent : undefined;
+  const values = {
+    "cmi.suspend_data": suspended.text,
+    "cmi.core.lesson_location": `${done}/${parts}`,
+    ...(score !== undefined && { "cmi.core.score.min": 0, "cmi.core.score.max": 100, "cmi.core.score.raw": score }),
+    "cmi.core.lesson_status": isComplete ? finalStatus(score) : "incomplete",
+    "cmi.core.session_time": timespan(timeSeenMs()),
+    // A student who has finished finds the answers again, too.
+    "cmi.core.exit": "suspend",
+  };
+  const taken = Object.entries(values).map(([name, value]) => call("LMSSetValue", name, String(value)));
+  if (!call("LMSCommit", "") || taken.includes(false)) say("refused");
+  else say(suspended.isWhole ? "connected" : "full");
+}
+
+/** A lesson is passed or failed only where the course has a pass mark. */
+function finalStatus(score) {
+  const passMark = Number.parseFloat(get("cmi.student_data.mastery_score"));
+  if (Number.isNaN(passMark) || score === undefined) return "completed";
+  return score >= passMark ? "passed" : "failed";
+}
+
+function timeSeenMs() {
+  return seenMs + (seenSince === undefined ? 0 : performance.now() - seenSince);
+}
+
+/** `HH:MM:SS`, rounded up. */
+function timespan(ms) {
+  const seconds = Math.ceil(ms / 1_000);
+  return [seconds / 3_600, (seconds / 60) % 60, seconds % 60].map((part) => String(Math.floor(part)).padStart(2, "0")).join(":");
+}
+
+/** JSON, compressed, in Base64: SCORM 1.2 allows only ASCII. */
+async function packed(value) {
+  const stream = new Response(JSON.stringify(value)).body.pipeThrough(new CompressionStream("deflate"));
+  return btoa(Array.from(new Uint8Array(await new Response(stream).arrayBuffer()), (byte) => String.fromCharCode(byte)).join(""));
+}
+
+async function unpacked(text) {
+  if (!text) return [];
+  const bytes = Uint8Array.from(atob(text), (letter) => letter.charCodeAt(0));
+  return new Response(new Response(bytes).body.pipeThrough(new DecompressionStream("deflate"))).json();
+}
+
+function say(state) {
+  root.dataset.course = state;
+  dispatchEvent(new Event("faultline-course"));
+}
+
+/** Whether the LMS did it. */
+function call(name, ...values) {
+  return String(tried(() => lms[name](...values))) === "true";
+}
+
+function get(name) {
+  return String(tried(() => lms.LMSGetValue(name)) ?? "");
+}
+
+/** What a function returns; nothing where it throws. */
+function tried(act) {
+  try {
+    return act();
+  } catch {
+    return undefined;
+  }
+}
