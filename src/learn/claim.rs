@@ -10,6 +10,7 @@
 //! In any editor it is a link with a tooltip. The text carries the number, so that a page shows it without running
 //! anything; that it is true, `faultline lesson check` and the project's tests see to.
 
+use super::notation::Notation;
 use crate::report::expression::{Answer, Expression, ExpressionError};
 use serde::Serialize;
 use serde_json::Value;
@@ -25,6 +26,8 @@ pub struct Claim {
     pub expression: String,
     /// Where it stands in its file.
     pub line: usize,
+    /// How its lesson writes numbers.
+    pub notation: Notation,
 }
 
 /// What came of holding a claim against a run.
@@ -42,9 +45,14 @@ pub enum Verdict {
 }
 
 impl Claim {
+    /// How many decimals the number in its text has.
+    pub(super) fn decimals(&self) -> Option<usize> {
+        Some(Printed::of(&self.text, self.notation)?.decimals)
+    }
+
     /// The number in its text as it is written there, with its sign.
     pub(super) fn number(&self) -> Option<&str> {
-        let printed = Printed::of(&self.text)?;
+        let printed = Printed::of(&self.text, self.notation)?;
         Some(&self.text[self.text[..printed.begin].trim_end_matches(['-', '−']).len()..printed.end])
     }
 
@@ -56,7 +64,7 @@ impl Claim {
             Answer::Nothing => return Ok(Verdict::Nothing),
             Answer::Number(measured) => measured,
         };
-        let Some(printed) = Printed::of(&self.text) else { return Ok(Verdict::NoNumber) };
+        let Some(printed) = Printed::of(&self.text, self.notation) else { return Ok(Verdict::NoNumber) };
         Ok(if printed.fits(measured) { Verdict::True } else { Verdict::Other(printed.with(measured)) })
     }
 }
@@ -71,44 +79,58 @@ struct Printed<'a> {
     decimals: usize,
     /// The place of the last digit that counts: 1, or 1,000 for `~40,000` (0 is 1 too).
     unit: f64,
+    notation: Notation,
 }
 
 /// Signs that say that a number is rounded.
-const ABOUT: [&str; 3] = ["~", "≈", "about "];
+const ABOUT: [&str; 3] = ["~", "≈", "about"];
+
+/// The most decimals that a measured number is written with.
+const DECIMALS_MAX: usize = 17;
 
 impl Printed<'_> {
-    fn of(text: &str) -> Option<Printed<'_>> {
-        let begin = text.find(|sign: char| sign.is_ascii_digit())?;
+    fn of(text: &str, mut notation: Notation) -> Option<Printed<'_>> {
+        // The digits of a name such as p99 count only if there are no others.
+        let mut digits = text.match_indices(|sign: char| sign.is_ascii_digit()).map(|(at, _)| at);
+        let is_name = |at: usize| {
+            text[..at].trim_end_matches(|sign: char| sign.is_ascii_digit() || sign == '.').ends_with('p')
+        };
+        let begin = digits.clone().find(|at| !is_name(*at)).or_else(|| digits.next())?;
         let is_negative = text[..begin].ends_with(['-', '−']);
         let (mut value, mut decimals, mut zeros, mut end) = (0.0, 0, 0, begin);
         let mut point = false;
         let mut scale = 1.0;
-        let bytes = text.as_bytes();
-        while let Some(byte) = bytes.get(end) {
-            let is_followed = bytes.get(end + 1).is_some_and(u8::is_ascii_digit);
-            match byte {
-                b'0'..=b'9' => {
-                    value = value * 10.0 + f64::from(byte - b'0');
-                    zeros = if *byte == b'0' { zeros + 1 } else { 0 };
+        for sign in text[begin..].chars() {
+            let rest = &text[end + sign.len_utf8()..];
+            match sign.to_digit(10) {
+                Some(digit) => {
+                    value = value * 10.0 + f64::from(digit);
+                    zeros = if digit == 0 { zeros + 1 } else { 0 };
                     if point {
                         decimals += 1;
                         scale *= 10.0;
                     }
                 }
-                b'.' if !point && is_followed => point = true,
-                b',' if !point && is_followed => {}
-                _ => break,
+                None if point || !rest.starts_with(|next: char| next.is_ascii_digit()) => break,
+                None if sign == notation.decimal => point = true,
+                None if value > 0.0 && notation.groups(sign, rest) => notation.thousands = sign,
+                // 25,5 has one reading in every language.
+                None if matches!(sign, '.' | ',') => {
+                    (point, notation) = (true, Notation { decimal: sign, thousands: '\u{a0}' })
+                }
+                None => break,
             }
-            end += 1;
+            end += sign.len_utf8();
         }
-        let is_rounded = ABOUT.iter().any(|about| text[..begin].ends_with(about));
+        let is_rounded =
+            ABOUT.iter().any(|about| text[..begin].trim_end_matches([' ', '\u{a0}', '$']).ends_with(about));
         let unit = if is_rounded && !point && value > 0.0 {
             (0..zeros).fold(1.0, |unit, _| unit * 10.0)
         } else {
             1.0
         };
         let value = if is_negative { -value / scale } else { value / scale };
-        Some(Printed { text, begin, end, value, decimals, unit: unit / scale })
+        Some(Printed { text, begin, end, value, decimals, unit: unit / scale, notation })
     }
 
     /// Whether a value would be printed like this.
@@ -123,15 +145,7 @@ impl Printed<'_> {
         } else {
             measured
         };
-        let number = format!("{:.*}", self.decimals, rounded.abs());
-        let whole = number.find('.').unwrap_or(number.len());
-        let mut grouped = String::new();
-        for (place, digit) in number.char_indices() {
-            if place > 0 && place < whole && (whole - place) % 3 == 0 {
-                grouped.push(',');
-            }
-            grouped.push(digit);
-        }
+        let grouped = self.notation.write(rounded, self.decimals.min(DECIMALS_MAX));
         let before = self.text[..self.begin].trim_end_matches(['-', '−']);
         let sign = if measured < 0.0 { "-" } else { "" };
         format!("{before}{sign}{grouped}{}", &self.text[self.end..])

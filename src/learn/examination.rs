@@ -2,17 +2,16 @@
 //! answer, and every task is reached by its solution and by nothing less.
 
 use super::claim::{Claim, Verdict};
-use super::figure::WORDS;
+use super::figure::FigureError;
 use super::lesson::{Lesson, LiveFigure};
 use super::mistake::{Mistake, Problem};
+use super::prediction::{Ask, Prediction};
 use super::task::{Attempt, Task};
 use super::text::Inline;
 use super::trial::{Outcome, Trial, TrialError};
-use crate::report::expression::ExpressionError;
+use crate::report::expression::{Expression, ExpressionError};
 use crate::scenario::Scenario;
-use crate::scenario::error::UnknownName;
-use crate::scenario::parse::fault_names;
-use crate::sweep::path::{cluster_name, clusters, parts, resolve, tree_of, written};
+use crate::scenario::document::parse_tree;
 use crate::sweep::pool::in_order;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -34,6 +33,9 @@ pub enum What {
     /// It cannot even be asked.
     #[error("{0}")]
     Unusable(Problem),
+    /// The lesson opens, but readers do not see what its author meant.
+    #[error("{0}")]
+    Flaw(String),
     #[error("`{}` is `{measured}` in the run of `{}`: {}", claim.text, claim.of, claim.expression)]
     Number { claim: Claim, measured: String },
     #[error("`{}` does not hold in the run of `{}`: {}", .0.text, .0.of, .0.expression)]
@@ -71,8 +73,10 @@ impl What {
 /// numbers in the text are of the lesson's own.
 pub fn examine(lesson: &Lesson, scenarios: Scenarios, jobs: usize, seed: Option<u64>) -> Vec<Finding> {
     let mut examiner = Examiner { seed, ..Examiner::default() };
+    examiner.findings.extend(lesson.flaws.iter().cloned().map(Finding::from));
+    let switches = parse_tree(include_str!("../../static/switches.json")).expect("a list of switches");
     for figure in lesson.figures() {
-        examiner.figure(figure, scenarios);
+        examiner.figure(figure, scenarios, &switches);
     }
     let mut claims = Vec::new();
     lesson.inlines(&mut |part| {
@@ -105,7 +109,9 @@ pub fn examine(lesson: &Lesson, scenarios: Scenarios, jobs: usize, seed: Option<
     }
     for prediction in lesson.predictions() {
         let Some(outcome) = outcomes.get(&prediction.figure) else { continue };
-        let what = match prediction.truth(&outcome.report) {
+        let what = match ask_every_choice(prediction, &outcome.report)
+            .and_then(|()| prediction.truth(&outcome.report))
+        {
             Ok(Some(_)) => continue,
             Ok(None) => What::NoAnswer(prediction.figure.clone()),
             Err(error) => unusable(error),
@@ -122,6 +128,15 @@ pub fn examine(lesson: &Lesson, scenarios: Scenarios, jobs: usize, seed: Option<
     }
     findings.sort_by_key(|finding| finding.line);
     findings
+}
+
+/// Grading stops at the first choice that holds, but a student's run can come to the later ones.
+fn ask_every_choice(prediction: &Prediction, report: &Value) -> Result<(), ExpressionError> {
+    let Ask::Choice(choices) = &prediction.ask else { return Ok(()) };
+    choices
+        .iter()
+        .filter_map(|choice| choice.when.as_ref())
+        .try_for_each(|when| Expression::parse(when)?.holds(report).map(drop))
 }
 
 fn naive_of(task: &Task) -> String {
@@ -208,7 +223,7 @@ impl Examiner {
     }
 
     /// Whether a figure can be run, and shows and offers what there is.
-    fn figure(&mut self, live: &LiveFigure, scenarios: Scenarios) {
+    fn figure(&mut self, live: &LiveFigure, scenarios: Scenarios, switches: &Value) {
         let figure = &live.figure;
         let scenario = match scenarios(&figure.scenario) {
             Ok(scenario) => scenario,
@@ -218,26 +233,19 @@ impl Examiner {
             Ok(applied) => applied,
             Err(error) => return self.wrong(live.line, Problem::Fields(error.to_string())),
         };
-        let tree = tree_of(&applied);
-        let names = || clusters(&tree).iter().map(|cluster| cluster_name(cluster).to_string()).collect();
-        self.all_known(live, "cluster", &figure.clusters, names());
-        self.all_known(live, "fault", &figure.faults, fault_names());
-        self.all_known(live, "figure", &figure.figures, WORDS.map(String::from).to_vec());
-        let charts = crate::report::chart::Measure::ALL.map(|measure| measure.asked_as().to_string());
-        self.all_known(live, "chart", &figure.charts, charts.to_vec());
-        for switch in &figure.switches {
-            if let Err(problem) = has_words(&tree, switch) {
-                self.wrong(live.line, Problem::field("switches", problem));
+        for error in figure.errors(&applied, switches) {
+            match error {
+                FigureError::NotHere { .. } | FigureError::Undone { .. } => {
+                    self.findings.push(Problem::Flaw(error.to_string()).at(live.line).into())
+                }
+                // A run that ends before it begins cannot be tried.
+                FigureError::Range { field: "until_ms", .. } => {
+                    return self.wrong(live.line, Problem::Fields(error.to_string()));
+                }
+                _ => self.wrong(live.line, Problem::Fields(error.to_string())),
             }
         }
         self.scenarios.insert(live.id.clone(), scenario);
-    }
-
-    fn all_known(&mut self, live: &LiveFigure, what: &'static str, named: &[String], known: Vec<String>) {
-        for name in named.iter().filter(|name| !known.contains(name)) {
-            let unknown = UnknownName::new(what, name, known.clone());
-            self.wrong(live.line, Problem::Unknown(Box::new(unknown)));
-        }
     }
 
     fn plan(&mut self, name: String, live: &LiveFigure, attempt: &Attempt, line: usize) {
@@ -269,38 +277,12 @@ fn trial_problem(error: TrialError) -> Problem {
     Problem::Fields(error.to_string())
 }
 
-/// Whether a switch of a figure stands in `static/switches.json`, where the page has its words from.
-fn has_words(scenario: &Value, path: &str) -> Result<(), String> {
-    let steps = resolve(scenario, path).map_err(|error| error.to_string())?;
-    let full = written(&steps);
-    let switches: Value =
-        serde_json::from_str(include_str!("../../static/switches.json")).expect("a list of switches");
-    let kinds = clusters(scenario).iter().enumerate().filter_map(|(number, cluster)| {
-        let (kind, _) = parts(cluster)?;
-        Some((format!("clusters[{number}].{kind}."), kind))
-    });
-    let mut place = (full.as_str(), "");
-    for (section, kind) in kinds {
-        if let Some(field) = full.strip_prefix(&section) {
-            place = field.strip_prefix("service.").map_or((field, kind), |field| (field, "service"));
-        }
-    }
-    let of_place = |switch: &&Value| switch["cluster"].as_str().unwrap_or_default() == place.1;
-    let paths = switches
-        .as_array()
-        .into_iter()
-        .flatten()
-        .filter(of_place)
-        .filter_map(|switch| switch["path"].as_str());
-    let paths: Vec<String> = paths.map(String::from).collect();
-    if paths.iter().any(|path| path == place.0) {
-        return Ok(());
-    }
-    Err(UnknownName::new("switch", place.0, paths).to_string())
-}
-
 impl From<Mistake> for Finding {
     fn from(mistake: Mistake) -> Finding {
-        Finding { line: mistake.line, what: What::Unusable(mistake.problem) }
+        let what = match mistake.problem {
+            Problem::Flaw(flaw) => What::Flaw(flaw),
+            problem => What::Unusable(problem),
+        };
+        Finding { line: mistake.line, what }
     }
 }

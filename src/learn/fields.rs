@@ -27,6 +27,8 @@ impl Fields {
         let table = DeTable::parse(text).map_err(|error| {
             let at = error.span().map_or(0, |span| span.start);
             let slip = text.lines().nth(line_at(text, at, 0)).and_then(|line| slip::in_line(line, false));
+            let is_tex = error.message().contains("escape") && text.contains('$');
+            let slip = is_tex.then_some(super::unread::BACKSLASH).or(slip);
             Problem::Toml(slip.unwrap_or(error.message()).to_string()).at(line_at(text, at, first_line))
         })?;
         let mut fields = Fields { tree: Value::Null, lines: Vec::new(), first_line };
@@ -95,7 +97,8 @@ impl Fields {
         &self.tree
     }
 
-    /// Takes over every field of another tree that it does not have itself; of `merged`, which holds fields too, each of them.
+    /// Takes over every field of another tree that it does not have itself; of `merged`, which holds changes by their paths, each
+    /// one that its own changes leave standing.
     pub fn inherit(&mut self, other: &Value, merged: &str) {
         let (Some(own), Some(other)) = (self.tree.as_object_mut(), other.as_object()) else { return };
         for (name, value) in other {
@@ -104,8 +107,9 @@ impl Fields {
                     own.insert(name.clone(), value.clone());
                 }
                 (Some(Value::Object(fields)), Value::Object(inherited)) if name == merged => {
+                    let own: Vec<String> = fields.keys().cloned().collect();
                     for (field, value) in inherited {
-                        if !fields.contains_key(field) {
+                        if !own.iter().any(|own| replaces(own, field, value)) {
                             fields.insert(field.clone(), value.clone());
                         }
                     }
@@ -144,12 +148,22 @@ impl Fields {
     }
 }
 
+/// Whether a figure's own change takes the place of an inherited one. It does if it sets the same field, or one around it. It also does
+/// if it names an entry of a list that the inherited change emptied: then the scenario's list is meant.
+fn replaces(own: &str, inherited: &str, value: &Value) -> bool {
+    let is_within =
+        |inner: &str, outer: &str| inner.strip_prefix(outer).is_some_and(|rest| rest.starts_with(['.', '[']));
+    own == inherited
+        || is_within(inherited, own)
+        || (is_within(own, inherited) && value.as_array().is_some_and(Vec::is_empty))
+}
+
 /// Whether a value stands directly in `changes`.
 fn is_change(path: &[Step]) -> bool {
     path.len() > 1 && matches!(&path[path.len() - 2], Step::Field(around) if around == "changes")
 }
 
 /// The line of the lesson on which a place of a text stands.
-pub(super) fn line_at(text: &str, at: usize, first_line: usize) -> usize {
+fn line_at(text: &str, at: usize, first_line: usize) -> usize {
     first_line + text.as_bytes()[..at.min(text.len())].iter().filter(|byte| **byte == b'\n').count()
 }

@@ -4,6 +4,7 @@
 //! One new idea per figure: what is not listed is neither shown nor offered. It is data, so that whoever writes a text writes no code.
 
 use crate::report::chart::Measure;
+use crate::scenario::design::Design;
 use crate::scenario::document::Step;
 use crate::scenario::error::UnknownName;
 use crate::scenario::fault::FaultSpec;
@@ -21,24 +22,11 @@ use thiserror::Error;
 /// Fields that a figure changes at most.
 pub const CHANGES_MAX: usize = 50;
 
-/// The words under the figures that can stand above a cluster. With a counting service some stand in the place of others.
-pub const WORDS: [&str; 15] = [
-    "views taken",
-    "in the log",
-    "dead letters",
-    "goodput",
-    "read p99",
-    "write p99",
-    "stale reads",
-    "not counted",
-    "failed / unknown",
-    "lost writes",
-    "counted twice",
-    "lag",
-    "visible after",
-    "readable p99",
-    "a month",
-];
+/// The names of the figures above every design, above one without a counting service, and above one with it.
+const OF_ALL: [&str; 2] = ["failed / unknown", "a month"];
+const OF_STORES: [&str; 5] = ["goodput", "read p99", "write p99", "stale reads", "lost writes"];
+const OF_COUNTING: [&str; 6] =
+    ["views taken", "not counted", "in the log", "readable p99", "counted twice", "dead letters"];
 
 /// A run, with what is shown of it and what can be done to it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -55,6 +43,9 @@ pub struct Figure {
     /// Where it pauses by itself, in simulated ms, to be played on from there; at its end without it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub until_ms: Option<f64>,
+    /// The moment that a worksheet shows, in simulated ms.
+    #[serde(default, skip_serializing)]
+    pub print_at_ms: Option<f64>,
     /// Simulated seconds per real second, 0.001 to 100.
     #[serde(default = "default_speed")]
     pub speed: f64,
@@ -153,8 +144,14 @@ pub enum FigureError {
     Action { label: String, error: ScenarioError },
     #[error("switches: {path}: {error}")]
     Switch { path: String, error: PathError },
-    #[error("switches: {path} has no switch; static/switches.json lists those that there are")]
-    NoSwitch { path: String },
+    #[error("switches: {path} has no switch; {unknown}")]
+    NoSwitch { path: String, unknown: Box<UnknownName> },
+    #[error("{field}: no cluster that is shown has `{name}`; there are: {here}")]
+    NotHere { field: &'static str, name: String, here: String },
+    #[error(
+        "changes: `{by}` undoes `{path}`; spell both paths alike, here and in a figure that this one is `like`"
+    )]
+    Undone { path: String, by: String },
 }
 
 impl Figure {
@@ -165,6 +162,7 @@ impl Figure {
             changes: BTreeMap::new(),
             seed: None,
             until_ms: None,
+            print_at_ms: None,
             speed: default_speed(),
             plays: false,
             clusters: Vec::new(),
@@ -199,65 +197,144 @@ impl Figure {
         Ok(from_tree(&tree, None)?)
     }
 
-    /// The same, if all that is shown and offered exists: for whoever writes figures. The page shows what there is.
-    /// `switches` is what `static/switches.json` holds.
-    pub fn checked(&self, scenario: &Scenario, switches: &Value) -> Result<Scenario, FigureError> {
-        let scenario = self.applied_to(scenario)?;
-        let between = |field, value: f64, least, most| {
-            let is_right = (least..=most).contains(&value);
-            if is_right { Ok(()) } else { Err(FigureError::Range { field, value, least, most }) }
-        };
-        between("speed", self.speed, SPEED_MIN, SPEED_MAX)?;
-        between("until_ms", self.until_ms.unwrap_or(1.0), 1.0, DURATION_MS_MAX)?;
-        let clusters: Vec<&str> = scenario.clusters.iter().map(|cluster| cluster.name()).collect();
-        known("clusters", "cluster", &self.clusters, &clusters)?;
-        known("figures", "figure", &self.figures, &WORDS)?;
-        known("charts", "chart", &self.charts, &Measure::ALL.map(Measure::asked_as))?;
-        let faults = fault_names();
-        let faults: Vec<&str> = faults.iter().map(String::as_str).collect();
-        known("faults", "fault", &self.faults, &faults)?;
+    /// All that it shows or offers and that does not exist, for whoever writes figures. The page shows what there is.
+    /// `scenario` is the result of [`Figure::applied_to`], and `switches` is what `static/switches.json` holds.
+    pub fn errors(&self, scenario: &Scenario, switches: &Value) -> Vec<FigureError> {
+        let mut errors = self.not_shown(scenario);
+        for (field, value, least, most) in [
+            ("speed", self.speed, SPEED_MIN, SPEED_MAX),
+            ("until_ms", self.until_ms.unwrap_or(1.0), 1.0, DURATION_MS_MAX),
+            ("print_at_ms", self.print_at_ms.unwrap_or(0.0), 0.0, scenario.duration_ms),
+        ] {
+            errors.extend((!(least..=most).contains(&value)).then_some(FigureError::Range {
+                field,
+                value,
+                least,
+                most,
+            }));
+        }
+        errors.extend(unknown("faults", "fault", &self.faults, &fault_names()));
         for action in &self.actions {
-            validate_command(&scenario, &action.fault, action.for_ms)
-                .map_err(|error| FigureError::Action { label: action.label.clone(), error })?;
+            let error = validate_command(scenario, &action.fault, action.for_ms).err();
+            errors.extend(error.map(|error| FigureError::Action { label: action.label.clone(), error }));
         }
-        let tree = tree_of(&scenario);
+        let tree = tree_of(scenario);
         for path in &self.switches {
-            let steps =
-                resolve(&tree, path).map_err(|error| FigureError::Switch { path: path.clone(), error })?;
-            if !has_switch(&written(&steps), switches) {
-                return Err(FigureError::NoSwitch { path: path.clone() });
-            }
+            errors.extend(match resolve(&tree, path) {
+                Ok(steps) => no_switch(&written(&steps), switches)
+                    .map(|unknown| FigureError::NoSwitch { path: path.clone(), unknown }),
+                Err(error) => Some(FigureError::Switch { path: path.clone(), error }),
+            });
         }
-        Ok(scenario)
+        errors.extend(self.undone_change(&tree));
+        errors
+    }
+
+    /// The clusters, figures and charts that it names, and that readers would not see.
+    fn not_shown(&self, scenario: &Scenario) -> Vec<FigureError> {
+        let names: Vec<&str> = scenario.clusters.iter().map(|cluster| cluster.name()).collect();
+        let mut errors = unknown("clusters", "cluster", &self.clusters, &names);
+        let takes_all = self.clusters.is_empty() || !errors.is_empty();
+        let shown = scenario
+            .clusters
+            .iter()
+            .filter(|cluster| takes_all || self.clusters.iter().any(|name| name == cluster.name()));
+        let counts: Vec<bool> = shown.map(|cluster| Design::of(cluster).service().is_some()).collect();
+        let words = words_of(&counts, scenario.workload.probes.is_some());
+        let charts =
+            Measure::ALL.into_iter().filter(|chart| counts.contains(&true) || !chart.is_of_service());
+        let charts: Vec<&str> = charts.map(Measure::asked_as).collect();
+        for (field, what, part, named, here, all) in [
+            ("figures", "figure", Part::Figures, &self.figures, words, all_words()),
+            (
+                "charts",
+                "chart",
+                Part::Charts,
+                &self.charts,
+                charts,
+                Measure::ALL.map(Measure::asked_as).to_vec(),
+            ),
+        ] {
+            errors.extend(unknown(field, what, named, &all));
+            let missing = named.iter().filter(|name| {
+                self.show.contains(&part) && all.contains(&name.as_str()) && !here.contains(&name.as_str())
+            });
+            errors.extend(missing.map(|name| FigureError::NotHere {
+                field,
+                name: name.clone(),
+                here: here.join(", "),
+            }));
+        }
+        errors
+    }
+
+    /// A change that a later one undoes, because their paths are two spellings of one place.
+    fn undone_change(&self, tree: &Value) -> Option<FigureError> {
+        let changes: Vec<_> = self
+            .changes
+            .iter()
+            .filter_map(|(path, value)| Some((path, resolve(tree, path).ok()?, value)))
+            .collect();
+        changes.iter().enumerate().find_map(|(place, (path, steps, value))| {
+            let (by, ..) = changes[place + 1..]
+                .iter()
+                .find(|(_, later, other)| steps.starts_with(later) && other != value)?;
+            Some(FigureError::Undone { path: path.to_string(), by: by.to_string() })
+        })
     }
 }
 
-/// Whether the page has a switch for a path in full, such as `clusters[0].gossip_ring.r`.
-fn has_switch(path: &str, switches: &Value) -> bool {
+/// The names of all figures that can stand above a design.
+pub fn all_words() -> Vec<&'static str> {
+    [words_of(&[true, false], true), vec!["lag"]].concat()
+}
+
+/// The names of the figures above some designs. `counts` says of each design whether it has a counting service.
+fn words_of(counts: &[bool], has_probes: bool) -> Vec<&'static str> {
+    let mut words = Vec::new();
+    if counts.contains(&false) {
+        words.extend(OF_STORES);
+        words.push(if has_probes { "visible after" } else { "lag" });
+    }
+    if counts.contains(&true) {
+        words.extend(OF_COUNTING);
+    }
+    words.extend(OF_ALL);
+    words
+}
+
+/// The switches that there are, if the page has none for a path in full, such as `clusters[0].gossip_ring.r`.
+fn no_switch(path: &str, switches: &Value) -> Option<Box<UnknownName>> {
     let (kind, field) = match path.strip_prefix("clusters[").and_then(|path| path.split_once("].")) {
         None => ("", path),
         Some((_, of_cluster)) => match of_cluster.split_once('.') {
             Some((_, field)) if field.starts_with("service.") => ("service", &field["service.".len()..]),
             Some(kind_and_field) => kind_and_field,
-            None => return false,
+            None => ("", path),
         },
     };
-    let is_it = |switch: &Value| {
-        switch["cluster"].as_str().unwrap_or_default() == kind && switch["path"].as_str() == Some(field)
-    };
-    switches.as_array().is_some_and(|switches| switches.iter().any(is_it))
+    let of_kind = switches
+        .as_array()
+        .into_iter()
+        .flatten()
+        .filter(|switch| switch["cluster"].as_str().unwrap_or_default() == kind);
+    let paths: Vec<String> = of_kind.filter_map(|switch| switch["path"].as_str()).map(String::from).collect();
+    paths.iter().all(|path| path != field).then(|| Box::new(UnknownName::new("switch", field, paths)))
 }
 
-/// That every name is one of those that there are.
-fn known(
+/// An error for each name that is not among the possible ones.
+fn unknown(
     field: &'static str,
     what: &'static str,
     names: &[String],
-    possible: &[&str],
-) -> Result<(), FigureError> {
-    let Some(name) = names.iter().find(|name| !possible.contains(&name.as_str())) else { return Ok(()) };
-    let possible = possible.iter().map(ToString::to_string).collect();
-    Err(FigureError::Unknown { field, unknown: Box::new(UnknownName::new(what, name, possible)) })
+    possible: &[impl ToString],
+) -> Vec<FigureError> {
+    let possible: Vec<String> = possible.iter().map(ToString::to_string).collect();
+    let error = |name: &String| FigureError::Unknown {
+        field,
+        unknown: Box::new(UnknownName::new(what, name, possible.clone())),
+    };
+    names.iter().filter(|name| !possible.contains(name)).map(error).collect()
 }
 
 /// Where a path of a figure leads in its scenario.

@@ -53,8 +53,10 @@
 
 use super::fields::Fields;
 use super::figure::Figure;
+use super::front_matter::{FrontMatter, split};
 use super::markdown::{Piece, is_name, read, read_line};
 use super::mistake::{Mistake, Problem};
+use super::notation::Notation;
 use super::prediction::{Ask, Choice, Prediction, Tolerance};
 use super::question::Question;
 use super::score::WEIGHT_MAX;
@@ -76,8 +78,6 @@ pub const CHOICES_MAX: usize = 8;
 /// The kinds of fenced blocks that mean something.
 pub const BLOCK_KINDS: [&str; 5] = ["figure", "predict", "task", "question", "hint"];
 
-const FRONT_MATTER: &str = "+++";
-
 /// A lesson as a view walks it.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Lesson {
@@ -86,6 +86,14 @@ pub struct Lesson {
     pub about: String,
     /// How long it takes.
     pub minutes: u32,
+    /// The tag of its language, such as `de`, if it names one.
+    pub language: Option<String>,
+    pub notation: Notation,
+    /// Whether the page offers its answers for printing.
+    pub has_answer_sheet: bool,
+    /// Mistakes that do not keep it from opening.
+    #[serde(skip)]
+    pub flaws: Vec<Mistake>,
     pub blocks: Vec<Block>,
     /// Of its text: hand-ins name the lesson as it was.
     pub hash: u64,
@@ -118,15 +126,6 @@ pub struct LiveFigure {
     /// What it takes for granted, to stand beside it.
     pub assumes: Vec<Inline>,
     pub line: usize,
-}
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct FrontMatter {
-    title: String,
-    about: String,
-    #[serde(default = "default_minutes")]
-    minutes: u32,
 }
 
 #[derive(Deserialize)]
@@ -195,10 +194,6 @@ struct QuestionFields {
     weight: Option<f64>,
 }
 
-fn default_minutes() -> u32 {
-    10
-}
-
 impl Lesson {
     /// Reads a lesson's file. All that is wrong with it comes back at once, in its order.
     pub fn parse(text: &str) -> Result<Lesson, Vec<Mistake>> {
@@ -211,9 +206,9 @@ impl Lesson {
             return Err(vec![Problem::NoFrontMatter.at(1)]);
         };
         let mut writer = Writer::default();
-        let front: Option<FrontMatter> =
-            writer.tried(Fields::parse(front, front_line).and_then(|fields| fields.read()));
-        for piece in read(body, body_line, &mut writer.mistakes) {
+        let front = writer.tried(FrontMatter::parse(front, front_line));
+        writer.notation = front.as_ref().map(|front| front.notation).unwrap_or_default();
+        for piece in read(body, body_line, writer.notation, &mut writer.mistakes) {
             writer.add(piece);
         }
         if writer.blocks.len() > BLOCKS_MAX {
@@ -222,17 +217,24 @@ impl Lesson {
         writer.refer();
         let asks = super::asks::hash(&writer.blocks, &writer.figures, &writer.asked);
         let Writer { blocks, mut mistakes, .. } = writer;
+        let opens = mistakes.iter().all(|mistake| matches!(mistake.problem, Problem::Flaw(_)));
         match front {
-            Some(FrontMatter { title, about, minutes }) if mistakes.is_empty() => Ok(Lesson {
-                title,
-                about,
-                minutes,
-                blocks,
-                hash: bytes_hash(text.as_bytes()),
-                asks,
-                earlier: &[],
-                former: None,
-            }),
+            Some(FrontMatter { title, about, minutes, language, answer_sheet, notation }) if opens => {
+                Ok(Lesson {
+                    title,
+                    about,
+                    minutes,
+                    language,
+                    notation,
+                    has_answer_sheet: answer_sheet.unwrap_or(true),
+                    flaws: mistakes,
+                    blocks,
+                    hash: bytes_hash(text.as_bytes()),
+                    asks,
+                    earlier: &[],
+                    former: None,
+                })
+            }
             _ => {
                 mistakes.sort_by_key(|mistake| mistake.line);
                 Err(mistakes)
@@ -278,25 +280,6 @@ impl Lesson {
     }
 }
 
-/// Front matter and body of a text, each with its first line.
-fn split(text: &str) -> Option<(&str, usize, &str, usize)> {
-    let start = text.len() - text.trim_start().len();
-    let begun = text[start..].strip_prefix(FRONT_MATTER)?;
-    let (rest, front) = begun.split_once('\n')?;
-    if !rest.trim().is_empty() {
-        return None;
-    }
-    let front_line = 2 + text[..start].matches('\n').count();
-    let mut at = 0;
-    for (number, line) in front.split_inclusive('\n').enumerate() {
-        if line.trim_end() == FRONT_MATTER {
-            return Some((&front[..at], front_line, &front[at + line.len()..], front_line + number + 1));
-        }
-        at += line.len();
-    }
-    None
-}
-
 fn inlines<'a>(block: &'a Block, see: &mut impl FnMut(&'a Inline)) {
     match block {
         Block::Text(text) => lines(std::slice::from_ref(text), &mut |line| parts(line, see)),
@@ -320,6 +303,7 @@ fn inlines<'a>(block: &'a Block, see: &mut impl FnMut(&'a Inline)) {
 /// Puts a lesson together, and gathers what is wrong.
 #[derive(Default)]
 struct Writer {
+    notation: Notation,
     blocks: Vec<Block>,
     /// Fields of the figures so far, by name, for those that are like them.
     figures: Vec<(String, serde_json::Value)>,
@@ -358,7 +342,7 @@ impl Writer {
             self.mistakes.push(Problem::HintAlone.at(line));
         }
         let mut text = Vec::new();
-        for piece in read(content, line, &mut self.mistakes) {
+        for piece in read(content, line, self.notation, &mut self.mistakes) {
             match piece {
                 Piece::Text(part) => text.push(part),
                 Piece::Block { kind, line, .. } => self.mistakes.push(Problem::Inside(kind).at(line)),
@@ -388,7 +372,7 @@ impl Writer {
         let assumes = fields.take("assumes");
         let figure: Option<Figure> = self.tried(fields.read());
         let assumes = match assumes.as_ref().and_then(|text| text.as_str()) {
-            Some(text) => read_line(text, assumes_line, &mut self.mistakes),
+            Some(text) => read_line(text, assumes_line, self.notation, &mut self.mistakes),
             None => {
                 let problem =
                     "must say in a sentence what the figure takes for granted, such as \"Three zones.\"";
@@ -437,13 +421,19 @@ impl Writer {
         };
         self.asked.push((id.clone(), fields.tree().clone()));
         Some(Block::Predict(Prediction {
+            notation: self.notation,
             id,
             weight: self.weight(read.weight, fields),
             figure: read.figure.unwrap_or_default(),
-            question: read_line(&read.question, fields.line_of("question"), &mut self.mistakes),
+            question: read_line(
+                &read.question,
+                fields.line_of("question"),
+                self.notation,
+                &mut self.mistakes,
+            ),
             ask,
-            right: read_line(&read.right, fields.line_of("right"), &mut self.mistakes),
-            wrong: read_line(&read.wrong, fields.line_of("wrong"), &mut self.mistakes),
+            right: read_line(&read.right, fields.line_of("right"), self.notation, &mut self.mistakes),
+            wrong: read_line(&read.wrong, fields.line_of("wrong"), self.notation, &mut self.mistakes),
             line,
         }))
     }
@@ -461,8 +451,10 @@ impl Writer {
             if let Some(when) = &choice.when {
                 self.expression(when, line);
             }
-            choices
-                .push(Choice { text: read_line(&choice.text, line, &mut self.mistakes), when: choice.when });
+            choices.push(Choice {
+                text: read_line(&choice.text, line, self.notation, &mut self.mistakes),
+                when: choice.when,
+            });
         }
         choices
     }
@@ -485,14 +477,14 @@ impl Writer {
         }
         let done = match read.done.as_str() {
             "" => Vec::new(),
-            done => read_line(done, fields.line_of("done"), &mut self.mistakes),
+            done => read_line(done, fields.line_of("done"), self.notation, &mut self.mistakes),
         };
         self.asked.push((id.clone(), fields.tree().clone()));
         Some(Block::Task(Task {
             id,
             weight: self.weight(read.weight, fields),
             figure: read.figure.unwrap_or_default(),
-            goal: read_line(&read.goal, fields.line_of("goal"), &mut self.mistakes),
+            goal: read_line(&read.goal, fields.line_of("goal"), self.notation, &mut self.mistakes),
             reached: read.reached,
             survives: read.survives.map(Box::new),
             done,
@@ -511,8 +503,13 @@ impl Writer {
         Some(Block::Question(Question {
             id,
             weight: self.weight(read.weight, fields),
-            question: read_line(&read.question, fields.line_of("question"), &mut self.mistakes),
-            answer: read_line(&read.answer, fields.line_of("answer"), &mut self.mistakes),
+            question: read_line(
+                &read.question,
+                fields.line_of("question"),
+                self.notation,
+                &mut self.mistakes,
+            ),
+            answer: read_line(&read.answer, fields.line_of("answer"), self.notation, &mut self.mistakes),
             line,
         }))
     }

@@ -1,16 +1,23 @@
-//! Reads markdown into a [`text`](super::text) tree: CommonMark with tables. What no view shows is a mistake, not silently dropped:
-//! raw HTML, images, rules, links to anywhere but https and this site.
+//! Reads markdown into a [`text`](super::text) tree: CommonMark with tables and formulas. What no view shows is a mistake, not silently dropped:
+//! raw HTML, rules, links to anywhere but https and this site.
 
 use super::claim::Claim;
-use super::fields::line_at;
+use super::files::Image;
+use super::formula::{Formula, with_prices_escaped};
 use super::lesson::{BLOCK_KINDS, NESTING_MAX};
 use super::mistake::{Mistake, Problem};
+use super::notation::Notation;
 use super::text::{Address, Inline, Text, words};
+use super::unread;
 use crate::report::expression::Expression;
 use crate::scenario::error::UnknownName;
 use crate::scenario::slip::CURLY_QUOTES;
 use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, OffsetIter, Options, Parser, Tag, TagEnd};
 use std::iter::Peekable;
+use std::ops::Range;
+
+/// The most levels of emphasis, links and images within each other.
+const MARKS_MAX: usize = 32;
 
 /// What stands at the top of a text.
 pub(super) enum Piece {
@@ -24,9 +31,26 @@ pub(super) enum Piece {
 }
 
 /// Reads a text whose first line is this one of the lesson.
-pub(super) fn read(text: &str, first_line: usize, mistakes: &mut Vec<Mistake>) -> Vec<Piece> {
-    let events = Parser::new_ext(text, Options::ENABLE_TABLES).into_offset_iter().peekable();
-    let mut reader = Reader { text, first_line, events, mistakes, line: first_line };
+pub(super) fn read(
+    text: &str,
+    first_line: usize,
+    notation: Notation,
+    mistakes: &mut Vec<Mistake>,
+) -> Vec<Piece> {
+    let (text, options) = &with_prices_escaped(text, Options::ENABLE_TABLES);
+    let events = Parser::new_ext(text, *options).into_offset_iter().peekable();
+    let line_ends = text.match_indices('\n').map(|(at, _)| at).collect();
+    let mut reader = Reader {
+        text,
+        first_line,
+        line_ends,
+        notation,
+        events,
+        mistakes,
+        line: first_line,
+        place: 0..0,
+        marks: 0,
+    };
     let mut pieces = Vec::new();
     while reader.events.peek().is_some() {
         pieces.extend(reader.piece(0));
@@ -35,8 +59,14 @@ pub(super) fn read(text: &str, first_line: usize, mistakes: &mut Vec<Mistake>) -
 }
 
 /// Reads text that stands in a field: one paragraph.
-pub(super) fn read_line(text: &str, line: usize, mistakes: &mut Vec<Mistake>) -> Vec<Inline> {
-    let mut pieces = read(text.trim(), line, mistakes);
+pub(super) fn read_line(
+    text: &str,
+    line: usize,
+    notation: Notation,
+    mistakes: &mut Vec<Mistake>,
+) -> Vec<Inline> {
+    mistakes.extend(unread::in_field(text).map(|flaw| Problem::Flaw(flaw).at(line)));
+    let mut pieces = read(text.trim(), line, notation, mistakes);
     match (pieces.pop(), pieces.is_empty()) {
         (Some(Piece::Text(Text::Paragraph(line))), true) => line,
         _ => {
@@ -50,21 +80,38 @@ pub(super) fn read_line(text: &str, line: usize, mistakes: &mut Vec<Mistake>) ->
 struct Reader<'a, 'm> {
     text: &'a str,
     first_line: usize,
+    line_ends: Vec<usize>,
+    notation: Notation,
     events: Peekable<OffsetIter<'a>>,
     mistakes: &'m mut Vec<Mistake>,
     /// Of what was read last.
     line: usize,
+    place: Range<usize>,
+    /// The number of emphases, links and images that are open.
+    marks: usize,
 }
 
 impl<'a> Reader<'a, '_> {
     fn next(&mut self) -> Option<Event<'a>> {
         let (event, place) = self.events.next()?;
-        self.line = line_at(self.text, place.start, self.first_line);
+        self.line = self.first_line + self.line_ends.partition_point(|end| *end < place.start);
+        self.place = place;
         Some(event)
     }
 
     fn wrong(&mut self, problem: Problem) {
         self.mistakes.push(problem.at(self.line));
+    }
+
+    /// Notes a flaw, unless its line has a mistake already: one slip often looks like several.
+    fn flaw(&mut self, flaw: Option<String>) {
+        if let Some(flaw) = flaw.filter(|_| self.mistakes.last().is_none_or(|last| last.line != self.line)) {
+            self.wrong(Problem::Flaw(flaw));
+        }
+    }
+
+    fn formula(&self, tex: &str, is_displayed: bool) -> Inline {
+        Inline::Formula(Formula { tex: tex.to_string(), is_displayed, line: self.line })
     }
 
     fn not_shown(&mut self, what: &'static str, instead: &'static str) {
@@ -164,14 +211,26 @@ impl<'a> Reader<'a, '_> {
             CodeBlockKind::Fenced(info) => info.split_whitespace().next().unwrap_or_default(),
             CodeBlockKind::Indented => "",
         };
+        let source = self.text[self.place.clone()].trim();
+        let opening = &source[..source.len() - source.trim_start_matches(['`', '~']).len()];
+        if kind.is_fenced()
+            && (!source.ends_with(opening) || content.lines().any(|line| line.starts_with(opening)))
+        {
+            self.flaw(Some(format!("this block takes in all that follows it; end it with a line {opening}")));
+        }
         match BLOCK_KINDS.iter().find(|kind| **kind == named) {
             Some(kind) if depth == 0 => return Some(Piece::Block { kind, content, line: fence + 1 }),
             Some(kind) => self.wrong(Problem::Inside(kind)),
+            None if named == "math" => {
+                return Some(Piece::Text(Text::Paragraph(vec![self.formula(&content, true)])));
+            }
+            None if unread::is_language(named) => {}
             None => {
                 let unknown = UnknownName::new("block", named, BLOCK_KINDS.map(String::from).to_vec());
                 if unknown.nearest.is_some() {
                     self.wrong(Problem::Unknown(Box::new(unknown)));
                 }
+                self.flaw(unread::in_code(named, &content));
             }
         }
         Some(Piece::Text(Text::Code(content)))
@@ -193,7 +252,14 @@ impl<'a> Reader<'a, '_> {
 
     /// The parts of a line up to where what holds it ends, and past that.
     fn line_until_end(&mut self) -> Vec<Inline> {
+        if self.marks >= MARKS_MAX {
+            self.not_shown("so much emphasis within emphasis", "write fewer * and _");
+            self.skip();
+            return Vec::new();
+        }
+        self.marks += 1;
         let line = self.line_of_text();
+        self.marks -= 1;
         self.next();
         line
     }
@@ -213,8 +279,14 @@ impl<'a> Reader<'a, '_> {
                         .filter(|to| is_behind && (to.starts_with('#') || to.starts_with("glossary")));
                     let title = target.and_then(|target| target.split_once(' ')?.1.chars().next());
                     if let Some(quote) = title.filter(|quote| CURLY_QUOTES.contains(quote)) {
+                        // The bracket before it was noted as a flaw.
+                        self.mistakes.pop_if(|last| {
+                            last.line == self.line && matches!(last.problem, Problem::Flaw(_))
+                        });
                         self.wrong(Problem::CurlyQuote(quote));
                     }
+                    let (before, source) = self.text.split_at(self.place.start);
+                    self.flaw(unread::in_text(&text, source, before.ends_with('\\')));
                     Inline::Plain(text.to_string())
                 }
                 Event::SoftBreak => Inline::Plain(" ".to_string()),
@@ -231,10 +303,16 @@ impl<'a> Reader<'a, '_> {
                         None => continue,
                     }
                 }
-                Event::Start(Tag::Image { .. }) => {
-                    self.not_shown("an image", "show a figure");
-                    self.skip();
-                    continue;
+                Event::InlineMath(tex) => self.formula(&tex, false),
+                Event::DisplayMath(tex) => self.formula(&tex, true),
+                Event::Start(Tag::Image { dest_url, title, .. }) => {
+                    match Image::new(&dest_url, words(&self.line_until_end()), &title, self.line) {
+                        Ok(image) => Inline::Image(image),
+                        Err(problem) => {
+                            self.wrong(problem);
+                            continue;
+                        }
+                    }
                 }
                 _ => {
                     self.not_shown("HTML", "write markdown");
@@ -254,7 +332,7 @@ impl<'a> Reader<'a, '_> {
         let to = to.trim();
         if to.eq_ignore_ascii_case("glossary") {
             let term = if title.is_empty() { words(&text) } else { title.to_string() };
-            return Some(Inline::Term { text, term });
+            return Some(Inline::Term { text, term, line: self.line });
         }
         let address = match to.strip_prefix('#') {
             Some(page) if page.starts_with('/') => Address::Page(to.to_string()),
@@ -268,7 +346,7 @@ impl<'a> Reader<'a, '_> {
                 }
             },
         };
-        Some(Inline::Link { text, to: address })
+        Some(Inline::Link { text, to: address, line: self.line })
     }
 
     fn claim(&mut self, text: String, of: &str, expression: &str) -> Option<Inline> {
@@ -280,7 +358,13 @@ impl<'a> Reader<'a, '_> {
             self.wrong(error.into());
         }
         let line = self.line;
-        Some(Inline::Claim(Claim { text, of: of.to_string(), expression: expression.to_string(), line }))
+        Some(Inline::Claim(Claim {
+            text,
+            of: of.to_string(),
+            expression: expression.to_string(),
+            line,
+            notation: self.notation,
+        }))
     }
 }
 
@@ -291,6 +375,7 @@ fn is_of_line(event: &Event) -> bool {
             matches!(tag, Tag::Emphasis | Tag::Strong | Tag::Link { .. } | Tag::Image { .. })
         }
         Event::Text(_) | Event::Code(_) | Event::SoftBreak | Event::HardBreak | Event::InlineHtml(_) => true,
+        Event::InlineMath(_) | Event::DisplayMath(_) => true,
         _ => false,
     }
 }

@@ -15,6 +15,10 @@ const PLACES_MAX: usize = 200;
 /// False if its number was not found.
 pub(super) fn mend(text: &mut String, lesson: &Lesson, claim: &Claim, measured: &str) -> bool {
     let right = Claim { text: measured.to_string(), ..claim.clone() };
+    // 0,125 can become 1,125, which an English lesson reads as a thousand times as much.
+    if right.decimals() != claim.decimals() {
+        return false;
+    }
     let (Some(old), Some(new)) = (claim.number(), right.number()) else { return false };
     // One line can make the same claim twice.
     claims(lesson).into_iter().enumerate().filter(|(_, other)| *other == claim).all(|(index, _)| {

@@ -62,6 +62,9 @@ pub enum Problem {
     NoFigure(&'static str),
     #[error("a hint belongs to what stands before it, and nothing does")]
     HintAlone,
+    /// Readers would not see what the author meant. The lesson opens all the same, and its check names this.
+    #[error("{0}")]
+    Flaw(String),
 }
 
 impl Problem {

@@ -1,5 +1,6 @@
 //! A prediction: a question that is answered before a figure runs, and graded by what then happened.
 
+use super::notation::Notation;
 use super::text::Inline;
 use crate::report::expression::{Expression, ExpressionError};
 use serde::{Deserialize, Serialize};
@@ -13,6 +14,8 @@ pub struct Prediction {
     pub figure: String,
     pub question: Vec<Inline>,
     pub ask: Ask,
+    /// How its lesson writes numbers.
+    pub notation: Notation,
     /// What is said to whoever was right, and to whoever was not; after the run.
     pub right: Vec<Inline>,
     pub wrong: Vec<Inline>,

@@ -74,6 +74,8 @@ impl Reviewer<'_> {
 
     fn findings(&self, lesson: &Lesson) -> Vec<Finding> {
         let mut findings = examine(lesson, self.scenarios, self.jobs, None);
+        findings.extend(self.references(lesson));
+        findings.sort_by_key(|finding| finding.line);
         for student in 1..=self.students {
             let seed = seed_of(&format!("student {student}"));
             for found in examine(lesson, self.scenarios, self.jobs, Some(seed)) {

@@ -1,6 +1,8 @@
 //! The text of a lesson, as a tree that a view walks: no markup is left in it, and no HTML ever was.
 
 use super::claim::Claim;
+use super::files::Image;
+use super::formula::Formula;
 use serde::Serialize;
 
 /// A part of a text that stands by itself.
@@ -38,14 +40,18 @@ pub enum Inline {
     Link {
         text: Vec<Inline>,
         to: Address,
+        line: usize,
     },
     /// A word that the glossary explains; `term` is its entry.
     Term {
         text: Vec<Inline>,
         term: String,
+        line: usize,
     },
     /// Something that is true of a run.
     Claim(Claim),
+    Image(Image),
+    Formula(Formula),
 }
 
 /// Where a link leads.
@@ -58,6 +64,14 @@ pub enum Address {
     Page(String),
     /// Another lesson, by name.
     Lesson(String),
+}
+
+impl Address {
+    /// The name of the scenario that it opens, if it opens one.
+    pub fn scenario(&self) -> Option<&str> {
+        let Address::Page(page) = self else { return None };
+        page.strip_prefix("#/s/")
+    }
 }
 
 /// The words of a line without what marks them.
@@ -74,6 +88,8 @@ fn add_words(line: &[Inline], text: &mut String) {
             Inline::Emphasis(inner) | Inline::Strong(inner) => add_words(inner, text),
             Inline::Link { text: inner, .. } | Inline::Term { text: inner, .. } => add_words(inner, text),
             Inline::Claim(claim) => text.push_str(&claim.text),
+            Inline::Image(image) => text.push_str(&image.alt),
+            Inline::Formula(formula) => text.push_str(&formula.tex),
             Inline::Break => text.push(' '),
         }
     }
@@ -101,7 +117,7 @@ pub fn change_claims(line: &mut [Inline], change: &mut impl FnMut(&mut Claim)) {
             Inline::Claim(claim) => change(claim),
             Inline::Emphasis(inner) | Inline::Strong(inner) => change_claims(inner, change),
             Inline::Link { text, .. } | Inline::Term { text, .. } => change_claims(text, change),
-            Inline::Plain(_) | Inline::Code(_) | Inline::Break => {}
+            Inline::Plain(_) | Inline::Code(_) | Inline::Image(_) | Inline::Formula(_) | Inline::Break => {}
         }
     }
 }
@@ -113,7 +129,12 @@ pub fn parts<'a>(line: &'a [Inline], see: &mut impl FnMut(&'a Inline)) {
         match part {
             Inline::Emphasis(inner) | Inline::Strong(inner) => parts(inner, see),
             Inline::Link { text, .. } | Inline::Term { text, .. } => parts(text, see),
-            Inline::Plain(_) | Inline::Code(_) | Inline::Break | Inline::Claim(_) => {}
+            Inline::Plain(_)
+            | Inline::Code(_)
+            | Inline::Image(_)
+            | Inline::Formula(_)
+            | Inline::Break
+            | Inline::Claim(_) => {}
         }
     }
 }

@@ -43,6 +43,7 @@ mod number;
 mod number_field;
 mod on_call;
 mod opening;
+mod paper;
 mod picture;
 mod player;
 mod playground;

@@ -1,7 +1,7 @@
 //! Live figures: what they show and offer exists, what they change is changed, and a page's questions about their run
 //! are answered.
 
-use faultline::learn::figure::{Control, Figure, FigureError, WORDS};
+use faultline::learn::figure::{Control, Figure, FigureError, all_words};
 use faultline::report::files;
 use faultline::report::for_page::answer;
 use faultline::scenario::parse::fault_names;
@@ -27,7 +27,11 @@ fn switches() -> Value {
 fn refusal(mut fields: Value) -> String {
     fields["scenario"] = json!("video-views");
     let original = scenario("video-views");
-    figure(fields).checked(&original, &switches()).expect_err("it must be refused").to_string()
+    let figure = figure(fields);
+    let errors = figure
+        .applied_to(&original)
+        .map_or_else(|error| vec![error], |applied| figure.errors(&applied, &switches()));
+    errors.first().expect("it must be refused").to_string()
 }
 
 #[test]
@@ -43,7 +47,8 @@ fn a_figure_is_its_scenario_with_what_it_changes() {
         "actions": [{ "label": "Crash the primary", "do": { "crash": { "nodes": { "nodes": ["mysql-1-1"] } } } }],
         "switches": ["clusters.gossip_ring.r", "workload.rate_per_s"],
     }));
-    let applied = changed.checked(&original, &switches()).expect("all of it exists");
+    let applied = changed.applied_to(&original).expect("it can be run");
+    assert_eq!(changed.errors(&applied, &switches()), []);
     assert_eq!(applied.workload.rate_per_s, 123.0);
     assert_ne!(applied, original);
     assert_eq!(Figure::of("video-views").applied_to(&original), Ok(original.clone()));
@@ -83,7 +88,7 @@ fn the_words_of_figures_are_those_of_the_page() {
     let behind = calls.iter().flat_map(|call| source.split(call).skip(1));
     let words = behind.filter_map(|rest| rest.trim_start().strip_prefix('"')?.split_once('"'));
     let of_page: BTreeSet<&str> = words.map(|(words, _)| words).collect();
-    assert_eq!(WORDS.into_iter().collect::<BTreeSet<_>>(), of_page);
+    assert_eq!(all_words().into_iter().collect::<BTreeSet<_>>(), of_page);
 }
 
 #[test]

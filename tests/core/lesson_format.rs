@@ -2,6 +2,7 @@
 
 use faultline::learn::claim::{Claim, Verdict};
 use faultline::learn::lesson::{Block, Lesson};
+use faultline::learn::notation::Notation;
 use faultline::learn::prediction::{Ask, Predicted};
 use faultline::learn::text::{Address, Inline, Text, words};
 use serde_json::json;
@@ -76,6 +77,7 @@ fn a_lesson_becomes_a_tree_of_blocks() {
         of: "cut".to_string(),
         expression: "[Ring].stale_reads".to_string(),
         line: 7,
+        notation: Notation::ENGLISH,
     };
     assert!(line.contains(&Inline::Claim(claim)), "{line:?}");
     assert!(words(line).starts_with("A zone is cut off: 347 reads are old. See quorums, hints, a paper"));
@@ -134,7 +136,12 @@ fn every_mistake_is_named_with_its_line_and_what_would_be_right() {
     assert!(mistakes("+++\ntitle = \"A\"\n+++\n")[0].contains("the field `about` is missing"));
     says("Some <b>bold</b> text.", 1, "HTML cannot be shown; write markdown");
     says("\n<div>\nno\n</div>\n\nText", 2, "HTML cannot be shown");
-    says("![a cat](cat.png)", 1, "an image cannot be shown; show a figure");
+    says("![](cat.png)", 1, "needs a description");
+    says("![a cat](cat.tiff)", 1, "must end in one of: png");
+    for address in ["../cat.png", "/cat.png", "https://example.org/cat.png", "%2e%2e/cat.png"] {
+        says(&format!("![a cat]({address})"), 1, "must be a file in the lesson's folder");
+    }
+    says(&format!("{0}a{0}", "*".repeat(50_000)), 1, "emphasis within emphasis");
     says("Text\n\n---\n", 3, "a rule cannot be shown");
     says("[x](http://example.org)", 1, "must begin with https://");
     says("[x](javascript:alert(1))", 1, "leads nowhere");
@@ -178,7 +185,13 @@ fn all_mistakes_come_at_once_in_their_order() {
 fn a_claim_is_held_as_finely_as_it_is_printed() {
     let report = json!({ "reads": 1234.56, "few": 0.04, "none": null, "below": -2.6 });
     let judge = |text: &str, expression: &str| {
-        let claim = Claim { text: text.into(), of: String::new(), expression: expression.into(), line: 1 };
+        let claim = Claim {
+            text: text.into(),
+            of: String::new(),
+            expression: expression.into(),
+            line: 1,
+            notation: Notation::ENGLISH,
+        };
         claim.judge(&report).expect("it can be asked")
     };
     for text in ["1,235", "1235 reads", "1,234.6", "some 1,234.56", "~1,200", "about 1,000 reads"] {

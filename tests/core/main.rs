@@ -42,6 +42,7 @@ mod known_designs;
 mod labelled_histories;
 mod layers;
 mod lesson_format;
+mod lesson_review;
 mod lessons;
 mod linearizability;
 mod links;

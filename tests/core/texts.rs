@@ -1,7 +1,7 @@
 //! Texts of the interface that live in files: every language has those that the source asks for, and no others, and the
 //! page says nothing that is not there.
 
-use faultline::learn::figure::WORDS;
+use faultline::learn::figure::all_words;
 use faultline::texts::{filled, number};
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
@@ -176,7 +176,7 @@ fn the_page_says_nothing_that_cannot_be_translated() {
     for (path, source) in sources("src/ui") {
         for (line, words) in words_outside_of_texts(&source) {
             // Lessons choose figures by these names.
-            if !idle.remove(words) && !NOT_TRANSLATED.contains(&words) && !WORDS.contains(&words) {
+            if !idle.remove(words) && !NOT_TRANSLATED.contains(&words) && !all_words().contains(&words) {
                 said.push(format!("{}:{line}: {words:?}", path.display()));
             }
         }

@@ -1,6 +1,7 @@
 //! `faultline lesson`: what a teacher writes, held against its runs.
 
 use super::input::{self, Unusable};
+use super::output;
 use super::sweep::jobs;
 use super::{UNUSABLE, VIOLATED, jobs_parser, print};
 use clap::{Args, Subcommand};
@@ -11,7 +12,6 @@ use faultline::scenario::error::UnknownName;
 use faultline::scenario::presets::{self, PRESETS};
 use faultline::scenario::{self, Scenario};
 use serde_json::{Value, json};
-use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
@@ -76,16 +76,16 @@ fn list(as_json: bool) -> String {
         .map(|bundled| (bundled.name, bundled.lesson().expect("every bundled lesson can be read")));
     if as_json {
         let entries = lessons.map(|(name, lesson)| json!({ "name": name, "title": lesson.title, "about": lesson.about, "minutes": lesson.minutes }));
-        return format!("{:#}\n", entries.collect::<Value>());
+        return output::json_text(&entries.collect::<Value>());
     }
     let width = LESSONS.iter().map(|lesson| lesson.name.len()).max().unwrap_or(0);
-    lessons.map(|(name, lesson)| format!("{name:width$}  {}\n", lesson.about)).collect()
+    lessons.map(|(name, lesson)| format!("{name:width$}  {}\n", lesson.title)).collect()
 }
 
 fn check(options: &CheckOptions) -> Result<ExitCode, Unusable> {
     let (mut worst, mut answers) = (0, Vec::new());
     for path in &options.files {
-        let is_piped = path == Path::new("-");
+        let is_piped = input::is_standard(path);
         let text = input::text_up_to(path, LESSON_BYTES_MAX)?;
         let glossary = path.with_file_name("../glossary.json");
         let glossary = glossary.is_file().then(|| input::text(&glossary)).transpose()?;
@@ -104,8 +104,7 @@ fn check(options: &CheckOptions) -> Result<ExitCode, Unusable> {
         let mut review = reviewer.review(&file, &text);
         if let Some(mended) = review.mended.as_ref().filter(|_| options.mend) {
             if !is_piped {
-                fs::write(path, mended)
-                    .map_err(|error| Unusable::Unwritable { path: path.clone(), error })?;
+                output::write(path, mended)?;
             }
             for remark in review.remarks.extract_if(.., |remark| remark.is_mended) {
                 eprintln!("{}: mended {remark}", path.display());
@@ -125,7 +124,7 @@ fn check(options: &CheckOptions) -> Result<ExitCode, Unusable> {
         }
     }
     if options.json {
-        print(&format!("{:#}\n", Value::from(answers)))?;
+        output::print_json(&answers)?;
     }
     Ok(ExitCode::from(worst))
 }

@@ -143,6 +143,7 @@ impl App {
                     // A run that is over can't be broken any more.
                     if run.moment.is_finished {
                         { later!(panels, EndingPanel {
+                            story: run.story.clone(), faults: run.faults.clone(), charts: self.player.charts.clone(), trace_hash: run.trace_hash,
                             layout: run.layout.clone(), hues: run.hues.clone(),
                             figures: run.clusters.iter().map(|cluster| cluster.figures.clone()).collect(),
                         }) }

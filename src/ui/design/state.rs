@@ -177,6 +177,11 @@ impl Design {
         shown.find(|switch| switch.field() == field)
     }
 
+    /// The switch of a field, also one that appears only when another setting is changed.
+    pub fn any_switch_of(&self, field: &str) -> Option<Switch<'_>> {
+        (0..self.scopes.len()).flat_map(|scope| self.switches(scope)).find(|switch| switch.field() == field)
+    }
+
     /// The switches of a scope that mean anything and have every word that is searched for, in the order of the file.
     pub fn found(&self, scope: usize) -> Vec<Switch<'_>> {
         let search = self.search.to_ascii_lowercase();

@@ -36,6 +36,7 @@ pub fn start(root: Element) {
                 children: yew::Html::default(),
                 on_report: yew::Callback::noop(),
                 reports_on_the_way: false,
+                on_still: None,
             };
             yew::Renderer::<LiveFigure>::with_root_and_props(root, props).render();
         }

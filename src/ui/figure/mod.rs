@@ -60,6 +60,9 @@ pub struct Props {
     /// Whether it hears so every second while it plays, too.
     #[prop_or_default]
     pub reports_on_the_way: bool,
+    /// Makes it a still for paper: it runs to its end at once, seen or not, and offers nothing. Hears the run, or none if it failed.
+    #[prop_or_default]
+    pub on_still: Option<Callback<Option<Rc<Came>>>>,
 }
 
 /// What came of a run until now, and what its reader did to it.
@@ -157,8 +160,10 @@ impl Component for LiveFigure {
         }
     }
 
-    fn rendered(&mut self, _: &Context<Self>, first: bool) {
-        if let Some(element) = self.element.cast::<Element>().filter(|_| first) {
+    fn rendered(&mut self, context: &Context<Self>, first: bool) {
+        if first && context.props().on_still.is_some() {
+            self.send.emit(FigureMessage::Seen(true));
+        } else if let Some(element) = self.element.cast::<Element>().filter(|_| first) {
             self.sight = Sight::watch(&element, self.send.reform(FigureMessage::Seen));
         }
     }
@@ -211,6 +216,10 @@ impl Component for LiveFigure {
                     self.begin_or_lift(action.fault.clone(), action.for_ms);
                 }
             }
+        }
+        if let Some(on_still) = props.on_still.as_ref().filter(|_| self.problem.is_some()) {
+            self.player.stop();
+            on_still.emit(None);
         }
         true
     }
@@ -330,11 +339,16 @@ impl LiveFigure {
                     time_ns: standing.time_ns,
                 });
                 let changes = self.changes(&props.figure);
-                props.on_report.emit(Rc::new(Came {
+                let came = Rc::new(Came {
                     standing: *standing,
                     scenario: self.design.running_text.to_string(),
                     changes,
-                }));
+                });
+                if let Some(on_still) = &props.on_still {
+                    self.player.stop();
+                    return on_still.emit(Some(came));
+                }
+                props.on_report.emit(came);
                 self.player.tell(ToWorker::Share);
             }
             // It asks for none of these.
@@ -359,9 +373,24 @@ impl LiveFigure {
         self.problem = None;
         self.player.tell(ToWorker::Describe);
         self.player.tell(ToWorker::Share);
+        if let Some(time_ns) = self.still_ns(props) {
+            self.player.tell(ToWorker::Seek { time_ns });
+        }
+    }
+
+    /// The moment that it shows, if it is a still.
+    fn still_ns(&self, props: &Props) -> Option<u64> {
+        let end_ns = props.on_still.as_ref().and(self.player.run.as_ref())?.layout.end_ns;
+        Some(props.figure.until_ms.map_or(end_ns, |ms| end_ns.min((ms * 1e6) as u64)))
     }
 
     fn show(&mut self, props: &Props, frame: Frame) {
+        if let Some(time_ns) = self.still_ns(props) {
+            // The next frame is asked for at once, because a hidden tab draws none.
+            self.player.tell(if frame.time_ns >= time_ns { ToWorker::Standing } else { ToWorker::Drawn });
+            self.player.show(frame);
+            return;
+        }
         let (has_begun, is_at_rest, hash) = (frame.time_ns > 0, !frame.playing, frame.trace_hash);
         let is_due = props.reports_on_the_way && now_ms() - self.reported_ms >= REPORT_MS;
         if self.player.show(frame) && has_begun && (is_at_rest || is_due) && hash != self.reported_hash {

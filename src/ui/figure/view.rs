@@ -30,12 +30,15 @@ impl LiveFigure {
                 if let Some(problem) = &self.problem { <p class="live-problem" role="alert">{ problem.clone() }</p> }
                 if let Some(run) = run {
                     if let Some(what) = &props.waits_for { <p class="live-waits" role="status">{ what.clone() }</p> }
+                    else if props.on_still.is_some() {
+                        <p class="still-at">{ text!("print.moment", time = (run.moment.time_ns as f64 / 1e9), end = number::seconds(run.layout.end_ns), seed = run.layout.seed) }</p>
+                    }
                     else { { self.controls(props, run) } }
                 }
                 <figcaption>
                     if !props.figure.caption.is_empty() { <p>{ props.figure.caption.clone() }</p> }
                     { props.children.clone() }
-                    if let Some(run) = run { { self.about(props, run) } }
+                    if let Some(run) = run.filter(|_| props.on_still.is_none()) { { self.about(props, run) } }
                 </figcaption>
             </figure>
         }

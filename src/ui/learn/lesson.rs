@@ -4,6 +4,7 @@ use super::glossary::meaning;
 use super::hand_in::hand_in;
 use super::open::{Live, Open};
 use super::prediction::prediction;
+use super::sheet::{LessonSheet, Sheet};
 use super::state::{Entry, Explained, Learn, Message, Place, Reading, TITLE};
 use super::task::task;
 use super::words::{line, part};
@@ -16,6 +17,7 @@ use crate::ui::dialog::Dialog;
 use crate::ui::figure::LiveFigure;
 use crate::ui::gallery;
 use crate::ui::icon::icon;
+use crate::ui::later::later;
 use crate::ui::progress_file::ProgressFile;
 use yew::prelude::*;
 
@@ -41,6 +43,9 @@ impl Learn {
 
     fn lesson(&self, open: &Open, entries: &[Entry]) -> Html {
         let lesson = &open.lesson;
+        if let Some(sheet) = self.sheet {
+            return later!(print, LessonSheet { name: open.name.clone(), lesson: lesson.clone(), sheet });
+        }
         let place = entries.iter().position(|entry| entry.name() == open.name);
         // What explains a run would give the answer away, until somebody has said what they expect.
         let mut waits = false;
@@ -55,7 +60,7 @@ impl Learn {
             Some((place, block, hint))
         });
         html! {
-            <main class="lesson" key={format!("{} {}", open.name, self.round)}>
+            <main class="lesson" lang={lesson.language.clone()} key={format!("{} {}", open.name, self.round)}>
                 <div class="lesson-head">
                     <p class="where">
                         <a href="#/learn">{ text!("learn.all") }</a>
@@ -63,6 +68,7 @@ impl Learn {
                             <span>{ text!("learn.place", number = (place + 1), lessons = entries.len()) }</span>
                         }
                         <span>{ text!("learn.minutes", minutes = lesson.minutes) }</span>
+                        <span class="to-print"><a href={Sheet::Work.address(&open.name)}>{ text!("print.as_worksheet") }</a></span>
                     </p>
                     <h1 id={TITLE} tabindex="-1">{ lesson.title.clone() }</h1>
                     <p class="about">{ lesson.about.clone() }</p>

@@ -6,6 +6,8 @@
 //! it, and [`progress`] what is kept of that. [`way`] draws the map, [`lesson`] a lesson, out of [`words`], [`prediction`]s,
 //! [`task`]s and live figures; [`hand_in`] runs for a teacher once more what was done, and [`handed_in`] shows it to them.
 
+mod answers;
+mod formula;
 pub mod framed;
 mod glossary;
 mod hand_in;
@@ -15,6 +17,7 @@ mod open;
 mod prediction;
 mod progress;
 mod question;
+mod sheet;
 mod state;
 mod task;
 mod way;

@@ -150,7 +150,7 @@ pub fn said(asked: &Prediction, predicted: Predicted) -> String {
             let choice = choices.get((place as usize).wrapping_sub(1));
             format!("“{}”", choice.map_or(String::new(), |choice| words(&choice.text)))
         }
-        (Ask::Number { unit, .. }, Predicted::Number(number)) => measured(number, unit),
+        (Ask::Number { unit, .. }, Predicted::Number(number)) => measured(number, unit, asked.notation),
         _ => String::new(),
     }
 }

@@ -4,6 +4,7 @@ use super::hand_in::{Job, Rerun};
 use super::lesson::element_id;
 use super::open::Open;
 use super::progress;
+use super::sheet::Sheet;
 use crate::learn::claim::Claim;
 use crate::learn::glossary::Glossary;
 use crate::learn::hand_in::seed_of;
@@ -23,7 +24,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;
 
-const FOLDER: &str = "static/lessons";
+pub const FOLDER: &str = "static/lessons";
 const GLOSSARY: &str = "static/glossary.json";
 
 /// Everything that can happen to the page.
@@ -138,6 +139,8 @@ pub struct Learn {
     pub entries: Option<Result<Vec<Entry>, String>>,
     pub glossary: Option<Result<Glossary, String>>,
     pub place: Place,
+    /// The sheet that is shown in place of the lesson, to be printed.
+    pub sheet: Option<Sheet>,
     pub reading: Reading,
     pub card: Option<(Explained, Anchor)>,
     pub asks_to_forget: bool,
@@ -160,6 +163,7 @@ impl Component for Learn {
             entries: None,
             glossary: None,
             place: Place::Way,
+            sheet: None,
             reading: Reading::Nothing,
             card: None,
             asks_to_forget: false,
@@ -264,6 +268,8 @@ impl Learn {
         self.card = None;
         self.asks_to_forget = false;
         self.reading = Reading::Nothing;
+        let (path, sheet) = Sheet::split(path);
+        self.sheet = sheet;
         self.place = match path {
             "" => Place::Way,
             "glossary" => Place::Glossary,

@@ -4,6 +4,7 @@ use super::open::{Open, RunSoFar, TaskSearch};
 use super::progress::Reached;
 use super::state::Message;
 use super::words::{line, measured};
+use crate::learn::notation::Notation;
 use crate::learn::task::Task;
 use crate::learn::text::{Inline, change_claims};
 use crate::report::expression::Expression;
@@ -24,7 +25,7 @@ pub fn task(open: &Open, task: &Task, send: &Callback<Message>) -> Html {
         <section class={classes!("task", reached.map(|_| "won"))} aria-labelledby={goal.clone()}>
             <p class="kind">{ icon("task") }{ text!("learn.task") }</p>
             <p class="goal" id={goal}>{ line(&task.goal, send) }</p>
-            if let Some(run) = run { { so_far(task, run) } }
+            if let Some(run) = run { { so_far(task, run, open.lesson.notation) } }
             if let Some(search) = search { { searched(task, search, send) } }
             // Only what it comes to is read out, not every number on the way.
             <div class="outcome" role="status">
@@ -78,7 +79,7 @@ fn standing(run: Option<&RunSoFar>) -> String {
 }
 
 /// Every condition, with what the run has of it.
-fn so_far(task: &Task, run: &RunSoFar) -> Html {
+fn so_far(task: &Task, run: &RunSoFar, notation: Notation) -> Html {
     let conditions = Expression::parse(&task.reached).and_then(|reached| reached.conditions(&run.report));
     // A lesson that was checked has none that cannot be asked.
     let Ok(conditions) = conditions else { return Html::default() };
@@ -86,12 +87,12 @@ fn so_far(task: &Task, run: &RunSoFar) -> Html {
     html! {
         <div class="so-far">
             <p>{ text!("learn.so_far", seconds) }</p>
-            <ul>{ for conditions.iter().map(condition) }</ul>
+            <ul>{ for conditions.iter().map(|one| condition(one, notation)) }</ul>
         </div>
     }
 }
 
-fn condition(condition: &Condition) -> Html {
+fn condition(condition: &Condition, notation: Notation) -> Html {
     let Condition { what, unit, measured: number, asked, holds } = condition;
     let sign = if *holds { text!("learn.holds") } else { text!("learn.is_missing") };
     html! {
@@ -100,16 +101,17 @@ fn condition(condition: &Condition) -> Html {
             <span class="hidden">{ sign }</span>
             <span class="what">{ what.clone() }</span>
             if let Some(asked) = asked {
-                <b>{ number.map_or_else(|| text!("learn.nothing").to_string(), |number| measured(number, unit)) }</b>
-                <span class="needed">{ needed(asked, unit) }</span>
+                <b>{ number.map_or_else(|| text!("learn.nothing").to_string(), |number| measured(number, unit, notation)) }</b>
+                <span class="needed">{ needed(asked, unit, notation) }</span>
             }
         </li>
     }
 }
 
-fn needed(asked: &Asked, unit: &str) -> String {
-    let number =
-        asked.number.map_or_else(|| text!("learn.nothing").to_string(), |number| measured(number, unit));
+fn needed(asked: &Asked, unit: &str, notation: Notation) -> String {
+    let number = asked
+        .number
+        .map_or_else(|| text!("learn.nothing").to_string(), |number| measured(number, unit, notation));
     let number = if asked.what.is_empty() { number } else { format!("{number} ({})", asked.what) };
     match asked.relation {
         Relation::Below => text!("learn.below", number),

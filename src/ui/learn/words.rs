@@ -1,12 +1,15 @@
 //! The text of a lesson as elements: headings, lists, links, words that explain themselves, and numbers that say where
 //! they come from.
 
-use super::state::{Explained, Message};
+use super::formula::ShownFormula;
+use super::state::{Explained, FOLDER, Message};
 use crate::learn::claim::Claim;
+use crate::learn::notation::Notation;
 use crate::learn::text::{Address, Inline, Text};
 use crate::texts::text;
 use crate::ui::dialog::beside;
-use crate::ui::number;
+use crate::ui::later::later;
+use crate::ui::site;
 use yew::prelude::*;
 
 /// What stands by itself.
@@ -54,7 +57,7 @@ fn inline(part: &Inline, send: &Callback<Message>) -> Html {
         Inline::Strong(inner) => html! { <strong>{ line(inner, send) }</strong> },
         Inline::Code(code) => html! { <code>{ code.clone() }</code> },
         Inline::Break => html! { <br /> },
-        Inline::Link { text, to } => {
+        Inline::Link { text, to, .. } => {
             let text = line(text, send);
             match to {
                 Address::Web(address) => {
@@ -64,9 +67,20 @@ fn inline(part: &Inline, send: &Callback<Message>) -> Html {
                 Address::Lesson(name) => html! { <a href={format!("#/learn/{name}")}>{ text }</a> },
             }
         }
-        Inline::Term { text, term } => {
+        Inline::Term { text, term, .. } => {
             explained("term", line(text, send), Explained::Term(term.clone()), send)
         }
+        Inline::Image(image) => html! {
+            <span class="image">
+                <img src={site::address(&format!("{FOLDER}/{}", image.file))} alt={image.alt.clone()} />
+                if !image.caption.is_empty() { <small>{ image.caption.clone() }</small> }
+            </span>
+        },
+        Inline::Formula(formula) => html! {
+            <span class={classes!("formula", formula.is_displayed.then_some("displayed"))} data-tex={formula.written()}>
+                { later!(formula, ShownFormula { formula: formula.clone() }) }
+            </span>
+        },
         Inline::Claim(claim) => self::claim(claim, send),
     }
 }
@@ -83,15 +97,16 @@ fn explained(class: &'static str, words: Html, what: Explained, send: &Callback<
 }
 
 /// A number as it was measured: no more digits than matter.
-pub fn measured(value: f64, unit: &str) -> String {
+pub fn measured(value: f64, unit: &str, notation: Notation) -> String {
     let size = value.abs();
-    let number = if size >= 100.0 || size.fract() == 0.0 {
-        number::count((size + 0.5) as u64)
+    let decimals = if size >= 100.0 || size.fract() == 0.0 {
+        0
     } else if size >= 10.0 {
-        format!("{size:.1}")
+        1
     } else {
-        format!("{size:.2}")
+        2
     };
+    let number = notation.write(size, decimals);
     let sign = if value < 0.0 { "−" } else { "" };
     match unit {
         "" => format!("{sign}{number}"),

@@ -26,6 +26,7 @@ const CHARTS_MAX: usize = Measure::ALL.len();
 const NEXT_MS: u32 = 24;
 
 /// Everything that the charts show.
+#[derive(Clone)]
 pub struct ChartData {
     series: Vec<Vec<SeriesPoint>>,
     bucket_ns: u64,
@@ -39,6 +40,11 @@ pub struct ChartData {
 }
 
 impl ChartData {
+    /// The same in the colours that the page has now.
+    pub fn recoloured(&self) -> ChartData {
+        ChartData { colours: Rc::new(Colours::read()), ..self.clone() }
+    }
+
     pub fn new(run: &Run, names: &Rc<Vec<String>>, colours: Rc<Colours>, hidden: Rc<Vec<u8>>) -> ChartData {
         let now_ns = run.moment.frontier_ns;
         let begun = run.faults.iter().filter(|fault| fault.begin_ns <= now_ns);

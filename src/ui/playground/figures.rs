@@ -20,7 +20,7 @@ enum Tone {
 
 /// One figure: its value, what it is, how worrying.
 struct Figure {
-    /// What lessons call it, in every language: see `learn::figure::WORDS`.
+    /// What lessons call it, in every language: see `words_of` in `learn::figure`.
     name: &'static str,
     value: String,
     words: &'static str,

@@ -4,6 +4,7 @@ mod bill;
 mod charts;
 mod cluster_panel;
 mod ending;
+mod ending_sheet;
 mod explained;
 mod figures;
 mod file_menu;

@@ -1,0 +1,106 @@
+//! Formulas in lessons: TeX between dollar signs, shown as MathML.
+//!
+//! Lessons also name prices, and two prices in one paragraph must not become a formula.
+
+use math_core::{LatexToMathML, MathDisplay};
+use pulldown_cmark::{Event, Options, Parser, Tag};
+use serde::Serialize;
+
+/// The limits of one formula. The converter calls itself for every group and command, so they also bound its stack.
+const BYTES_MAX: usize = 2_000;
+const COMMANDS_MAX: usize = 100;
+const DEPTH_MAX: usize = 16;
+/// The most prices in one paragraph that are told from formulas. With more of them, the text has no formulas.
+const PRICES_MAX: usize = 64;
+
+/// The elements that the converter makes.
+const ELEMENTS: &str = "math menclose merror mfrac mi mmultiscripts mn mo mover mpadded mphantom mprescripts mroot mrow mspace msqrt mstyle \
+    msub msubsup msup mtable mtd mtext mtr munder munderover a b code em i s span u";
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Formula {
+    pub tex: String,
+    /// Whether it stands on a line of its own.
+    pub is_displayed: bool,
+    pub line: usize,
+}
+
+impl Formula {
+    /// The formula as a `<math>` element, or what is wrong with it.
+    pub fn mathml(&self) -> Result<String, String> {
+        let mut depth = 0_usize;
+        let is_deep = self.tex.bytes().any(|byte| {
+            depth = (depth + usize::from(byte == b'{')).saturating_sub(usize::from(byte == b'}'));
+            depth > DEPTH_MAX
+        });
+        if is_deep || self.tex.len() > BYTES_MAX || self.tex.matches(['\\', '^', '_']).count() > COMMANDS_MAX
+        {
+            return Err(format!(
+                "it has more than {BYTES_MAX} bytes, {COMMANDS_MAX} commands or {DEPTH_MAX} levels of braces; make several of it"
+            ));
+        }
+        let display = if self.is_displayed { MathDisplay::Block } else { MathDisplay::Inline };
+        let converted = LatexToMathML::default().convert_with_local_state(&self.tex, display);
+        let mathml = converted.map_err(|error| error.error_message())?.mathml;
+        if mathml.split('<').skip(1).all(is_tag) {
+            Ok(mathml)
+        } else {
+            Err("a name in it has the sign <; write that outside of the name".to_string())
+        }
+    }
+
+    /// The formula with its dollar signs.
+    pub fn written(&self) -> String {
+        let signs = if self.is_displayed { "$$" } else { "$" };
+        format!("{signs}{}{signs}", self.tex)
+    }
+}
+
+/// Whether the text behind a `<` is a tag of the converter's own. It does not escape what stands in `\operatorname`, so HTML could come
+/// in there. It does make quotes curly, so only its own attributes have straight ones.
+fn is_tag(text: &str) -> bool {
+    let Some((tag, _)) = text.split_once('>') else { return false };
+    let name = tag.trim_matches('/').split(' ').next().unwrap_or_default();
+    ELEMENTS.split(' ').any(|known| known == name)
+        && tag.split('=').skip(1).all(|value| value.starts_with('"'))
+}
+
+/// The text with a backslash before each price that Markdown would take for the start of a formula, and the options to read it with.
+pub(super) fn with_prices_escaped(text: &str, options: Options) -> (String, Options) {
+    let with_formulas = options | Options::ENABLE_MATH;
+    let mut escaped = text.to_string();
+    for _ in 0..PRICES_MAX {
+        // Behind a price, the dollar signs of a paragraph form other pairs. So each round takes only the first price of each.
+        let (mut prices, mut is_first) = (Vec::new(), true);
+        for (event, place) in Parser::new_ext(&escaped, with_formulas).into_offset_iter() {
+            match event {
+                Event::Start(Tag::Paragraph | Tag::Item | Tag::TableCell | Tag::Heading { .. }) => {
+                    is_first = true
+                }
+                Event::InlineMath(inner)
+                    if is_first && is_price(&escaped[..place.start], &inner, &escaped[place.end..]) =>
+                {
+                    prices.push(place.start);
+                    is_first = false;
+                }
+                _ => {}
+            }
+        }
+        if prices.is_empty() {
+            return (escaped, with_formulas);
+        }
+        prices.into_iter().rev().for_each(|at| escaped.insert(at, '\\'));
+    }
+    (text.to_string(), options)
+}
+
+/// Whether the first of two dollar signs means money, judged by the text before, between and behind them.
+fn is_price(before: &str, inner: &str, after: &str) -> bool {
+    let second_opens = inner.ends_with(['(', '[', '/', '-', '–', '*', '"'])
+        && after.starts_with(|sign: char| sign.is_ascii_alphabetic() || sign == '\\');
+    after.starts_with(|sign: char| sign.is_ascii_digit())
+        || before.ends_with(|sign: char| sign.is_ascii_digit() || sign.is_ascii_uppercase())
+        || inner.starts_with([')', ',', '/', ';'])
+        || ["](#", "](https:", "](glossary", "`"].iter().any(|markup| inner.contains(markup))
+        || second_opens
+}

@@ -1,0 +1,57 @@
+//! What a lesson says of itself, between two lines `+++` at its top.
+
+use super::fields::Fields;
+use super::mistake::{Mistake, Problem};
+use super::notation::Notation;
+use serde::Deserialize;
+
+const FRONT_MATTER: &str = "+++";
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct FrontMatter {
+    pub title: String,
+    pub about: String,
+    #[serde(default = "default_minutes")]
+    pub minutes: u32,
+    pub language: Option<String>,
+    pub answer_sheet: Option<bool>,
+    #[serde(skip)]
+    pub notation: Notation,
+}
+
+impl FrontMatter {
+    pub fn parse(text: &str, first_line: usize) -> Result<FrontMatter, Mistake> {
+        let fields = Fields::parse(text, first_line)?;
+        let mut front: FrontMatter = fields.read()?;
+        if let Some(language) = &front.language {
+            let problem =
+                Problem::field("language", r#"must be the code of a language, such as "de" or "pt-BR""#);
+            front.notation = Notation::of(language).ok_or(problem.at(fields.line_of("language")))?;
+        }
+        Ok(front)
+    }
+}
+
+/// Front matter and body of a text, each with its first line.
+pub(super) fn split(text: &str) -> Option<(&str, usize, &str, usize)> {
+    let start = text.len() - text.trim_start().len();
+    let begun = text[start..].strip_prefix(FRONT_MATTER)?;
+    let (rest, front) = begun.split_once('\n')?;
+    if !rest.trim().is_empty() {
+        return None;
+    }
+    let front_line = 2 + text[..start].matches('\n').count();
+    let mut at = 0;
+    for (number, line) in front.split_inclusive('\n').enumerate() {
+        if line.trim_end() == FRONT_MATTER {
+            return Some((&front[..at], front_line, &front[at + line.len()..], front_line + number + 1));
+        }
+        at += line.len();
+    }
+    None
+}
+
+fn default_minutes() -> u32 {
+    10
+}
