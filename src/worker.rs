@@ -70,6 +70,8 @@ struct Reports {
 enum Asked {
     Answered(Vec<u8>),
     Begun(Search),
+    /// The answer is posted when its code has been loaded.
+    Later,
 }
 
 /// Takes one more run each time; the answer, and whether it was the last one.
@@ -85,6 +87,21 @@ fn load_nodes() -> Result<&'static Further, SplitLoaderError> {
 #[wasm_split(extras, fallible)]
 fn load_extras() -> Result<(&'static Extras, Reports), SplitLoaderError> {
     Ok((&EXTRAS, Reports { answer: answer_with_report, ask }))
+}
+
+type Teach = fn(&[u8]) -> Result<Vec<u8>, String>;
+
+/// The part that grades hand-ins and checks lessons.
+#[wasm_split(grading, fallible)]
+fn load_grading() -> Result<Teach, SplitLoaderError> {
+    Ok(faultline::learn::grades::job::work)
+}
+
+async fn teach(job: Vec<u8>) {
+    let work =
+        load_grading().await.map_err(|_| "Grading could not be loaded. Is there a connection?".to_string());
+    let answer = work.and_then(|work| work(&job)).map_or_else(FromWorker::Refused, FromWorker::Told);
+    post(&js_sys::global().unchecked_into(), &answer);
 }
 
 fn answer_with_report(driver: &Driver, message: &ToWorker) -> Option<FromWorker> {
@@ -105,6 +122,10 @@ fn ask(driver: &Driver, question: &[u8]) -> Result<Asked, String> {
         Question::CheckHistory { file_name, text, model, initial, failed_cas_compared } => {
             questions::check(&text, model.as_deref(), &initial, failed_cas_compared)
                 .map_err(|error| format!("{file_name}: {error}"))?
+        }
+        Question::Teach(job) => {
+            wasm_bindgen_futures::spawn_local(teach(job));
+            return Ok(Asked::Later);
         }
         Question::Work { quest, job } => Answer::Worked(work(quest, &job)?),
         Question::Shrink { link, cluster, broken } => {
@@ -297,6 +318,7 @@ impl Worker {
                     self.search = Some(search);
                     None
                 }
+                Ok(Asked::Later) => None,
                 Err(why) => Some(FromWorker::Refused(why)),
             };
             return self.answer(answer.into_iter().collect());

@@ -35,12 +35,20 @@ pub fn requests_of(scenario: &Value) -> String {
     kinds.into_iter().flatten().map(line).collect::<Vec<String>>().join("\n")
 }
 
+/// The first word of a title and the rest. A space between thousands, as in `1 000 watch`, does not end the word.
+fn share_and_name(title: &str) -> (&str, &str) {
+    let is_thousands = |word: &&str| word.len() == 3 && word.bytes().all(|byte| byte.is_ascii_digit());
+    let mut words = title.split(' ');
+    let end = words.next().map_or(0, str::len) + " 000".len() * words.take_while(is_thousands).count();
+    (&title[..end], title[end..].trim_start())
+}
+
 /// Lets requests be what is written. A step that cannot be read stays as it is, for whoever says what is wrong with it.
 pub fn write_requests(scenario: &mut Value, written: &str) {
     let mut kinds = Map::new();
     for line in written.lines().filter(|line| !line.trim().is_empty()) {
         let (title, steps) = line.split_once(':').unwrap_or(("", line));
-        let (first, rest) = title.trim().split_once(' ').unwrap_or((title.trim(), ""));
+        let (first, rest) = share_and_name(title.trim());
         let (share, title) = match Field::called("").read(first) {
             Reading::Number(share) => (json!(share), rest),
             // Whoever typed `1,000` has to say which number that is.

@@ -7,9 +7,14 @@
 use super::examination::Scenarios;
 use super::hand_in::{HandIn, TaskRun, seed_of};
 use super::lesson::Lesson;
+use super::prediction::{Ask, Predicted};
+use super::text::{Inline, words};
 use super::trial::{Trial, TrialError};
 use crate::report::run_report::hash_digits;
 use crate::session::behaviour::BEHAVIOUR;
+use crate::session::command::Command;
+use crate::session::link::ShareLink;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt;
 use thiserror::Error;
@@ -17,11 +22,45 @@ use thiserror::Error;
 /// What a hand-in is worth. What was not handed in is not right.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Grade {
-    /// By name, in the lesson's order.
-    pub predictions: Vec<(String, bool)>,
-    pub tasks: Vec<(String, bool)>,
+    /// Predictions, then tasks, then questions, each in the lesson's order.
+    pub parts: Vec<Part>,
     /// None where it was made with the behaviour that it is graded with.
     pub other_behaviour: Option<OtherBehaviour>,
+}
+
+/// One thing that the lesson asks, with the student's answer.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Part {
+    pub id: String,
+    pub kind: PartKind,
+    /// The question or goal, in the lesson's words.
+    pub asked: String,
+    pub weight: f64,
+    /// The verdict; none for a free-text question, which the teacher judges.
+    pub is_right: Option<bool>,
+    pub answer: Option<Given>,
+    /// The right answer in the student's run, or the model answer.
+    pub expected: Option<Given>,
+    /// The unit of both, if they are numbers.
+    pub unit: String,
+    /// The address of a task's run, from its `#` on.
+    pub link: Option<String>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum PartKind {
+    Prediction,
+    Task,
+    Question,
+}
+
+/// An answer. Numbers stay numbers, because tables write them with different decimal marks.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Given {
+    Number(f64),
+    Text(String),
 }
 
 /// What there is to know of a hand-in that was made with another behaviour of the simulator.
@@ -53,7 +92,11 @@ impl fmt::Display for OtherBehaviour {
 /// Why a hand-in is not graded.
 #[derive(Clone, Debug, PartialEq, Error)]
 pub enum Refusal {
-    #[error("made with another version of the lesson ({0}); grade it with that one")]
+    #[error("there is no lesson `{0}` here")]
+    NoLesson(String),
+    #[error(
+        "made with another version of the lesson ({0}), which asked something else; grade it with that one"
+    )]
     OtherLesson(String),
     #[error("forged: its seed is not the one of this name")]
     Seed,
@@ -65,86 +108,128 @@ pub enum Refusal {
         "task {task} can no longer be run: {error}; it was made with behaviour {made_with} of the simulator, grade it with such a program"
     )]
     Gone { task: String, error: TrialError, made_with: u16 },
-    #[error("forged: task {task} has the trace hash {handed_in}, and its run has {found}")]
+    #[error(
+        "forged: task {task} has the trace hash {handed_in}, and its run has {found} (unless the scenario's file was changed since)"
+    )]
     Hash { task: String, handed_in: String, found: String },
     #[error("the lesson cannot be used: {0}")]
     Lesson(String),
 }
 
 impl Grade {
-    pub fn right(&self) -> usize {
-        self.all().filter(|(_, is_right)| *is_right).count()
-    }
-
-    pub fn of(&self) -> usize {
-        self.all().count()
-    }
-
     /// Whether every task was run as the hand-in says.
     pub fn is_proven(&self) -> bool {
         self.other_behaviour.as_ref().is_none_or(|behaviour| behaviour.unproven.is_empty())
     }
+}
 
-    fn all(&self) -> impl Iterator<Item = &(String, bool)> {
-        self.predictions.iter().chain(&self.tasks)
+impl Part {
+    fn unanswered(id: &str, kind: PartKind, asked: &[Inline], weight: f64) -> Part {
+        let is_right = (kind != PartKind::Question).then_some(false);
+        let (id, asked, unit) = (id.to_string(), words(asked), String::new());
+        Part { id, kind, asked, weight, is_right, answer: None, expected: None, unit, link: None }
     }
 }
 
-/// Grades a hand-in for this lesson.
-pub fn grade(hand_in: &HandIn, lesson: &Lesson, scenarios: Scenarios) -> Result<Grade, Refusal> {
-    let asks_the_same =
-        |hash: &String| *hash == hash_digits(lesson.hash) || lesson.earlier.contains(&hash.as_str());
-    if !asks_the_same(&hand_in.lesson_hash) {
-        let former =
-            lesson.former.as_ref().ok_or_else(|| Refusal::OtherLesson(hand_in.lesson_hash.clone()))?;
-        return grade(hand_in, former, scenarios);
+impl Given {
+    /// The answer as people read it. A number has at most six decimals.
+    pub fn with_unit(&self, unit: &str) -> String {
+        match self {
+            Given::Number(number) => {
+                format!("{} {unit}", (number * 1e6).round() / 1e6).trim_end().to_string()
+            }
+            Given::Text(text) => text.clone(),
+        }
     }
+
+    fn predicted(ask: &Ask, predicted: Predicted) -> Option<Given> {
+        match (ask, predicted) {
+            (Ask::Choice(choices), Predicted::Choice(place)) => {
+                Some(Given::Text(words(&choices.get((place as usize).checked_sub(1)?)?.text)))
+            }
+            (Ask::Number { .. }, Predicted::Number(number)) => Some(Given::Number(number)),
+            _ => None,
+        }
+    }
+
+    /// The switches that were set, and the faults that were begun.
+    fn done(run: &TaskRun) -> Given {
+        let changes = run.changes.iter().map(|(path, value)| match value.is_null() {
+            true => format!("{path} = off"),
+            false => format!("{path} = {value}"),
+        });
+        let faults = run.commands.iter().filter_map(|logged| match &logged.command {
+            Command::Begin { fault, .. } => {
+                Some(format!("{} at {} ms", fault.name(), logged.at.0 / 1_000_000))
+            }
+            _ => None,
+        });
+        Given::Text(changes.chain(faults).collect::<Vec<String>>().join(", "))
+    }
+}
+
+/// Grades a hand-in by this lesson. The [shelf](super::grades::shelf) finds the version that it was made with.
+pub(super) fn grade(hand_in: &HandIn, lesson: &Lesson, scenarios: Scenarios) -> Result<Grade, Refusal> {
     if hand_in.seed != seed_of(&hand_in.student) {
         return Err(Refusal::Seed);
     }
     all_there(hand_in, lesson)?;
-    let mut grade = Grade::default();
-    let mut unproven = Vec::new();
-    let mut reports = BTreeMap::new();
-    for prediction in lesson.predictions() {
-        let Some(predicted) = hand_in.predictions.get(&prediction.id) else {
-            grade.predictions.push((prediction.id.clone(), false));
-            continue;
-        };
-        if !reports.contains_key(&prediction.figure) {
-            let trial = trial(hand_in, lesson, scenarios, &prediction.figure, None)?;
-            reports.insert(prediction.figure.clone(), trial.outcome(None).report);
-        }
-        let graded = prediction.grade(*predicted, &reports[&prediction.figure]);
-        let is_right = graded.map_err(|error| Refusal::Lesson(error.to_string()))?.is_right;
-        grade.predictions.push((prediction.id.clone(), is_right));
-    }
+    let mut parts = predictions(hand_in, lesson, scenarios)?;
+    let (made_with, mut unproven) = (hand_in.behaviour, Vec::new());
     for task in lesson.tasks() {
-        let Some(run) = hand_in.tasks.get(&task.id) else {
-            grade.tasks.push((task.id.clone(), false));
-            continue;
-        };
-        let outcome =
-            trial(hand_in, lesson, scenarios, &task.figure, Some((&task.id, run)))?.outcome(Some(run.at));
-        let found = hash_digits(outcome.trace_hash);
-        if found != run.trace_hash {
-            if hand_in.behaviour == BEHAVIOUR {
-                return Err(Refusal::Hash {
-                    task: task.id.clone(),
-                    handed_in: run.trace_hash.clone(),
-                    found,
-                });
+        let mut part = Part::unanswered(&task.id, PartKind::Task, &task.goal, task.weight);
+        if let Some(run) = hand_in.tasks.get(&task.id) {
+            let trial = trial(hand_in, lesson, scenarios, &task.figure, Some((&task.id, run)))?;
+            let outcome = trial.outcome(Some(run.at));
+            let found = hash_digits(outcome.trace_hash);
+            if found != run.trace_hash {
+                if made_with == BEHAVIOUR {
+                    return Err(Refusal::Hash { task: part.id, handed_in: run.trace_hash.clone(), found });
+                }
+                unproven.push(task.id.clone());
             }
-            unproven.push(task.id.clone());
+            let is_reached =
+                task.is_reached(&outcome.report).map_err(|error| Refusal::Lesson(error.to_string()))?;
+            // A design that cannot make the promise has not kept it.
+            part.is_right = Some(is_reached && task.is_survived(&outcome.scenario) == Ok(true));
+            part.answer = Some(Given::done(run));
+            let link = ShareLink { at: Some(run.at), ..trial.run().clone() }.encode_as_made(made_with);
+            part.link = link.ok().map(|link| format!("#{link}"));
         }
-        let is_reached =
-            task.is_reached(&outcome.report).map_err(|error| Refusal::Lesson(error.to_string()))?;
-        // A design that cannot make the promise has not kept it.
-        grade.tasks.push((task.id.clone(), is_reached && task.is_survived(&outcome.scenario) == Ok(true)));
+        parts.push(part);
     }
-    let made_with = hand_in.behaviour;
-    grade.other_behaviour = (made_with != BEHAVIOUR).then_some(OtherBehaviour { made_with, unproven });
-    Ok(grade)
+    parts.extend(lesson.questions().map(|asked| Part {
+        answer: hand_in.answers.get(&asked.id).cloned().map(Given::Text),
+        expected: Some(Given::Text(words(&asked.answer))),
+        ..Part::unanswered(&asked.id, PartKind::Question, &asked.question, asked.weight)
+    }));
+    Ok(Grade {
+        parts,
+        other_behaviour: (made_with != BEHAVIOUR).then_some(OtherBehaviour { made_with, unproven }),
+    })
+}
+
+fn predictions(hand_in: &HandIn, lesson: &Lesson, scenarios: Scenarios) -> Result<Vec<Part>, Refusal> {
+    let (mut parts, mut reports) = (Vec::new(), BTreeMap::new());
+    for asked in lesson.predictions() {
+        let mut part = Part::unanswered(&asked.id, PartKind::Prediction, &asked.question, asked.weight);
+        if let Ask::Number { unit, .. } = &asked.ask {
+            part.unit.clone_from(unit);
+        }
+        if let Some(predicted) = hand_in.predictions.get(&asked.id) {
+            if !reports.contains_key(&asked.figure) {
+                let trial = trial(hand_in, lesson, scenarios, &asked.figure, None)?;
+                reports.insert(asked.figure.clone(), trial.outcome(None).report);
+            }
+            let graded = asked.grade(*predicted, &reports[&asked.figure]);
+            let graded = graded.map_err(|error| Refusal::Lesson(error.to_string()))?;
+            part.is_right = Some(graded.is_right);
+            part.answer = Given::predicted(&asked.ask, *predicted);
+            part.expected = graded.truth.and_then(|truth| Given::predicted(&asked.ask, truth));
+        }
+        parts.push(part);
+    }
+    Ok(parts)
 }
 
 /// Whether all that was handed in belongs to the lesson.
@@ -154,6 +239,10 @@ fn all_there(hand_in: &HandIn, lesson: &Lesson) -> Result<(), Refusal> {
         hand_in.predictions.keys().find(|name| lesson.predictions().all(|prediction| prediction.id != **name))
     {
         return Err(unknown("prediction", name));
+    }
+    if let Some(name) = hand_in.answers.keys().find(|name| lesson.questions().all(|asked| asked.id != **name))
+    {
+        return Err(unknown("question", name));
     }
     match hand_in.tasks.keys().find(|name| lesson.tasks().all(|task| task.id != **name)) {
         Some(name) => Err(unknown("task", name)),

@@ -116,6 +116,21 @@ pub fn seed_of(student: &str) -> u64 {
     mix(name_hash(&words.join(" "))) >> 32
 }
 
+/// A text field of a file that may be altered, cut short or no JSON any more.
+pub fn field_in(text: &str, name: &str) -> Option<String> {
+    let key = format!("\"{name}\"");
+    let value = text.split(&key).skip(1).find_map(|rest| rest.trim_start().strip_prefix(':'))?;
+    let value = String::deserialize(&mut serde_json::Deserializer::from_str(value)).ok()?;
+    Some(printable(&value).chars().take(STUDENT_CHARS_MAX).collect())
+}
+
+/// A student's text on one line, without the signs that steer a terminal or turn the direction of what follows.
+pub fn printable(text: &str) -> String {
+    let steers =
+        |sign: char| sign.is_control() || matches!(sign, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    text.replace(steers, " ").trim().to_string()
+}
+
 impl HandIn {
     /// With nothing in it yet.
     pub fn new(name: &str, lesson: &Lesson, student: &str) -> HandIn {

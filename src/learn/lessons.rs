@@ -1,4 +1,4 @@
-//! The lessons that come with the program, for the command line and the tests, in the order of the path.
+//! The lessons that come with the program, for the command line, the grader and the tests, in the order of the path.
 //!
 //! The page reads the same files from its site, where `index.json` beside them lists them; a test holds the two
 //! together.

@@ -5,7 +5,7 @@
 //! [`mistake`]. The [`glossary`] explains its words. A student's answers and runs are a [`hand_in`].
 //!
 //! A [`trial`] runs a figure without a page: lessons are held against theirs (`examination`), hand-ins graded by
-//! them (`grading`), on the command line and in tests.
+//! them ([`grading`]). [`grades`] makes the tables of a whole course.
 
 mod asks;
 pub mod claim;
@@ -17,11 +17,10 @@ pub mod first_minute;
 pub mod formula;
 mod front_matter;
 pub mod glossary;
-#[cfg(not(target_arch = "wasm32"))]
+pub mod grades;
 pub mod grading;
 pub mod hand_in;
 pub mod lesson;
-#[cfg(not(target_arch = "wasm32"))]
 pub mod lessons;
 mod markdown;
 mod mending;

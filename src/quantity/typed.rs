@@ -22,6 +22,8 @@ pub struct Field {
     said: String,
     /// Its numbers are whole, so that a mark between digits can't begin decimals.
     is_whole: bool,
+    /// The reader's decimal mark, where it is only a guess that the numbers are whole.
+    doubted_at: Option<char>,
     least: f64,
     most: f64,
 }
@@ -134,9 +136,9 @@ static MEASURES: &[Measure] = &[
 
 /// Words for large numbers, by how many zeros they stand for.
 const SIZES: [(i32, &[&str]); 4] = [
-    (3, &["k", "thousand"]),
-    (6, &["M", "million", "millions"]),
-    (9, &["G", "B", "bn", "billion", "billions"]),
+    (3, &["k", "thousand", "Tsd"]),
+    (6, &["M", "million", "millions", "Mio"]),
+    (9, &["G", "B", "bn", "billion", "billions", "Mrd"]),
     (12, &["T", "trillion", "trillions"]),
 ];
 
@@ -153,6 +155,7 @@ impl Field {
             name: found.map_or(unit, |(name, _)| name).to_string(),
             said: unit.to_ascii_lowercase(),
             is_whole: found.is_none() && !unit.is_empty() && unit.chars().all(char::is_alphabetic),
+            doubted_at: None,
             least: f64::NEG_INFINITY,
             most: f64::INFINITY,
         }
@@ -168,6 +171,12 @@ impl Field {
     /// Takes whole numbers only, or others too.
     pub fn whole(self, is_whole: bool) -> Field {
         Field { is_whole, ..self }
+    }
+
+    /// For a unit that a lesson's author wrote, which may be `Sekunden` as well as `operations`. A reader whose decimals
+    /// begin with a comma is then asked about `1,500`, and one whose decimals begin with a point about `1.500`.
+    pub fn for_reader(self, decimal_mark: char) -> Field {
+        Field { doubted_at: Some(decimal_mark), ..self }
     }
 
     /// Takes numbers from `least` to `most`.
@@ -206,7 +215,7 @@ impl Field {
             return Reading::Wrong(Wrong::NoNumber);
         };
         let mut decimals = decimals(digits);
-        if self.is_whole {
+        if self.is_whole && !self.doubted_at.is_some_and(|mark| digits.contains(mark)) {
             // The first is the one without decimals, if there is one.
             decimals.truncate(1);
         }
@@ -363,7 +372,9 @@ fn plain(typed: &str) -> String {
     const ZEROS: [char; 4] = ['٠', '۰', '०', '０'];
     let letter = |letter: char| match letter {
         '’' | '‘' | '´' | '`' | 'ʼ' | '٬' => '\'',
-        '٫' => ',',
+        '٫' | '，' | '、' => ',',
+        '．' | '。' => '.',
+        '％' | '٪' => '%',
         '−' | '–' | '‐' => '-',
         _ => {
             let digit = ZEROS

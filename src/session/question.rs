@@ -30,6 +30,8 @@ pub enum Question {
     /// Judges the design of a scenario by a challenge, each of them a file's text. Tells after every run how far it
     /// [is](Answer::Attempted).
     Attempt { challenge: String, design: String },
+    /// Does a `learn::grades::job::Job` for the teacher's page, and tells its `Done` in place of an [`Answer`].
+    Teach(Vec<u8>),
 }
 
 /// From the worker to the page.

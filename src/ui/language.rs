@@ -7,6 +7,7 @@ use crate::scenario::document::parse_tree;
 use crate::texts::translate;
 use serde_json::Value;
 use std::cell::RefCell;
+use wasm_bindgen::{JsCast, JsValue};
 
 const FOLDER: &str = "static/texts";
 /// Always there.
@@ -41,6 +42,12 @@ pub async fn load() {
     TRANSLATION.set(Some(texts));
     let root = web_sys::window().and_then(|window| window.document()?.document_element());
     let _ = root.map(|root| root.set_attribute("lang", &language));
+}
+
+/// The mark that begins decimals in the browser's language: a point or a comma.
+pub fn decimal_mark() -> char {
+    let half = JsValue::from(0.5).unchecked_into::<js_sys::Object>().to_locale_string();
+    if String::from(half).contains(',') { ',' } else { '.' }
 }
 
 /// What a worker has to be told to speak the same language.

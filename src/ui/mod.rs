@@ -56,6 +56,7 @@ mod share_bar;
 mod shared;
 mod site;
 mod sizing;
+mod teach;
 mod theme;
 mod view;
 mod worker_link;

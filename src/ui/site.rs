@@ -90,6 +90,11 @@ pub fn bring(name: &str, text: &str) -> Option<()> {
     of_this_tab()?.set_item(&format!("{BROUGHT}{name}"), text).ok()
 }
 
+/// Undoes [`bring`].
+pub fn take_back(name: &str) {
+    let _ = of_this_tab().map(|storage| storage.remove_item(&format!("{BROUGHT}{name}")));
+}
+
 /// Some browsers lock it away.
 pub fn of_this_tab() -> Option<Storage> {
     web_sys::window()?.session_storage().ok().flatten()

@@ -138,16 +138,19 @@ fn what_was_run_is_graded_and_what_was_forged_or_copied_is_named() {
         ("dan.json", &["Dan", "–", "forged: its seed is not the one of this name", "has the seed of Ada"]),
         ("eve.json", &["Eve", "2 of 2", "did the same at the same moment as Ada"]),
         ("finn.json", &["Finn", "–", "the figure does not offer this switch"]),
-        ("changed.json", &["?", "it was changed after it was exported"]),
+        ("changed.json", &["Ada", "a-crash", "–", "it was changed after it was exported"]),
     ] {
         for part in parts {
             assert!(about(file).contains(part), "{file}: `{part}` is missing in:\n{text}");
         }
     }
     let table = std::fs::read_to_string(&csv).expect("it was written");
-    assert!(table.starts_with("file,student,lesson,right,of,problem,prediction-1,task-1\n"), "{table}");
+    assert!(
+        table.starts_with("file,student,lesson,right,of,problem,prediction-1,task-1,student_id,"),
+        "{table}"
+    );
     assert_eq!(table.lines().count(), 8, "{table}");
-    assert!(table.lines().nth(1).is_some_and(|line| line.ends_with(",1,1")), "{table}");
+    assert!(table.lines().nth(1).is_some_and(|line| line.contains("),1,1,,2,2,100,")), "{table}");
 }
 
 /// The text of a hand-in as a simulator with another behaviour would have saved it.

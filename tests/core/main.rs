@@ -31,6 +31,7 @@ mod figure;
 mod file_kind;
 mod forecast;
 mod gossip;
+mod grades;
 mod guided_interview;
 mod hand_ins;
 mod histories;

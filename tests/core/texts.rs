@@ -284,8 +284,17 @@ fn character(text: &str) -> Option<usize> {
 impl Literal<'_> {
     fn is_for_people(&self) -> bool {
         /// What these are given is no text, or one already.
-        const CALLS: [&str; 7] =
-            ["text!", "classes!", "expect", "closest", "query_selector", "match_media", "is_in"];
+        const CALLS: [&str; 9] = [
+            "text!",
+            "classes!",
+            "expect",
+            "closest",
+            "query_selector",
+            "match_media",
+            "is_in",
+            "js_property",
+            "js_method",
+        ];
         /// Attributes that are read or heard.
         const SAID: [&str; 6] = ["aria-label", "aria-valuetext", "title", "placeholder", "alt", "label"];
         if self.around.iter().any(|before| CALLS.iter().any(|call| before.ends_with(call))) {

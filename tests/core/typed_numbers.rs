@@ -184,3 +184,21 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn a_unit_in_another_language_never_turns_the_readers_decimals_into_thousands() {
+    let read = |mark, typed| Field::called("Sekunden").for_reader(mark).read(typed);
+    assert_eq!(read(',', "1,500"), Reading::Either(vec![1_500.0, 1.5]));
+    assert_eq!(read('.', "1.500"), Reading::Either(vec![1_500.0, 1.5]));
+    assert_eq!(read(',', "1.500"), Reading::Number(1_500.0));
+    assert_eq!(read(',', "25,5 Sekunden"), Reading::Number(25.5));
+    assert_eq!(read(',', "1,5 Mio."), Reading::Number(1.5e6));
+    assert_eq!(read('.', "２５．５"), Reading::Number(25.5));
+}
+
+#[test]
+fn a_share_of_requests_may_have_spaces_between_its_thousands() {
+    let mut scenario = serde_json::json!({});
+    faultline::board::requests::write_requests(&mut scenario, "1 000 watch: read video");
+    assert_eq!(scenario["workload"]["requests"]["watch"]["share"], 1_000.0, "{scenario}");
+}

@@ -101,7 +101,7 @@ enum Command {
     #[command(subcommand)]
     Lesson(lesson::LessonCommand),
     /// Grades what students handed in: runs it again, and prints a table.
-    Grade(GradeOptions),
+    Grade(grade::GradeOptions),
     /// Interviews: data files of questions to walk.
     #[command(subcommand)]
     Interview(interview::InterviewCommand),
@@ -149,27 +149,6 @@ enum ChallengeCommand {
         #[arg(required = true, value_name = "FILE")]
         files: Vec<PathBuf>,
     },
-}
-
-#[derive(Args)]
-#[command(after_help = "\
-A hand-in whose runs do not come out as it says is named as forged, and one that was changed as changed; the
-others are graded all the same. Hand-ins of two students that have the same runs are marked. One that was made
-with another behaviour of the simulator is graded by its runs as they are now, and says so.
-Exit codes: 0 all were graded, 1 some were not, 2 a lesson cannot be used, 3 all were graded, and of some only a
-program with another behaviour can tell whether they were run as they say.")]
-struct GradeOptions {
-    #[arg(required = true, value_name = "FILE")]
-    files: Vec<PathBuf>,
-    /// A lesson of your own that they are for; those that come with the program are known.
-    #[arg(long, value_name = "FILE.md")]
-    lesson: Vec<PathBuf>,
-    /// Writes the table to a file too, with a column for each prediction and task.
-    #[arg(long, value_name = "FILE.csv")]
-    csv: Option<PathBuf>,
-    /// Hand-ins graded at once; as many as there are cores if not given.
-    #[arg(long, value_name = "N", allow_negative_numbers = true, value_parser = jobs_parser())]
-    jobs: Option<usize>,
 }
 
 #[derive(Args)]

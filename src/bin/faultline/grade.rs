@@ -1,205 +1,325 @@
 //! `faultline grade`: hand-ins, run again and graded.
 
 use super::input::{self, Unusable};
-use super::lesson::scenario_near;
 use super::sweep::jobs;
-use super::{GradeOptions, UNKNOWN, VIOLATED, print};
-use faultline::learn::grading::{Grade, Refusal, grade as grade_one};
-use faultline::learn::hand_in::{HAND_IN_BYTES_MAX, HandIn, seed_of};
+use super::{UNKNOWN, VIOLATED, jobs_parser, output};
+use clap::Args;
+use clap::builder::{PossibleValuesParser, TypedValueParser};
+use faultline::file_kind::{Kind, Opened, Other, recognise};
+use faultline::learn::grades::book::{Book, Student};
+use faultline::learn::grades::sheet::{Scores, Sheet};
+use faultline::learn::grades::shelf::{Shelf, Source};
+use faultline::learn::grades::tables::{self, or_unknown};
+use faultline::learn::grades::{FILES_MAX, FOLDER_DEPTH_MAX, is_hand_in, is_hidden};
+use faultline::learn::grading::{Given, Part};
+use faultline::learn::hand_in::{HAND_IN_BYTES_MAX, printable};
 use faultline::learn::lesson::{LESSON_BYTES_MAX, Lesson};
-use faultline::learn::lessons::LESSONS;
-use faultline::report::csv::line;
+use faultline::report::csv::Style;
 use faultline::sweep::pool::in_order;
-use std::fs;
+use serde_json::{Value, json};
+use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-/// A lesson with the file that it is from: its scenarios may stand beside it.
-struct Known {
-    name: String,
-    path: PathBuf,
-    lesson: Lesson,
+#[derive(Args)]
+#[command(after_help = "\
+Prints a row per file, then a row per student over all lessons.
+
+A hand-in fits every version of its lesson that grades the same: prose and weights may be corrected at any time.
+If you changed a prediction, a task or its figure, give several versions, under any file names:
+  faultline grade hand-ins --lesson slow-disk.md --lesson old/slow-disk.md
+
+A hand-in whose runs do not come out as it says is named as forged, and one that was changed as changed; the
+others are graded all the same. Hand-ins of two students that have the same runs are marked. One that was made
+with another behaviour of the simulator is graded by its runs as they are now, and says so.
+Exit codes: 0 all were graded, 1 some were not, 2 a lesson cannot be used, 3 all were graded, and of some only a
+program with another behaviour, or the lesson as it was, can tell whether they were made as they say.")]
+pub struct GradeOptions {
+    /// Hand-ins, or folders that are searched for them; `-` is standard input.
+    #[arg(required = true, value_name = "FILE")]
+    files: Vec<PathBuf>,
+    /// A lesson of your own, or a folder of them; once for each lesson and version. Those that come with the program are known.
+    #[arg(long, value_name = "FILE.md")]
+    lesson: Vec<PathBuf>,
+    /// Writes a row per file, with every result and answer; `-` is standard output.
+    #[arg(long, value_name = "FILE.csv")]
+    csv: Option<PathBuf>,
+    /// Writes a row per student, with the points in each lesson; `-` is standard output.
+    #[arg(long, value_name = "FILE.csv")]
+    students_csv: Option<PathBuf>,
+    /// Who reads the CSV: a program (plain), an English spreadsheet (comma), or one with decimal commas, such as a German one (semicolon).
+    #[arg(long, value_name = "STYLE", default_value = "plain", value_parser = style_parser())]
+    csv_style: Style,
+    /// Prints each student's own answers beneath their file.
+    #[arg(long)]
+    answers: bool,
+    /// Prints files, answers and students as JSON.
+    #[arg(long)]
+    json: bool,
+    /// Hand-ins graded at once; as many as there are cores if not given.
+    #[arg(long, value_name = "N", allow_negative_numbers = true, value_parser = jobs_parser())]
+    jobs: Option<usize>,
 }
 
-/// A file, and what came of it.
-struct Row {
-    file: String,
-    hand_in: Option<HandIn>,
-    grade: Result<Grade, String>,
-    notes: Vec<String>,
+fn style_parser() -> impl TypedValueParser<Value = Style> {
+    PossibleValuesParser::new(["plain", "comma", "semicolon"]).map(|name| match name.as_str() {
+        "comma" => Style::Comma,
+        "semicolon" => Style::Semicolon,
+        _ => Style::Plain,
+    })
 }
 
 pub fn grade(options: &GradeOptions) -> Result<ExitCode, Unusable> {
-    let known = known(&options.lesson)?;
-    let mut rows = Vec::new();
-    let jobs = options.jobs.unwrap_or_else(jobs);
+    let outputs = [options.csv.as_deref(), options.students_csv.as_deref()];
+    outputs.iter().try_for_each(|path| output::check(*path, options.json))?;
+    if let [Some(one), Some(other)] = outputs
+        && one == other
+    {
+        return Err(output::refused(one, "--csv and --students-csv are two tables; name a file for each"));
+    }
+    let shelf = Shelf::new(lessons(&options.lesson)?);
+    let (files, left_out) = hand_ins(&options.files)?;
+    let (jobs, mut sheets) = (options.jobs.unwrap_or_else(jobs), Vec::new());
     in_order(
         jobs,
-        jobs,
-        0..options.files.len() as u64,
-        |number| row(&options.files[number as usize], &known),
-        |_, row| {
-            rows.push(row);
+        FILES_MAX,
+        0..files.len() as u64,
+        |number| sheet(&files[number as usize], &shelf),
+        |_, sheet| {
+            sheets.push(sheet);
             true
         },
     );
-    mark_copies(&mut rows);
-    print(&table(&rows))?;
+    let book = Book::new(sheets);
+    if options.json {
+        output::print_json(&as_json(&book, &left_out))?;
+    } else {
+        let piped = outputs.into_iter().flatten().find(|path| output::is_standard(path));
+        output::print_beside(piped, &(by_file(&book, options.answers) + &by_student(&book)))?;
+    }
     if let Some(path) = &options.csv {
-        fs::write(path, csv(&rows)).map_err(|error| Unusable::Unwritable { path: path.clone(), error })?;
+        output::write(path, tables::files(&book, options.csv_style))?;
     }
-    let grades: Option<Vec<&Grade>> = rows.iter().map(|row| row.grade.as_ref().ok()).collect();
-    Ok(match grades {
-        None => ExitCode::from(VIOLATED),
-        Some(grades) if grades.iter().any(|grade| !grade.is_proven()) => ExitCode::from(UNKNOWN),
-        Some(_) => ExitCode::SUCCESS,
+    if let Some(path) = &options.students_csv {
+        output::write(path, tables::students(&book, options.csv_style))?;
+    }
+    Ok(match () {
+        () if !book.sheets.iter().all(Sheet::is_graded) => ExitCode::from(VIOLATED),
+        () if !book.sheets.iter().all(|sheet| sheet.is_proven) => ExitCode::from(UNKNOWN),
+        () => ExitCode::SUCCESS,
     })
 }
 
-/// The teacher's own lessons, then those of the program.
-fn known(own: &[PathBuf]) -> Result<Vec<Known>, Unusable> {
-    let mut known = Vec::new();
-    for path in own {
-        let text = input::text_up_to(path, LESSON_BYTES_MAX)?;
-        let lesson = Lesson::parse(&text).map_err(|mut mistakes| Unusable::Lesson {
-            path: path.clone(),
-            mistake: Box::new(mistakes.swap_remove(0)),
-        })?;
-        let name = path.file_stem().unwrap_or_default().to_string_lossy().to_string();
-        known.push(Known { name, path: path.clone(), lesson });
-    }
-    for bundled in LESSONS {
-        let lesson = bundled.lesson().expect("every bundled lesson can be read");
-        known.push(Known { name: bundled.name.to_string(), path: PathBuf::new(), lesson });
-    }
-    Ok(known)
-}
-
-fn row(path: &Path, known: &[Known]) -> Row {
-    let file = path.display().to_string();
-    let read = input::text_up_to(path, HAND_IN_BYTES_MAX)
-        .map_err(|error| error.to_string())
-        .and_then(|text| HandIn::parse(&text).map_err(|error| error.to_string()));
-    match read {
-        Ok(hand_in) => {
-            let grade = grade_known(&hand_in, known);
-            let behaviour = grade.as_ref().ok().and_then(|grade| grade.other_behaviour.as_ref());
-            let notes = behaviour.map(ToString::to_string).into_iter().collect();
-            Row { file, hand_in: Some(hand_in), grade, notes }
-        }
-        Err(problem) => Row { file, hand_in: None, grade: Err(problem), notes: Vec::new() },
-    }
-}
-
-fn grade_known(hand_in: &HandIn, known: &[Known]) -> Result<Grade, String> {
-    let mut found = known.iter().filter(|known| known.name == hand_in.lesson).peekable();
-    if found.peek().is_none() {
-        return Err(format!("there is no lesson `{0}` here; name its file: --lesson {0}.md", hand_in.lesson));
-    }
-    let mut refusal = None;
-    // A lesson of the program may have been changed: whichever it was made with counts.
-    for Known { path, lesson, .. } in found {
-        match grade_one(hand_in, lesson, &|name| scenario_near(path, name)) {
-            Ok(grade) => return Ok(grade),
-            Err(Refusal::OtherLesson(hash)) => {
-                refusal.get_or_insert(Refusal::OtherLesson(hash));
-            }
-            Err(other) => refusal = Some(other),
+/// The teacher's own lessons.
+fn lessons(named: &[PathBuf]) -> Result<Vec<Source>, Unusable> {
+    let mut files = Vec::new();
+    for path in named {
+        if path.is_dir() {
+            let is_lesson =
+                |file: &PathBuf| read(file).is_ok_and(|opened| opened.text.trim_start().starts_with("+++"));
+            files.extend(files_in(path, 0)?.into_iter().filter(is_lesson));
+        } else {
+            files.push(path.clone());
         }
     }
-    Err(refusal.map_or(String::new(), |refusal| refusal.to_string()))
+    files.iter().map(|path| source(path)).collect()
 }
 
-/// Says whose seed a file has, and which files are the same or have the same runs.
-fn mark_copies(rows: &mut [Row]) {
-    let all: Vec<(String, HandIn)> =
-        rows.iter().filter_map(|row| Some((row.file.clone(), row.hand_in.clone()?))).collect();
-    for row in rows {
-        let Some(own) = &row.hand_in else { continue };
-        for (file, other) in all.iter().filter(|(file, _)| *file != row.file) {
-            let student = &other.student;
-            if own == other {
-                row.notes.push(format!("is the same as {file}"));
-            } else if own.seed != seed_of(&own.student) && own.seed == seed_of(student) {
-                row.notes.push(format!("has the seed of {student} ({file})"));
-            } else if own.student != *student && have_same_commands(own, other) {
-                row.notes.push(format!("did the same at the same moment as {student} ({file})"));
-            }
+/// A lesson with the scenarios that stand beside it, or beside its folder as a site has them.
+fn source(path: &Path) -> Result<Source, Unusable> {
+    let text = input::text_up_to(path, LESSON_BYTES_MAX)?;
+    let lesson = Lesson::parse(&text).map_err(|mut mistakes| Unusable::Lesson {
+        path: path.to_path_buf(),
+        mistake: Box::new(mistakes.swap_remove(0)),
+    })?;
+    let scenarios = lesson.figures().filter_map(|live| {
+        let name = &live.figure.scenario;
+        let places = ["", "../scenarios/"].map(|folder| path.with_file_name(format!("{folder}{name}.json")));
+        let place = places.iter().find(|place| place.exists())?;
+        Some((name.clone(), input::text(place).map_err(|error| error.to_string())))
+    });
+    let name = path.file_stem().unwrap_or_default().to_string_lossy().to_string();
+    Ok(Source {
+        file: path.display().to_string(),
+        name,
+        text,
+        is_given: true,
+        scenarios: scenarios.collect(),
+    })
+}
+
+/// The files to grade, and the other files of their folders. A lesson among them is left out: a student may have put it there.
+fn hand_ins(named: &[PathBuf]) -> Result<(Vec<PathBuf>, Vec<String>), Unusable> {
+    let (mut files, mut left_out) = (Vec::new(), Vec::new());
+    for path in named {
+        if !path.is_dir() {
+            files.push(path.clone());
+            continue;
         }
+        for file in files_in(path, 0)? {
+            let Some(other) = read(&file).ok().filter(|opened| !is_hand_in(&opened.text)) else {
+                files.push(file);
+                continue;
+            };
+            let file = printable(&file.to_string_lossy());
+            eprintln!("{file} is left out: {}", no_hand_in(&other.kind));
+            left_out.push(file);
+        }
+    }
+    match files.len() {
+        0 => Err(unreadable(&named[0], "there is no hand-in in this folder")),
+        1..=FILES_MAX => Ok((files, left_out)),
+        _ => Err(too_many(&files[FILES_MAX])),
     }
 }
 
-/// Nobody presses a button at the same nanosecond as somebody else.
-fn have_same_commands(one: &HandIn, other: &HandIn) -> bool {
-    one.lesson == other.lesson
-        && one.tasks.iter().any(|(task, run)| {
-            let same = other.tasks.get(task);
-            !run.commands.is_empty() && same.is_some_and(|same| same.commands == run.commands)
+fn no_hand_in(kind: &Kind) -> &'static str {
+    match kind {
+        Kind::Lesson => "it is no hand-in but a lesson; only those named by --lesson are used",
+        Kind::Other(Other::Packed) => "it is no hand-in but a packed file; unpack it, and name its folder",
+        Kind::Other(Other::Empty) => "it is no hand-in: it is empty",
+        _ => "it is no hand-in",
+    }
+}
+
+/// All regular files in a folder and the folders within it, in order. Links to folders are not followed.
+fn files_in(folder: &Path, depth: usize) -> Result<Vec<PathBuf>, Unusable> {
+    if depth > FOLDER_DEPTH_MAX {
+        return Err(unreadable(
+            folder,
+            &format!("it lies more than {FOLDER_DEPTH_MAX} folders deep; name a folder nearer to the files"),
+        ));
+    }
+    let failed = |error| Unusable::Unreadable { path: folder.to_path_buf(), error };
+    let mut files = Vec::new();
+    for entry in folder.read_dir().map_err(failed)? {
+        let entry = entry.map_err(failed)?;
+        match entry.path() {
+            _ if is_hidden(&entry.file_name().to_string_lossy()) => {}
+            path if path.is_file() => files.push(path),
+            path if path.is_dir() && !path.is_symlink() => files.extend(files_in(&path, depth + 1)?),
+            _ => {}
+        }
+        if files.len() > FILES_MAX {
+            return Err(too_many(folder));
+        }
+    }
+    files.sort();
+    Ok(files)
+}
+
+fn too_many(path: &Path) -> Unusable {
+    unreadable(path, &format!("at most {FILES_MAX} files are taken at once; grade them in parts"))
+}
+
+fn unreadable(path: &Path, why: &str) -> Unusable {
+    Unusable::Unreadable { path: path.to_path_buf(), error: io::Error::other(why) }
+}
+
+/// Reads enough of a file to tell that it is too large.
+fn read(path: &Path) -> io::Result<Opened> {
+    let mut bytes = Vec::new();
+    input::open(path)?.take(HAND_IN_BYTES_MAX as u64 + 4).read_to_end(&mut bytes)?;
+    Ok(recognise(bytes))
+}
+
+fn sheet(path: &Path, shelf: &Shelf) -> Sheet {
+    let file = path.to_string_lossy();
+    let mut sheet = match read(path) {
+        Ok(opened) if is_hand_in(&opened.text) => Sheet::of(&file, &opened.text, shelf),
+        Ok(other) => Sheet::refused(&file, &other.text, no_hand_in(&other.kind)),
+        Err(error) => Sheet::refused(&file, "", &format!("cannot read {file}: {error}")),
+    };
+    if let (true, Some(problem)) = (sheet.lacks_lesson, &mut sheet.problem) {
+        problem.push_str(&format!("; name its file: --lesson {}.md", sheet.lesson));
+    }
+    sheet
+}
+
+fn as_json(book: &Book, left_out: &[String]) -> Value {
+    let file = |sheet: &Sheet| {
+        json!({
+            "file": sheet.file, "student": sheet.student, "student_id": sheet.student_id, "lesson": sheet.lesson,
+            "graded_by": sheet.graded_by, "problem": sheet.problem, "notes": sheet.notes, "is_proven": sheet.is_proven,
+            "scores": sheet.is_graded().then(|| sheet.scores()), "parts": sheet.parts,
         })
+    };
+    let student = |student: &Student| {
+        let counted = student.counted.iter().flatten().map(|place| &book.sheets[*place]);
+        let lessons: Value = counted
+            .map(|sheet| (&sheet.lesson, json!({ "file": sheet.file, "scores": sheet.scores() })))
+            .collect();
+        json!({
+            "student": student.name, "student_id": student.id, "scores": student.scores, "lessons": lessons,
+            "notes": student.notes,
+        })
+    };
+    let (files, students): (Value, Value) =
+        (book.sheets.iter().map(file).collect(), book.students.iter().map(student).collect());
+    json!({ "files": files, "students": students, "lessons": book.lessons, "left_out": left_out })
 }
 
-fn table(rows: &[Row]) -> String {
-    let mut lines = vec![["Student", "Lesson", "Right", "File"].map(String::from)];
-    for row in rows {
-        let (student, lesson) = named(row);
-        let right = match &row.grade {
-            Ok(grade) => format!("{} of {}", grade.right(), grade.of()),
-            Err(_) => "–".to_string(),
-        };
-        lines.push([student, lesson, right, row.file.clone()]);
+fn by_file(book: &Book, with_answers: bool) -> String {
+    let row = |sheet: &Sheet| {
+        let scores = sheet.scores();
+        let mut cells = vec![or_unknown(&sheet.student), or_unknown(&sheet.lesson)];
+        let counts =
+            std::iter::once(format!("{} of {}", scores.total.right, scores.total.of)).chain(counts(scores));
+        cells.extend(counts.map(|cell| if sheet.is_graded() { cell } else { "–".to_string() }));
+        cells.push(sheet.file.clone());
+        let answers = sheet.parts.iter().filter(|_| with_answers).map(answer);
+        (cells, sheet.remarks().map(String::from).chain(answers).collect())
+    };
+    table(
+        &["Student", "Lesson", "Right", "Predictions", "Tasks", "Points", "File"],
+        book.sheets.iter().map(row),
+    )
+}
+
+fn by_student(book: &Book) -> String {
+    if book.lessons.is_empty() {
+        return String::new();
     }
-    let width = |column: usize| lines.iter().map(|line| line[column].chars().count()).max().unwrap_or(0);
-    let widths = [width(0), width(1), width(2)];
+    let row = |student: &Student| {
+        let lessons = format!("{} of {}", student.counted.iter().flatten().count(), book.lessons.len());
+        let cells = [[student.name.clone(), student.id.clone(), lessons], counts(student.scores)].concat();
+        (cells, student.notes.clone())
+    };
+    let head = ["Student", "Number or e-mail", "Lessons", "Predictions", "Tasks", "Points"];
+    format!("\n{}", table(&head, book.students.iter().map(row)))
+}
+
+fn counts(Scores { predictions, tasks, total }: Scores) -> [String; 3] {
+    let [predictions, tasks] = [predictions, tasks].map(|score| format!("{} of {}", score.right, score.of));
+    [predictions, tasks, format!("{} of {}", total.points, total.points_max)]
+}
+
+fn answer(part: &Part) -> String {
+    let said = |given: &Given| printable(&given.with_unit(&part.unit));
+    let Some(answer) = part.answer.as_ref().map(said) else { return format!("{}: no answer", part.id) };
+    let verdict = match (part.is_right, &part.expected) {
+        (Some(true), _) => "right".to_string(),
+        (Some(false), Some(expected)) => format!("wrong, it was {}", said(expected)),
+        (Some(false), None) => "wrong".to_string(),
+        (None, _) => format!("for you to judge, weight {}", part.weight),
+    };
+    format!("{} ({verdict}): {answer}", part.id)
+}
+
+/// Rows in columns, each with some lines beneath it.
+fn table(head: &[&str], rows: impl Iterator<Item = (Vec<String>, Vec<String>)>) -> String {
+    let rows: Vec<_> =
+        std::iter::once((head.iter().map(ToString::to_string).collect(), Vec::new())).chain(rows).collect();
+    let width =
+        |column: usize| rows.iter().map(|(cells, _)| cells[column].chars().count()).max().unwrap_or(0);
+    let widths: Vec<usize> = (0..head.len()).map(width).collect();
     let mut text = String::new();
-    for (number, line) in lines.iter().enumerate() {
-        for (cell, width) in line.iter().zip(widths) {
-            text.push_str(&format!("{cell:width$}  "));
-        }
-        text.push_str(&line[3]);
+    for (cells, beneath) in &rows {
+        let padded =
+            |(cell, width): (&String, &usize)| cell.clone() + &" ".repeat(width + 2 - cell.chars().count());
+        text.push_str(cells.iter().zip(&widths).map(padded).collect::<String>().trim_end());
         text.push('\n');
-        if let Some(row) = number.checked_sub(1).map(|row| &rows[row]) {
-            let refused = row.grade.as_ref().err();
-            refused.into_iter().chain(&row.notes).for_each(|note| text.push_str(&format!("    {note}\n")));
-        }
-    }
-    text
-}
-
-fn named(row: &Row) -> (String, String) {
-    row.hand_in.as_ref().map_or(("?".to_string(), "?".to_string()), |hand_in| {
-        (hand_in.student.clone(), hand_in.lesson.clone())
-    })
-}
-
-/// One row a file, and a column for each prediction and task of any lesson among them.
-fn csv(rows: &[Row]) -> String {
-    let mut parts: Vec<String> = Vec::new();
-    for grade in rows.iter().filter_map(|row| row.grade.as_ref().ok()) {
-        for (name, _) in grade.predictions.iter().chain(&grade.tasks) {
-            if !parts.contains(name) {
-                parts.push(name.clone());
-            }
-        }
-    }
-    let mut head: Vec<String> =
-        ["file", "student", "lesson", "right", "of", "problem"].map(String::from).into();
-    head.extend(parts.iter().cloned());
-    let mut text = line(&head);
-    for row in rows {
-        let (student, lesson) = named(row);
-        let (right, of) = match &row.grade {
-            Ok(grade) => (grade.right().to_string(), grade.of().to_string()),
-            Err(_) => (String::new(), String::new()),
-        };
-        let problems: Vec<String> = row.grade.as_ref().err().into_iter().chain(&row.notes).cloned().collect();
-        let mut cells = vec![row.file.clone(), student, lesson, right, of, problems.join("; ")];
-        for part in &parts {
-            let found = row.grade.as_ref().ok().and_then(|grade| {
-                grade.predictions.iter().chain(&grade.tasks).find(|(name, _)| name == part)
-            });
-            cells.push(found.map_or(String::new(), |(_, is_right)| u8::from(*is_right).to_string()));
-        }
-        text.push_str(&line(&cells));
+        text.extend(beneath.iter().map(|line| format!("    {line}\n")));
     }
     text
 }

@@ -6,13 +6,13 @@ use crate::texts::text;
 use crate::ui::board::{self, Boards};
 use crate::ui::challenge;
 use crate::ui::gallery;
-use crate::ui::opening::all_of;
 use crate::ui::route::Route;
 use crate::ui::site;
+use crate::ui::teach::folders::dropped;
 use crate::ui::theme::{self, Theme};
 use gloo::events::{EventListener, EventListenerOptions};
 use wasm_bindgen::JsCast;
-use web_sys::{DragEvent, Element, Event, EventTarget, KeyboardEvent};
+use web_sys::{Element, Event, EventTarget, KeyboardEvent};
 use yew::Callback;
 
 /// Where the browser remembers that it has shown the first minute.
@@ -56,8 +56,7 @@ pub(super) fn listen(send: &Callback<Message>) -> Vec<EventListener> {
         "drop",
         Box::new(move |event| {
             event.prevent_default();
-            let files = event.dyn_ref::<DragEvent>().and_then(|event| event.data_transfer()?.files());
-            hears.emit(Message::OpenFiles(all_of(files)));
+            hears.emit(Message::OpenFiles(dropped(event)));
         }),
     ));
     if let Some(document) = window.document() {

@@ -101,6 +101,7 @@ pub fn pages(has_run: bool) -> Vec<Entry> {
         page(text!("header.build"), "/build"),
         page(text!("gallery.challenges"), "/challenges"),
         page(text!("header.learn"), "/learn"),
+        page(text!("teach.link"), "/learn/for-teachers"),
         page(text!("on_call.title"), "/on-call"),
         page(text!("header.interview"), "/interview"),
     ];

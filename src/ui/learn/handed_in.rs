@@ -1,14 +1,16 @@
 //! A hand-in, for whoever gets it: what was predicted, and the run of each task, to be opened and looked at.
 //!
-//! Nothing is graded here. `faultline grade` runs all of it again, and names what was forged.
+//! Nothing is graded here. The teacher's page and `faultline grade` run all of it again, and name what was forged.
 
 use super::prediction::said;
-use crate::learn::hand_in::{HandIn, TaskRun};
+use crate::learn::hand_in::{HandIn, TaskRun, field_in};
 use crate::learn::lesson::Lesson;
 use crate::learn::prediction::{Predicted, Prediction};
+use crate::learn::question::Question;
 use crate::learn::task::Task;
 use crate::learn::text::words;
 use crate::learn::trial::Trial;
+use crate::report::run_report::hash_digits;
 use crate::scenario;
 use crate::session::link::ShareLink;
 use crate::texts::text;
@@ -21,7 +23,10 @@ use yew::prelude::*;
 
 /// A panel that shows it. The error is for users.
 pub async fn panel(text: &str, send: &Callback<Message>) -> Result<Html, String> {
-    let hand_in = HandIn::parse(text).map_err(|error| error.to_string())?;
+    let hand_in = HandIn::parse(text).map_err(|why| match field_in(text, "student") {
+        Some(student) => text!("hand-in.altered", why, student),
+        None => why.to_string(),
+    })?;
     let name = &hand_in.lesson;
     let no_lesson = || text!("hand-in.no-lesson", lesson = name);
     if !gallery::is_name(name) {
@@ -41,12 +46,16 @@ pub async fn panel(text: &str, send: &Callback<Message>) -> Result<Html, String>
     }
     let predictions =
         lesson.predictions().map(|asked| show_prediction(asked, hand_in.predictions.get(&asked.id)));
+    let questions = lesson.questions().map(|asked| show_question(asked, hand_in.answers.get(&asked.id)));
+    let is_other = hand_in.lesson_asks.as_ref().is_some_and(|asks| *asks != hash_digits(lesson.asks));
     let student = hand_in.student.trim();
     Ok(html! {
         <Dialog title={text!("hand-in.title", student)} class="hand-in-panel" on_close={send.reform(|()| Message::ClosePanel)}>
             <p><a href={format!("#/learn/{name}")}>{ lesson.title.clone() }</a></p>
-            <ul class="handed-in">{ for predictions }{ for tasks }</ul>
-            <p class="hint">{ text!("hand-in.grade") }</p>
+            if !hand_in.student_id.is_empty() { <p>{ hand_in.student_id.clone() }</p> }
+            if is_other { <p role="alert">{ text!("hand-in.other-version") }</p> }
+            <ul class="handed-in">{ for predictions }{ for tasks }{ for questions }</ul>
+            <p><a class="button" href="#/learn/for-teachers">{ text!("hand-in.grade") }</a></p>
         </Dialog>
     })
 }
@@ -78,4 +87,16 @@ fn show_prediction(asked: &Prediction, predicted: Option<&Predicted>) -> Html {
     let answer = predicted.map(|predicted| text!("hand-in.said", answer = said(asked, *predicted)));
     let answer = answer.unwrap_or_else(|| text!("hand-in.not-predicted").to_string());
     html! { <li key={asked.id.clone()}><b>{ words(&asked.question) }</b><p>{ answer }</p></li> }
+}
+
+fn show_question(asked: &Question, answer: Option<&String>) -> Html {
+    let answer =
+        answer.map_or(text!("hand-in.not-predicted").to_string(), |answer| text!("hand-in.said", answer));
+    html! {
+        <li key={asked.id.clone()}>
+            <b>{ words(&asked.question) }</b>
+            <p>{ answer }</p>
+            <p class="hint">{ text!("teach.model", answer = words(&asked.answer)) }</p>
+        </li>
+    }
 }

@@ -23,11 +23,14 @@ mod task;
 mod way;
 mod words;
 
+use super::later::later;
+use super::teach::{self, TeachPage};
 use super::view::View;
 use yew::prelude::*;
 
 pub use glossary::meaning;
 pub use handed_in::panel as hand_in_panel;
+pub use state::{Entry, read_entries};
 
 /// All of it. `path` is what stands behind `#/learn/`.
 #[derive(PartialEq)]
@@ -39,6 +42,9 @@ pub struct LearnPage {
 
 impl View for LearnPage {
     fn view(&self) -> Html {
+        if self.path == teach::PATH {
+            return later!(teach, TeachPage { files: self.files });
+        }
         html! { <state::Learn key={self.files} path={self.path.clone()} /> }
     }
 }

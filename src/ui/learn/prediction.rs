@@ -9,6 +9,7 @@ use crate::learn::text::words;
 use crate::quantity::typed::{Field, Typed};
 use crate::texts::text;
 use crate::ui::icon::icon;
+use crate::ui::language::decimal_mark;
 use crate::ui::number_field::NumberField;
 use web_sys::{Event, SubmitEvent};
 use yew::prelude::*;
@@ -105,9 +106,12 @@ fn number(
         prediction: prediction.clone(),
         predicted: typed.number().map(Predicted::Number),
     });
+    // In a lesson that writes numbers otherwise than English does, the browser's language says little: either mark is asked about.
+    let field = Field::called(unit).for_reader(decimal_mark());
+    let field = if asked.notation == Default::default() { field } else { field.whole(false) };
     html! {
         <div class="guess number">
-            <NumberField id={format!("{}-number", asked.id)} label={text!("learn.your_number")} field={Field::called(unit)} {value} {on_typed}
+            <NumberField id={format!("{}-number", asked.id)} label={text!("learn.your_number")} {field} {value} {on_typed}
                 unit={unit.to_string()} is_answer=true is_live=true />
         </div>
     }

@@ -368,7 +368,7 @@ fn focus(id: &str) -> bool {
     element.is_some_and(|element| element.focus().is_ok())
 }
 
-async fn read_entries() -> Result<Vec<Entry>, String> {
+pub async fn read_entries() -> Result<Vec<Entry>, String> {
     let name = format!("{FOLDER}/index.json");
     let tree = parse_tree(&site::read(&name).await?).map_err(|error| format!("{name}: {error}"))?;
     read(&tree).map_err(|error| format!("{name}: {error}"))

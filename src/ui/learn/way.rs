@@ -48,6 +48,7 @@ impl Learn {
                         { if is_begun { text!("learn.go_on", lesson = next.title) } else { text!("learn.begin").to_string() } }
                     </a>
                 } else if !entries.is_empty() { <p>{ text!("learn.all_done") }</p> }
+                <p><a href="#/learn/for-teachers">{ text!("teach.link") }</a></p>
                 <p><a href="#/learn/glossary">{ text!("learn.glossary") }</a></p>
                 if is_begun { { self.kept() } }
                 <ProgressFile {is_begun} />

@@ -7,10 +7,11 @@
 //! address ─────────────▶ that address
 //! lesson, interview ───▶ kept for this tab (site::bring), then its page
 //! history, hand-in ────▶ a panel above whatever is open
+//! folder, hand-ins ────▶ the teacher's page, as does all that is opened there
 //! traffic ─────────────▶ replayed in place of the clients of the run that is open
 //! ```
 //!
-//! Of several files one is opened. With a lesson come its scenarios: they are kept for it, as if they stood beside it on the site.
+//! Of several other files one is opened. With a lesson come its scenarios: they are kept for it, as if they stood beside it on the site.
 //!
 //! Nothing that was open is lost: each of them is a step further in the browser's history, or a panel that closes. What cannot
 //! be used is refused before anything has changed.
@@ -21,7 +22,9 @@ use super::app::Message;
 use super::evidence::HistoryPanel;
 use super::gallery;
 use super::learn::hand_in_panel;
+use super::route::Route;
 use super::site;
+use super::teach::{self, folders::is_folder, pile};
 use super::view::draw;
 use crate::file_kind::{Kind, Opened, Other, recognise};
 use crate::interview::guided;
@@ -78,11 +81,21 @@ pub fn load() -> Result<Open, SplitLoaderError> {
 }
 
 async fn open(files: &[File], send: &Callback<Message>) -> Result<Message, String> {
+    if files.iter().any(is_folder) || Route::current() == Route::Learn(teach::PATH.to_string()) {
+        return for_teacher(files).await;
+    }
     let mut read_files = Vec::new();
     for file in files {
         read_files.push((file.name(), recognise(read(file).await?)));
     }
     let is = |kind: Kind| move |(_, opened): &(String, Opened)| opened.kind == kind;
+    let count_of = |kind: Kind| read_files.iter().filter(|(_, opened)| opened.kind == kind).count();
+    match (count_of(Kind::HandIn), count_of(Kind::Lesson)) {
+        (0, 0) => {}
+        (1.., _) | (_, 2..) if files.len() > 1 => return for_teacher(files).await,
+        // One lesson or hand-in is shown as it is, and waits on the teacher's page to be checked or graded.
+        _ => drop(pile::add(files).await),
+    }
     let lesson = read_files.iter().position(is(Kind::Lesson));
     let (file, opened) = read_files.swap_remove(lesson.unwrap_or(0));
     let count = read_files.len();
@@ -102,7 +115,12 @@ async fn open(files: &[File], send: &Callback<Message>) -> Result<Message, Strin
     Ok(message)
 }
 
-async fn read(file: &File) -> Result<Vec<u8>, String> {
+async fn for_teacher(files: &[File]) -> Result<Message, String> {
+    let files = pile::add(files).await?;
+    Ok(Message::GoTo { hash: format!("/learn/{}", teach::PATH), said: text!("teach.read", files) })
+}
+
+pub async fn read(file: &File) -> Result<Vec<u8>, String> {
     let name = file.name();
     if file.size() > BYTES_MAX {
         let megabytes = (file.size() / 1024.0 / 1024.0).round();
@@ -142,7 +160,10 @@ async fn bring(file: &str, opened: Opened, send: &Callback<Message>) -> Result<M
             let kind = text!("open.a-lesson");
             let name = free_name(LESSONS, &name_of(file)).await;
             keep(&format!("{LESSONS}/{name}.md"), file, &text)?;
-            Message::GoTo { hash: format!("/learn/{name}"), said: text!("open.kept", file, kind) }
+            Message::GoTo {
+                hash: format!("/learn/{name}"),
+                said: format!("{} {}", text!("open.kept", file, kind), text!("open.check")),
+            }
         }
         Kind::Interview => {
             let kind = text!("open.an-interview");
@@ -185,7 +206,7 @@ async fn bring(file: &str, opened: Opened, send: &Callback<Message>) -> Result<M
     })
 }
 
-const LESSONS: &str = "static/lessons";
+pub const LESSONS: &str = "static/lessons";
 const INTERVIEWS: &str = "static/interviews";
 
 fn address_of(scenario: Scenario) -> Result<String, crate::session::link::LinkError> {
@@ -205,7 +226,7 @@ fn keep(name: &str, file: &str, text: &str) -> Result<(), String> {
 }
 
 /// The name of a lesson, of that of its file: lower-case letters, digits, hyphens.
-fn name_of(file: &str) -> String {
+pub fn name_of(file: &str) -> String {
     let stem = file.rsplit_once('.').map_or(file, |(stem, _)| stem).to_ascii_lowercase();
     let letters = stem.chars().map(|letter| if letter.is_ascii_alphanumeric() { letter } else { ' ' });
     let words: Vec<String> = letters.collect::<String>().split_whitespace().map(str::to_string).collect();

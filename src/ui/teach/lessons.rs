@@ -1,0 +1,108 @@
+//! The lessons on the teacher's page: those that were given, with what checking them found, and those of the site.
+
+use super::pile::Pile;
+use super::state::{Message, Teach};
+use crate::learn::grades::shelf::Source;
+use crate::learn::review::Review;
+use crate::texts::text;
+use crate::ui::icon::icon;
+use web_sys::HtmlSelectElement;
+use yew::prelude::*;
+
+/// The numbers of students that a lesson can be tried with.
+const STUDENTS: [u64; 4] = [0, 5, 20, 80];
+
+/// What a teacher can do with any lesson. `site::read` has its text as `static/lessons/{name}.md`.
+fn actions(name: &str) -> Html {
+    html! {
+        <>
+            <a class="button" href={format!("#/learn/{name}")}>{ icon("learn") }{ text!("teach.open") }</a>
+        </>
+    }
+}
+
+impl Teach {
+    pub fn lessons(&self, pile: &Pile) -> Html {
+        let given = self
+            .plan
+            .lessons
+            .iter()
+            .filter(|lesson| lesson.is_given && pile.files.contains_key(&lesson.file));
+        let given: Vec<Html> = given.map(|lesson| self.given(lesson, pile)).collect();
+        let onchange = self.send.reform(|event: Event| {
+            Message::Students(event.target_unchecked_into::<HtmlSelectElement>().value().parse().unwrap_or(0))
+        });
+        let option = |students: u64| {
+            html! { <option value={students.to_string()} selected={students == pile.students}>{ text!("teach.students", students) }</option> }
+        };
+        let listed = self.plan.listed.iter().map(|entry| html! {
+            <li key={entry.name().to_string()} class="in-a-row"><h3>{ entry.title.clone() }</h3>{ actions(entry.name()) }</li>
+        });
+        html! {
+            <>
+                if !given.is_empty() {
+                    <section>
+                        <h2>{ text!("teach.own-lessons") }</h2>
+                        <label class="in-a-row">{ text!("teach.seeds") }<select {onchange}>{ for STUDENTS.map(option) }</select></label>
+                        <ul class="reviews">{ for given }</ul>
+                    </section>
+                }
+                if !self.plan.listed.is_empty() {
+                    <section><h2>{ text!("teach.site-lessons") }</h2><ul class="listed">{ for listed }</ul></section>
+                }
+            </>
+        }
+    }
+
+    fn given(&self, lesson: &Source, pile: &Pile) -> Html {
+        let path = lesson.file.clone();
+        let remove = self.send.reform(move |_| Message::Remove(path.clone()));
+        let files = pile.sheets.values().filter(|sheet| sheet.graded_by == lesson.file).count();
+        html! {
+            <li key={lesson.file.clone()}>
+                <div class="in-a-row">
+                    <h3>{ lesson.file.clone() }</h3>
+                    if let Some(name) = self.plan.shown_as.get(&lesson.file) { { actions(name) } }
+                    <button onclick={remove}>{ icon("close") }{ text!("teach.remove") }</button>
+                </div>
+                if files > 0 { <p class="hint">{ text!("teach.grades-files", files) }</p> }
+                <div role="status">{ match pile.reviews.get(&lesson.file) {
+                    None => html! { <p>{ text!("teach.checking") }</p> },
+                    Some(Err(why)) => html! { <p class="refusal">{ why.clone() }</p> },
+                    Some(Ok(review)) => self.review(&lesson.file, review),
+                } }</div>
+            </li>
+        }
+    }
+
+    fn review(&self, path: &str, Review { remarks, mended, entry, .. }: &Review) -> Html {
+        if let ([], Some(entry)) = (remarks.as_slice(), entry) {
+            return html! {
+                <>
+                    <p class="verdict right">{ icon("ok") }<b>{ text!("teach.holds") }</b></p>
+                    <p class="hint">{ text!("teach.entry") }</p>
+                    <code>{ entry.to_string() }</code>
+                </>
+            };
+        }
+        let verdict = match remarks.iter().any(|remark| remark.is_unusable) {
+            true => text!("teach.unusable").to_string(),
+            false => text!("teach.does-not-hold", places = remarks.len()),
+        };
+        let path = path.to_string();
+        let save = self.send.reform(move |_| Message::SaveMended(path.clone()));
+        let numbers = remarks.iter().filter(|remark| remark.is_mended).count();
+        html! {
+            <>
+                <p class="verdict">{ icon("warning") }<b>{ verdict }</b></p>
+                <ul class="mistakes">{ for remarks.iter().map(|remark| html! { <li>{ remark.to_string() }</li> }) }</ul>
+                if mended.is_some() {
+                    <p class="in-a-row">
+                        <button class="primary" onclick={save}>{ icon("save") }{ text!("teach.save-mended") }</button>
+                        { text!("teach.mended", numbers, is_all = numbers == remarks.len()) }
+                    </p>
+                }
+            </>
+        }
+    }
+}

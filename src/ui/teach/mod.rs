@@ -1,0 +1,32 @@
+//! The teacher's page (`#/learn/for-teachers`): it grades hand-ins and checks lessons, by the code of the command line.
+//!
+//! [`folders`] finds the files of a drop, and the [`pile`] keeps them with their results while the page is loaded. A [`plan`]
+//! says which lessons and scenarios they need. [`state`] gives the jobs to workers. [`view`] draws the page, out of
+//! [`tables`], [`answers`] and [`lessons`].
+
+mod answers;
+pub mod folders;
+mod lessons;
+pub mod pile;
+mod plan;
+mod state;
+mod tables;
+mod view;
+
+use super::view::View;
+use yew::prelude::*;
+
+/// The page's address, behind `#/learn/`.
+pub const PATH: &str = "for-teachers";
+
+#[derive(PartialEq)]
+pub struct TeachPage {
+    /// How often files were opened in this tab: they may have come onto the pile.
+    pub files: u32,
+}
+
+impl View for TeachPage {
+    fn view(&self) -> Html {
+        html! { <state::Teach key={self.files} /> }
+    }
+}
