@@ -42,6 +42,13 @@ goal = "Mehr."
 reached = "[Gossip ring].operations.invoked > 60"
 solution.changes = { "workload.rate_per_s" = 234 }
 ~~~
+Hier steht die Lösung.
+
+## Danach
+~~~figure
+id = "again"
+like = "run"
+~~~
 ~~~question
 question = "Warum?"
 answer = "Darum."
@@ -49,7 +56,7 @@ weight = 2.5
 ~~~
 `;
 const RING = `<svg xmlns="http://www.w3.org/2000/svg" width="90" height="90"><circle cx="45" cy="45" r="40" fill="none" stroke="black"/></svg>`;
-const SECRETS = ["verrät", "1.200 ms", "600 ms to 2.400 ms", "→ 234", "Darum.", "Genau."];
+const SECRETS = ["verrät", "Lösung", "Drawn at 1.2 s", "1.200 ms", "600 ms to 2.400 ms", "→ 234", "Darum.", "Genau."];
 
 let browser;
 before(async () => (browser = await launchBrowser()));

@@ -1,6 +1,6 @@
 //! A lesson on paper: a worksheet for students (`#/learn/quorums/worksheet`), and the same with its answers (`…/answers`).
 //!
-//! The worksheet gives nothing away. A figure with a prediction is drawn before its run, and the text that explains the run is left out.
+//! On the worksheet, a run that is to be predicted is drawn before it begins. The text that discusses such a run, or a task, is left out.
 
 use super::answers::{solution, truth};
 use super::words::{line, measured, part};
@@ -15,6 +15,7 @@ use crate::ui::figure::{Came, LiveFigure};
 use crate::ui::paper::Paper;
 use crate::ui::route;
 use crate::ui::view::View;
+use serde_json::Value;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -136,10 +137,12 @@ impl Component for Printed {
 impl Printed {
     fn blocks(&self) -> Html {
         let (mut hides, mut number) = (false, 0);
-        let block = |block: &Block| {
+        let block = |(place, block): (usize, &Block)| {
             hides = match block {
                 Block::Figure(written) => self.is_to_predict(written),
                 Block::Text(text) => hides && !matches!(text, Text::Heading { .. }),
+                Block::Task(_) => !self.has_answers && ends_section(&self.lesson.blocks[place + 1..]),
+                Block::Hint(_) => hides,
                 _ => false,
             };
             let (kind, weight, question, content) = match block {
@@ -185,11 +188,20 @@ impl Printed {
                 </div>
             }
         };
-        self.lesson.blocks.iter().map(block).collect()
+        self.lesson.blocks.iter().enumerate().map(block).collect()
     }
 
     fn is_to_predict(&self, written: &Written) -> bool {
         !self.has_answers && self.lesson.predictions().any(|asked| asked.figure == written.id)
+    }
+
+    /// A later figure often repeats the run of an earlier one, with more to play with and perhaps for longer.
+    fn shows_predicted_run(&self, figure: &Figure) -> bool {
+        let matters = |(path, _): &(&String, &Value)| *path != "duration_ms";
+        self.lesson.figures().filter(|other| self.is_to_predict(other)).any(|other| {
+            other.figure.scenario == figure.scenario
+                && other.figure.changes.iter().filter(matters).eq(figure.changes.iter().filter(matters))
+        })
     }
 
     fn number_of(&self, figure: &str) -> usize {
@@ -207,8 +219,10 @@ impl Printed {
         }
         let mut figure =
             Figure { controls: Vec::new(), switches: Vec::new(), plays: false, ..written.figure.clone() };
-        let moment_ms =
-            figure.print_at_ms.filter(|_| !self.has_answers).or(self.is_to_predict(written).then_some(0.0));
+        let moment_ms = figure
+            .print_at_ms
+            .filter(|_| !self.has_answers)
+            .or(self.shows_predicted_run(&figure).then_some(0.0));
         figure.until_ms = moment_ms.or(figure.until_ms);
         // Before a run there is nothing to count.
         if moment_ms == Some(0.0) {
@@ -248,6 +262,13 @@ impl Printed {
             </>
         }
     }
+}
+
+/// Whether only text and hints come before the next heading. Otherwise the text may introduce the next exercise.
+fn ends_section(following: &[Block]) -> bool {
+    let mut section =
+        following.iter().take_while(|block| !matches!(block, Block::Text(Text::Heading { .. })));
+    section.all(|block| matches!(block, Block::Text(_) | Block::Hint(_)))
 }
 
 /// On paper, words open no cards.

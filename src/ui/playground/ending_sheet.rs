@@ -51,7 +51,7 @@ impl View for EndingSheet {
                 { for designs }
                 if let Some(data) = charts { { draw(PaperCharts(data.clone())) } }
                 if !story.is_empty() {
-                    <h2>{ text!("story.title") }</h2>
+                    <h2>{ text!("print.story") }</h2>
                     <Story story={story.clone()} hues={hues.clone()} names={Rc::new(run::names(layout))} />
                 }
             </Paper>
