@@ -17,6 +17,9 @@ use crate::texts::text;
 /// After a cut the sides have so long to tell each other what they have.
 const SETTLES: SimDuration = SimDuration::from_ms(2_000);
 
+/// The names of the cells in [`CutLedger::lines`].
+pub const COLUMNS: [&str; 5] = ["acknowledged", "side", "row", "value", "fate"];
+
 /// The ledger of one cluster and one cut.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CutLedger {
@@ -139,7 +142,7 @@ impl CutLedger {
 
     /// Every write in one line: time, side, row, value, fate.
     pub fn csv(&self) -> String {
-        let mut out = "acknowledged,side,row,value,fate\n".to_string();
+        let mut out = COLUMNS.join(",") + "\n";
         out.extend(self.lines.iter().map(|line| super::csv::line(line)));
         out
     }

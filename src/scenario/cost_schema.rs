@@ -19,8 +19,7 @@ pub struct PriceOverride {
 
 /// Weights by which the work on a cluster is estimated: to build it, and to keep it running.
 ///
-/// How they are put together stands in `measure/effort.rs`. They are estimates, to be changed; what each is
-/// meant to hold stands in `static/effort.json`.
+/// They are estimates, to be changed. The report of a run says how they are put together.
 #[derive(Clone, Debug, PartialEq, Serialize, Section, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]

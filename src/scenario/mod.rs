@@ -34,7 +34,7 @@ mod service_schema;
 pub mod service_tables;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod settings;
-mod simplest;
+pub mod simplest;
 pub mod slip;
 mod sql_schema;
 mod sql_upkeep_schema;

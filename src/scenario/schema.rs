@@ -86,7 +86,7 @@ pub struct Scenario {
     #[serde(default)]
     pub checks: ChecksSection,
     /// What machines, storage and traffic cost; single prices can be changed in the bill of a cluster. Name
-    /// of a price sheet in `static/prices/`.
+    /// of a price sheet, such as `own-hardware`.
     #[setting(
         default = "aws-us-east-1-on-demand",
         label = "Price sheet",

@@ -83,7 +83,7 @@ impl Setting {
     }
 
     /// What it can be, in a few words.
-    fn right(&self) -> String {
+    pub fn right(&self) -> String {
         match (&self.field.range, &(self.field.of)().there().shape) {
             (Some(Limits::Numbers(Numbers::ANY)), _) => "any number".to_string(),
             (Some(Limits::Numbers(Numbers { least, most, ends })), _) => match ends {

@@ -7,7 +7,7 @@
 use serde_json::{Map, Value, json};
 
 /// The scenario with every such field written out; none if no cluster is drawn.
-pub(super) fn written_out(tree: &Value) -> Option<Value> {
+pub fn written_out(tree: &Value) -> Option<Value> {
     let is_drawn = |cluster: &Value| cluster["design"].is_object();
     tree["clusters"].as_array()?.iter().find(|cluster| is_drawn(cluster))?;
     let mut tree = tree.clone();

@@ -38,20 +38,33 @@ impl<'a> Table<'a> {
 
     /// The names of the columns, as a line.
     pub fn header(&self) -> String {
+        line(&self.columns())
+    }
+
+    fn columns(&self) -> Vec<String> {
         let mut cells = vec!["run".to_string()];
         cells.extend(self.plan.varied().iter().map(|varied| varied.name.clone()));
         cells.extend(["seed", "trace_hash", "events", "simulated_ms", "error"].map(String::from));
         for cluster in self.plan.cluster_names() {
             cells.extend(self.figures.iter().map(|figure| format!("{cluster}.{figure}")));
         }
-        line(&cells)
+        cells
     }
 
     /// Runs a run, counted from 0, to its end; its row, as a line.
     pub fn row(&self, run: u64) -> String {
-        let mut cells = vec![(run + 1).to_string()];
-        cells.extend(self.plan.values(run).into_iter().map(cell));
-        cells.push(self.plan.seed(run).to_string());
+        line(&self.values(run).iter().map(cell).collect::<Vec<_>>())
+    }
+
+    /// The same row as a JSON object, by the names of the columns. An empty cell is null.
+    pub fn object(&self, run: u64) -> Value {
+        self.columns().into_iter().zip(self.values(run)).collect()
+    }
+
+    fn values(&self, run: u64) -> Vec<Value> {
+        let mut cells = vec![Value::from(run + 1)];
+        cells.extend(self.plan.values(run).into_iter().cloned());
+        cells.push(self.plan.seed(run).into());
         let clusters = self.plan.cluster_names().count();
         let opened = self
             .plan
@@ -59,30 +72,32 @@ impl<'a> Table<'a> {
             .and_then(|scenario| Session::open(scenario, Some(self.plan.seed(run)), Vec::new(), None));
         match opened {
             Err(error) => {
-                cells.extend([String::new(), String::new(), String::new(), error.to_string()]);
-                cells.resize(cells.len() + clusters * self.figures.len(), String::new());
+                cells.extend([Value::Null, Value::Null, Value::Null, error.to_string().into()]);
+                cells.resize(cells.len() + clusters * self.figures.len(), Value::Null);
             }
             Ok(mut session) => {
                 session.without_checkpoints();
                 session.run_until(session.end());
                 let report = RunReport::of(&session, None, None);
-                cells.push(report.trace_hash.clone());
-                cells.push(report.events.to_string());
-                cells.push(report.simulated_ms.to_string());
-                cells.push(String::new());
+                cells.push(report.trace_hash.clone().into());
+                cells.push(report.events.into());
+                // A whole time is written without a decimal point.
+                let ms = report.simulated_ms;
+                cells.push(if ms.fract() == 0.0 { (ms as u64).into() } else { ms.into() });
+                cells.push(Value::Null);
                 for cluster in &report.clusters {
                     cells.extend(self.cells_of(cluster));
                 }
             }
         }
-        line(&cells)
+        cells
     }
 
-    fn cells_of(&self, cluster: &ClusterReport) -> Vec<String> {
-        let mut cells = vec![String::new(); self.figures.len()];
+    fn cells_of(&self, cluster: &ClusterReport) -> Vec<Value> {
+        let mut cells = vec![Value::Null; self.figures.len()];
         for (name, value) in figures(cluster).into_iter().filter(|(name, _)| name != "name") {
             match self.figures.binary_search(&name) {
-                Ok(place) => cells[place] = cell(&value),
+                Ok(place) => cells[place] = value,
                 // A null stands for a whole group of figures.
                 Err(_) if value.is_null() => {}
                 Err(_) => panic!("the figure {name} of a report has no column"),

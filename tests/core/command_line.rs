@@ -81,7 +81,7 @@ pub fn small() -> Value {
 
 #[test]
 fn list_names_every_scenario_with_its_question() {
-    let output = faultline(&["list"]);
+    let output = faultline(&["list", "--long"]);
     assert_eq!(output.status.code(), Some(0));
     let text = out(&output);
     assert_eq!(text.lines().count(), PRESETS.len());

@@ -1,5 +1,6 @@
 //! The tests of everything but the page, in one binary.
 
+mod assistants;
 mod backups;
 mod behaviours;
 mod board;
@@ -70,6 +71,7 @@ mod rows;
 mod runs;
 mod scenario_errors;
 mod schema_change;
+mod scripting;
 mod search;
 mod search_commands;
 mod service;

@@ -72,6 +72,11 @@ pub struct BreakOptions {
 }
 
 fn help() -> String {
+    choices() + "\n\nExit codes: 0 held, 1 broken, 2 unusable input, 3 no run could be judged."
+}
+
+/// The promises, fault models and kinds of faults that a search can be given.
+pub fn choices() -> String {
     let mut out = String::from("Promises (write your own limit behind the colon):\n");
     for promise in Promise::ALL {
         let _ = writeln!(out, "  {:<28}{}", promise.to_string(), promise.describe());
@@ -80,8 +85,7 @@ fn help() -> String {
     for (name, title, model) in FaultModel::ready_made() {
         let _ = writeln!(out, "  {name:<28}{title} ({} at a time, {} in all)", model.at_a_time, model.in_all);
     }
-    out + "\nKinds: crash, pause, cut, one-way-cut, loss, slow, clock, spike, disk-lost.\n\n\
-           Exit codes: 0 held, 1 broken, 2 unusable input, 3 no run could be judged."
+    out + "\nKinds: crash, pause, cut, one-way-cut, loss, slow, clock, spike, disk-lost."
 }
 
 pub fn run(options: &BreakOptions) -> Result<ExitCode, Unusable> {
@@ -111,7 +115,7 @@ pub fn run(options: &BreakOptions) -> Result<ExitCode, Unusable> {
         journal.end();
         let finding = search.finding();
         if let Some(broken) = finding.broken.as_ref().filter(|_| options.remedies) {
-            weighed = weigh(&search, broken, jobs);
+            weigh(&search, broken, jobs, |remedy| weighed.push(remedy));
         }
         findings.push(finding);
         if search.has_found() {
@@ -173,22 +177,24 @@ fn searches(scenario: &Scenario, options: &BreakOptions) -> Result<Vec<Search>, 
     Ok(searches)
 }
 
+/// A fault model by its name, or by a list of kinds.
+pub fn model_named(asked: &str) -> Result<FaultModel, QuestError> {
+    match (FaultModel::named(asked), FaultModel::of_kinds(asked)) {
+        (Ok(model), _) | (_, Ok(model)) => Ok(model),
+        (_, Err(no_kind)) if asked.contains(',') => Err(QuestError::Model(no_kind)),
+        (Err(no_name), _) => Err(QuestError::Model(format!("{no_name}; or list kinds, as in crash,cut"))),
+    }
+}
+
 fn model(options: &BreakOptions) -> Result<FaultModel, Unusable> {
     let (asked, path) = (&options.faults, Path::new(&options.faults));
-    let mut model = match (FaultModel::named(asked), FaultModel::of_kinds(asked)) {
-        (Ok(model), _) | (_, Ok(model)) => model,
+    let mut model = match model_named(asked) {
+        Ok(model) => model,
         _ if input::exists(path) || asked.ends_with(".json") => {
             read_file(&input::text(path)?, |_| Vec::new())
                 .map_err(|error| Unusable::Scenario { path: path.to_path_buf(), error })?
         }
-        (Err(no_name), Err(no_kind)) => {
-            return Err(QuestError::Model(if asked.contains(',') {
-                no_kind
-            } else {
-                format!("{no_name}; or list kinds, as in crash,cut")
-            })
-            .into());
-        }
+        Err(error) => return Err(error.into()),
     };
     model.at_a_time = options.at_a_time.unwrap_or(model.at_a_time);
     model.in_all = options.in_all.unwrap_or(model.in_all.max(options.at_a_time.unwrap_or(0)));
@@ -198,20 +204,19 @@ fn model(options: &BreakOptions) -> Result<FaultModel, Unusable> {
     Ok(model)
 }
 
-fn weigh(search: &Search, broken: &Break, jobs: usize) -> Vec<Weighed> {
+/// Tries every remedy against a break, and hands each to `take` in order.
+pub fn weigh(search: &Search, broken: &Break, jobs: usize, mut take: impl FnMut(Weighed)) {
     let (quest, count) = (search.quest(), remedies(search.stage(), &broken.faults).len());
     let work = |number: u64| {
         let job = Job::Remedy { faults: broken.faults.clone(), number: number as usize };
         Rig::new(quest).expect("the search has checked it").work(&job)
     };
-    let mut all = Vec::new();
     in_order(jobs, count, 0..count as u64, work, |_, done| {
         if let Done::Weighed(weighed) = done {
-            all.push(*weighed);
+            take(*weighed);
         }
         true
     });
-    all
 }
 
 fn told(finding: &Finding, remedies: &[Weighed]) -> String {

@@ -1,6 +1,7 @@
 //! `faultline challenge`: tasks to solve by drawing, tried with a file, and held against their own proofs.
 
 use super::input::{self, Unusable};
+use super::output::Answers;
 use super::{ChallengeCommand, UNUSABLE, VIOLATED, print};
 use faultline::challenge::attempt::design_in;
 use faultline::challenge::bundled::{self, Bundled, CHALLENGES};
@@ -8,20 +9,20 @@ use faultline::challenge::file::Challenge;
 use faultline::challenge::verdict::{Judged, Verdict, asked};
 use faultline::scenario::ScenarioError;
 use faultline::scenario::error::UnknownName;
-use serde_json::json;
+use serde_json::{Value, json};
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 pub fn run(command: &ChallengeCommand) -> Result<ExitCode, Unusable> {
     match command {
-        ChallengeCommand::List => print(&list()).map(|()| ExitCode::SUCCESS),
-        ChallengeCommand::Show { name, json: true } => print(bundled(name)?.text).map(|()| ExitCode::SUCCESS),
+        ChallengeCommand::List(options) => options.print(&entries(), "about", "about"),
+        ChallengeCommand::Show { name, json: true } => print(&read(name)?.1).map(|()| ExitCode::SUCCESS),
         ChallengeCommand::Show { name, json: false } => {
-            print(&shown(&challenge(name)?)).map(|()| ExitCode::SUCCESS)
+            print(&shown(&read(name)?.0)).map(|()| ExitCode::SUCCESS)
         }
         ChallengeCommand::Try { name, file, json } => attempt(name, file, *json),
-        ChallengeCommand::Check { files } => check(files),
+        ChallengeCommand::Check { files, json } => check(files, Answers::new(*json)),
     }
 }
 
@@ -29,30 +30,32 @@ pub fn run(command: &ChallengeCommand) -> Result<ExitCode, Unusable> {
 fn bundled(name: &str) -> Result<Bundled, Unusable> {
     bundled::find(name).ok_or_else(|| {
         let names = CHALLENGES.iter().map(|challenge| challenge.name.to_string()).collect();
-        Unusable::NoSuchChallenge { unknown: Box::new(UnknownName::new("challenge", name, names)) }
+        Unusable::NoSuchNameOrFile { unknown: Box::new(UnknownName::new("challenge", name, names)) }
     })
 }
 
-/// A challenge by name, or else from a file.
-fn challenge(name_or_file: &str) -> Result<Challenge, Unusable> {
-    let path = PathBuf::from(name_or_file);
-    if bundled::find(name_or_file).is_none() && path.exists() {
-        return Challenge::parse(&input::text(&path)?).map_err(|error| unusable(&path, error));
-    }
-    Ok(bundled(name_or_file)?.challenge().expect("every bundled challenge can be read"))
+/// A challenge by name, or else from a file, with its text.
+fn read(name_or_file: &str) -> Result<(Challenge, String), Unusable> {
+    let path = Path::new(name_or_file);
+    let text = match bundled(name_or_file) {
+        Err(_) if input::exists(path) => input::text(path)?,
+        found => found?.text.to_string(),
+    };
+    Ok((Challenge::parse(&text).map_err(|error| unusable(path, error))?, text))
 }
 
 fn unusable(path: &Path, error: ScenarioError) -> Unusable {
     Unusable::Scenario { path: path.to_path_buf(), error }
 }
 
-fn list() -> String {
-    let width = CHALLENGES.iter().map(|challenge| challenge.name.len()).max().unwrap_or(0);
-    let line = |bundled: &Bundled| {
-        let challenge = bundled.challenge().expect("every bundled challenge can be read");
-        format!("{:width$}  {}\n", bundled.name, challenge.about)
-    };
-    CHALLENGES.iter().map(line).collect()
+fn entries() -> Vec<Value> {
+    let read = |bundled: &Bundled| bundled.challenge().expect("every bundled challenge can be read");
+    CHALLENGES.iter().map(|bundled| entry(&read(bundled))).collect()
+}
+
+/// The line of a challenge in a site's `index.json`.
+fn entry(challenge: &Challenge) -> Value {
+    json!({"name": challenge.name, "title": challenge.title, "about": challenge.about})
 }
 
 /// What the player needs: the situation, the goals, and the design to save and change.
@@ -72,7 +75,7 @@ fn shown(challenge: &Challenge) -> String {
 }
 
 fn attempt(name: &str, file: &Path, json: bool) -> Result<ExitCode, Unusable> {
-    let challenge = challenge(name)?;
+    let (challenge, _) = read(name)?;
     let design = design_in(&input::text(file)?).map_err(|error| unusable(file, error))?;
     let verdict = challenge.judge(&design).map_err(|error| unusable(file, error))?;
     let text = if json { format!("{:#}\n", json!(verdict)) } else { told(&challenge, &verdict) };
@@ -102,27 +105,24 @@ fn told_of(goal: &Judged) -> String {
 }
 
 /// Checks each file: what can be seen in it, then what its runs prove.
-fn check(files: &[PathBuf]) -> Result<ExitCode, Unusable> {
+fn check(files: &[PathBuf], mut answers: Answers) -> Result<ExitCode, Unusable> {
     let mut worst = 0;
     for file in files {
         let challenge = match Challenge::parse(&input::text(file)?) {
             Ok(challenge) => challenge,
             Err(error) => {
-                print(&format!("{}: {error}\n", file.display()))?;
+                answers.add_checked(file, &[error.to_string()], "", json!({"entry": null}))?;
                 worst = UNUSABLE;
                 continue;
             }
         };
-        let disproved = challenge.disproved();
-        for found in &disproved {
-            print(&format!("{}: {found}\n", file.display()))?;
-        }
-        if disproved.is_empty() {
-            let entry = json!({"name": challenge.name, "title": challenge.title, "about": challenge.about});
-            print(&format!("{}: good. Its line in index.json:\n  {entry}\n", file.display()))?;
-        } else {
+        let problems: Vec<String> = challenge.disproved().iter().map(ToString::to_string).collect();
+        let entry = entry(&challenge);
+        let good = format!("good. Its line in index.json:\n  {entry}");
+        answers.add_checked(file, &problems, &good, json!({"entry": entry}))?;
+        if !problems.is_empty() {
             worst = worst.max(VIOLATED);
         }
     }
-    Ok(ExitCode::from(worst))
+    answers.finish().map(|()| ExitCode::from(worst))
 }

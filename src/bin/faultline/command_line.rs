@@ -15,10 +15,15 @@ mod interview;
 mod journal;
 mod ledger;
 mod lesson;
+mod listing;
+mod manual;
+mod mcp;
 mod on_call;
 mod output;
+mod questions;
 mod right_size;
 mod run;
+mod scenarios;
 mod shrink;
 mod site;
 mod sweep;
@@ -27,13 +32,7 @@ mod systems;
 use clap::builder::TypedValueParser;
 use clap::{Args, Parser, Subcommand};
 use faultline::check::linearizability::search::Limits;
-use faultline::scenario::design::draw;
-use faultline::scenario::json_schema::json_schema;
-use faultline::scenario::parse;
-use faultline::scenario::presets::{self, PRESETS};
 use faultline::scenario::schema::PriceOverride;
-use faultline::scenario::settings::settings_table;
-use faultline::scenario::switches::switches_file;
 use faultline::search::shrink as smaller;
 use faultline::sweep::limits::JOBS_MAX;
 use faultline::sweep::plan::{Seeds, Slice};
@@ -53,7 +52,8 @@ const UNKNOWN: u8 = 3;
 #[derive(Parser)]
 #[command(name = "faultline", version, max_term_width = 100)]
 #[command(
-    after_help = "Exit codes: 0 good, 1 a check that the scenario asks for was violated, 2 unusable input."
+    after_help = "In place of a file, - means standard input or standard output. Every command that answers takes --json.\n\n\
+    Exit codes: 0 good, 1 a check was violated, 2 unusable input, 3 a check gave no answer."
 )]
 struct CommandLine {
     #[command(subcommand)]
@@ -67,28 +67,17 @@ enum Command {
     /// Writes the page into a folder, for a static host or a USB stick.
     Site(site::SiteOptions),
     /// Lists the scenarios that come with the program.
-    List,
+    List(listing::ListOptions),
     /// Prints a scenario that comes with the program; save it to change it.
-    Show {
-        name: String,
-        /// With its clusters written out as parts and wires; a run of it has the same trace hash
-        #[arg(long)]
-        as_design: bool,
-    },
+    Show(scenarios::ShowOptions),
     /// Prints the JSON Schema of scenario files.
-    Schema {
-        /// Prints every setting in its place: its path for `sweep --vary`, its range, its default, what it does
-        #[arg(long)]
-        settings: bool,
-        /// Prints the settings as the page's panel offers them: `static/switches.json`
-        #[arg(long, conflicts_with = "settings")]
-        switches: bool,
-        /// Writes it into this file, once all of it is there, in place of printing it
-        #[arg(long, value_name = "FILE")]
-        out: Option<PathBuf>,
-    },
+    Schema(scenarios::SchemaOptions),
     /// Prints the real systems that parts are models of: their defaults, what differs here, and what is missing.
-    Systems,
+    Systems {
+        /// Prints a JSON array in place of text.
+        #[arg(long)]
+        json: bool,
+    },
     /// Runs a scenario and prints what came of it.
     Run(RunOptions),
     /// Looks for the fewest faults that break a promise of a design.
@@ -119,17 +108,33 @@ enum Command {
     Ledger(LedgerOptions),
     /// Checks a recorded history of any store: whether it is linearizable.
     Check(HistoryOptions),
+    /// Lets an assistant draw, run and break designs: the Model Context Protocol on standard input and output.
+    Mcp(mcp::McpOptions),
+    /// Prints the script by which a shell completes commands and options.
+    #[command(after_help = "\
+Put the line for your shell into its start-up file:
+
+  source <(faultline completions bash)
+  source <(faultline completions zsh)
+  faultline completions fish | source")]
+    Completions { shell: clap_complete::Shell },
+    /// Prints the manual; `faultline man | man -l -` shows it.
+    Man {
+        /// Writes faultline.1 and a page for each command into this folder.
+        #[arg(long, value_name = "DIR")]
+        out: Option<PathBuf>,
+    },
 }
 
 #[derive(Subcommand)]
 enum ChallengeCommand {
     /// Lists the challenges that come with the program.
-    List,
+    List(listing::ListOptions),
     /// Prints a challenge: the situation, the goals, and the design to begin with.
     Show {
         #[arg(value_name = "NAME|FILE")]
         name: String,
-        /// Prints the whole data file of a challenge that comes with the program, answers included
+        /// Prints the whole data file, answers included
         #[arg(long)]
         json: bool,
     },
@@ -148,6 +153,9 @@ enum ChallengeCommand {
     Check {
         #[arg(required = true, value_name = "FILE")]
         files: Vec<PathBuf>,
+        /// Prints a JSON array in place of text.
+        #[arg(long)]
+        json: bool,
     },
 }
 
@@ -215,6 +223,9 @@ struct ExplainOptions {
     /// Until then; 100 ms later if not given.
     #[arg(long, value_name = "MS", requires = "from_ms")]
     to_ms: Option<u64>,
+    /// Prints one JSON object in place of text.
+    #[arg(long)]
+    json: bool,
     /// Writes the diagram to a file.
     #[arg(long, value_name = "FILE.svg")]
     out: Option<PathBuf>,
@@ -235,6 +246,9 @@ struct ShrinkOptions {
     /// Runs that the search may take.
     #[arg(long, value_name = "N", default_value_t = u64::from(smaller::RUNS), allow_negative_numbers = true, value_parser = clap::value_parser!(u64).range(1..=u64::from(smaller::RUNS_MAX)))]
     runs: u64,
+    /// Prints one JSON object in place of text.
+    #[arg(long)]
+    json: bool,
     /// Writes the smallest run to a scenario file.
     #[arg(long, value_name = "FILE.json")]
     out: Option<PathBuf>,
@@ -250,7 +264,10 @@ struct LedgerOptions {
     /// Which of the cuts that were healed.
     #[arg(long, value_name = "N", default_value_t = 1, allow_negative_numbers = true, value_parser = clap::value_parser!(u64).range(1..))]
     cut: u64,
-    /// Writes every write with its fate to a file.
+    /// Prints one JSON object in place of text.
+    #[arg(long)]
+    json: bool,
+    /// Writes every write with its fate and its cluster to a file, as one table.
     #[arg(long, value_name = "FILE.csv")]
     csv: Option<PathBuf>,
 }
@@ -334,7 +351,7 @@ struct SweepOptions {
     #[arg(value_name = "NAME|FILE")]
     scenario: String,
     /// A path into the scenario and the values that it takes: JSON, or text without quotes.
-    #[arg(long, value_name = "PATH=V1,V2,…")]
+    #[arg(long, value_name = "PATH=V1,V2,...")]
     vary: Vec<String>,
     /// Seeds from A to B, both included, in place of the scenario's.
     #[arg(long, value_name = "A..B", allow_negative_numbers = true)]
@@ -345,6 +362,9 @@ struct SweepOptions {
     /// Only the K-th of M parts, from 1/M to M/M.
     #[arg(long, value_name = "K/M")]
     slice: Option<Slice>,
+    /// Prints a JSON array with an object for each row. With --out the file stays CSV, and one object says how many rows it has.
+    #[arg(long)]
+    json: bool,
     /// A file in place of standard output; a sweep that was interrupted goes on in it.
     #[arg(long, value_name = "FILE.csv")]
     out: Option<PathBuf>,
@@ -352,8 +372,8 @@ struct SweepOptions {
 
 #[derive(Args)]
 #[command(after_help = "\
-Under the scenario's own load and faults. It starts with the cluster as it is, and turns the knobs that
-stand in static/right_size.json: machines, how many of them, replicas, quorums, and those of a counting
+Under the scenario's own load and faults. It starts with the cluster as it is, and turns these knobs:
+machines, how many of them, replicas, quorums, and those of a counting
 service: collectors, brokers, partitions, workers, readers, batches, windows. Every configuration is
 judged by the worst of two runs, the first with the scenario's seed; the same search tries the same
 configurations whatever --jobs is. Exit code 1: nothing was found that keeps the target.
@@ -425,14 +445,6 @@ fn share(text: &str) -> Result<f64, String> {
     number.ok_or_else(|| "it must be a share: a number from 0 to 1".to_string())
 }
 
-/// A scenario that comes with the program, with every cluster as somebody could have drawn it.
-fn as_design(json: &str) -> String {
-    let mut scenario = parse(json).expect("what comes with the program is valid");
-    draw(&mut scenario);
-    let text = serde_json::to_string_pretty(&scenario).expect("a scenario is JSON");
-    format!("{text}\n")
-}
-
 fn jobs_parser() -> impl TypedValueParser<Value = usize> {
     clap::value_parser!(u64).range(1..=JOBS_MAX as u64).map(|jobs| jobs as usize)
 }
@@ -440,28 +452,18 @@ fn jobs_parser() -> impl TypedValueParser<Value = usize> {
 pub fn main() -> ExitCode {
     // clap says itself what is wrong, with exit code 2.
     let result = match CommandLine::parse().command {
-        Command::List => print(&list()).map(|()| ExitCode::SUCCESS),
-        Command::Show { name, as_design: false } => {
-            input::preset(&name).and_then(|preset| print(preset.json)).map(|()| ExitCode::SUCCESS)
+        Command::List(options) => options.print(&scenarios::entries(), "title", "question"),
+        Command::Show(options) => scenarios::show(&options),
+        Command::Schema(options) => scenarios::schema(&options),
+        Command::Systems { json: false } => print(&systems::page()).map(|()| ExitCode::SUCCESS),
+        Command::Systems { json: true } => {
+            output::print_json(&systems::entries()).map(|()| ExitCode::SUCCESS)
         }
-        Command::Show { name, as_design: true } => {
-            input::preset(&name).and_then(|preset| print(&as_design(preset.json))).map(|()| ExitCode::SUCCESS)
-        }
-        Command::Schema { settings, switches, out } => {
-            let text = match (settings, switches) {
-                (true, _) => settings_table(),
-                (_, true) => switches_file(),
-                _ => format!("{:#}\n", json_schema()),
-            };
-            let written = match out {
-                Some(path) => output::check_out(Some(&path), false).and_then(|()| output::write(&path, text)),
-                None => print(&text),
-            };
-            written.map(|()| ExitCode::SUCCESS)
-        }
-        Command::Systems => print(&systems::page()).map(|()| ExitCode::SUCCESS),
         Command::Play(options) => site::play(&options),
         Command::Site(options) => site::write(&options),
+        Command::Mcp(options) => mcp::serve(options),
+        Command::Completions { shell } => manual::completions(shell),
+        Command::Man { out } => manual::man(out.as_deref()),
         Command::Run(options) => run::run(&options),
         Command::Break(options) => breaking::run(&options),
         Command::Sweep(options) => sweep::sweep(&options),
@@ -480,13 +482,4 @@ pub fn main() -> ExitCode {
         eprintln!("faultline: {error}");
         ExitCode::from(UNUSABLE)
     })
-}
-
-fn list() -> String {
-    let width = PRESETS.iter().map(|preset| preset.name.len()).max().unwrap_or(0);
-    let line = |preset: &presets::Preset| {
-        let scenario = preset.scenario().expect("every bundled scenario is valid");
-        format!("{:width$}  {}\n", preset.name, scenario.question)
-    };
-    PRESETS.iter().map(line).collect()
 }

@@ -1,15 +1,15 @@
 //! `faultline explain`: what broke a promise in a run, or what went on for a while, as text and as a diagram.
 
 use super::input::{self, Unusable};
-use super::{ExplainOptions, print};
+use super::{ExplainOptions, output};
 use faultline::engine::SimTime;
 use faultline::report::space_time::of_run::{self, Told};
 use faultline::report::space_time::svg;
 use faultline::session::Session;
 use faultline::session::lookback::{Stretch, Wanted};
 use faultline::session::state::Mark;
+use serde_json::{Value, json};
 use std::fmt::Write;
-use std::fs;
 use std::process::ExitCode;
 use std::rc::Rc;
 
@@ -17,38 +17,97 @@ use std::rc::Rc;
 const LISTED_MAX: usize = 20;
 
 pub fn explain(options: &ExplainOptions) -> Result<ExitCode, Unusable> {
+    output::check_out(options.out.as_deref(), options.json)?;
     let (session, cluster) = input::finished_run(&options.run)?;
-    let mut out = String::new();
-    let told = if let Some(from_ms) = options.from_ms {
-        let to = SimTime::from_ms(options.to_ms.unwrap_or(from_ms + 100)).min(session.end());
-        let from = SimTime::from_ms(from_ms).min(to);
-        let stretch = Stretch { cluster: cluster.unwrap_or(0), from, to, wanted: Wanted::Everything };
-        of_run::look(&session, stretch, None)
-    } else {
-        let marks = session.state().marks().iter();
-        let marks: Vec<Rc<Mark>> = marks
-            .filter(|mark| cluster.is_none_or(|cluster| cluster == usize::from(mark.cluster)))
-            .cloned()
-            .collect();
-        let Some(mark) = marks.get(options.number as usize - 1) else {
-            let _ = match marks.len() {
-                0 => writeln!(out, "Nothing promised was broken."),
-                count => writeln!(out, "There are {count} violations; --number goes from 1 to {count}."),
-            };
-            print(&out)?;
-            return Ok(ExitCode::SUCCESS);
-        };
-        list(&mut out, &session, &marks, options.number as usize - 1);
-        of_run::look(&session, of_run::stretch_of(mark, session.end()), Some(&mark.violation))
+    let explanation = match options.from_ms {
+        Some(from_ms) => Explanation::of_time(&session, cluster, from_ms, options.to_ms),
+        None => Explanation::of_violation(&session, cluster, options.number as usize - 1),
     };
-    tell(&mut out, &told);
-    if let Some(path) = &options.out {
+    if let Some((path, told)) = options.out.as_ref().zip(explanation.told.as_ref()) {
         let title = if told.sentence.is_empty() { "What happened" } else { &told.sentence };
-        let drawing = svg::file(&told.diagram, &title.replace("**", ""));
-        fs::write(path, drawing).map_err(|error| Unusable::Unwritable { path: path.clone(), error })?;
+        output::write(path, svg::file(&told.diagram, &title.replace("**", "")))?;
     }
-    print(&out)?;
+    match options.json {
+        true => output::print_json(&explanation.as_json())?,
+        false => output::print_beside(options.out.as_deref(), &explanation.text())?,
+    }
     Ok(ExitCode::SUCCESS)
+}
+
+/// The violations of a run that is over, and a close look at one of them or at a stretch of time.
+pub struct Explanation<'a> {
+    session: &'a Session,
+    marks: Vec<Rc<Mark>>,
+    /// The place in `marks` of the violation that is told.
+    explained: Option<usize>,
+    /// The close look; none if the violation that was asked for does not exist.
+    pub told: Option<Told>,
+}
+
+impl<'a> Explanation<'a> {
+    fn untold(session: &'a Session, cluster: Option<usize>) -> Self {
+        let marks = session.state().marks().iter();
+        let marks = marks.filter(|mark| cluster.is_none_or(|cluster| cluster == usize::from(mark.cluster)));
+        Explanation { session, marks: marks.cloned().collect(), explained: None, told: None }
+    }
+
+    /// Looks at a violation, counted from 0.
+    pub fn of_violation(session: &'a Session, cluster: Option<usize>, place: usize) -> Self {
+        let untold = Self::untold(session, cluster);
+        let Some(mark) = untold.marks.get(place) else { return untold };
+        let told = of_run::look(session, of_run::stretch_of(mark, session.end()), Some(&mark.violation));
+        Explanation { explained: Some(place), told: Some(told), ..untold }
+    }
+
+    /// Looks at a stretch of time, which is 100 ms long if it has no end.
+    pub fn of_time(session: &'a Session, cluster: Option<usize>, from_ms: u64, to_ms: Option<u64>) -> Self {
+        let time = |ms: u64| SimTime::from_ms(ms.min(super::DURATION_MS_MAX));
+        let to = time(to_ms.unwrap_or(from_ms.saturating_add(100))).min(session.end());
+        let stretch = Stretch {
+            cluster: cluster.unwrap_or(0),
+            from: time(from_ms).min(to),
+            to,
+            wanted: Wanted::Everything,
+        };
+        Explanation { told: Some(of_run::look(session, stretch, None)), ..Self::untold(session, cluster) }
+    }
+
+    pub fn violations(&self) -> usize {
+        self.marks.len()
+    }
+
+    fn text(&self) -> String {
+        let Some(told) = &self.told else {
+            return match self.violations() {
+                0 => "Nothing promised was broken.\n".to_string(),
+                count => format!("There are {count} violations; --number goes from 1 to {count}.\n"),
+            };
+        };
+        let mut out = String::new();
+        if let Some(explained) = self.explained {
+            list(&mut out, self.session, &self.marks, explained);
+        }
+        tell(&mut out, told);
+        out
+    }
+
+    pub fn as_json(&self) -> Value {
+        let violation = |(number, mark): (u64, &Rc<Mark>)| {
+            let run = &self.session.clusters()[usize::from(mark.cluster)];
+            json!({
+                "number": number, "at_ms": mark.at_ns as f64 / 1e6, "cluster": run.name(),
+                "kind": mark.violation.broken.name(), "key": run.blueprint().traffic.keys.name(mark.violation.key),
+            })
+        };
+        let explained = self.told.as_ref().map(|told| {
+            let steps = told.steps.iter().map(|(ns, text)| json!({"at_ms": *ns as f64 / 1e6, "text": text}));
+            json!({
+                "number": self.explained.map(|place| place + 1), "sentence": told.sentence.replace("**", ""),
+                "operations": told.operations, "operations_shown": told.operations_shown, "steps": Value::from_iter(steps),
+            })
+        });
+        json!({"violations": Value::from_iter((1..).zip(&self.marks).map(violation)), "explained": explained})
+    }
 }
 
 /// All that were found, with the one that is explained marked.

@@ -1,15 +1,16 @@
 //! `faultline interview` for files of format version 1.
 
 use super::input::Unusable;
-use super::print;
+use super::output::{print, print_json};
 use faultline::interview::guided::check::{Checked, check, check_runs, strong, walked};
 use faultline::interview::guided::scorecard::Scorecard;
 use faultline::report::outcome::outcome;
+use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::path::Path;
 
 /// Prints the scorecard of a strong candidate, once for each design that the question defends.
-pub fn show(file: &Path, text: &str) -> Result<bool, Unusable> {
+pub fn show(file: &Path, text: &str, json: bool) -> Result<bool, Unusable> {
     let (checked, problems) = check(text);
     for problem in &problems {
         eprintln!("{}: {problem}", file.display());
@@ -17,6 +18,7 @@ pub fn show(file: &Path, text: &str) -> Result<bool, Unusable> {
     let Some(Checked { question, .. }) = checked.filter(|_| problems.is_empty()) else {
         return Ok(false);
     };
+    let mut scorecards = Vec::new();
     for answers in strong(&question) {
         let link = answers
             .encode()
@@ -24,15 +26,28 @@ pub fn show(file: &Path, text: &str) -> Result<bool, Unusable> {
         match walked(&question, answers, &mut |scenario| {
             outcome(scenario, None).map_err(|error| error.to_string())
         }) {
+            Ok((walk, runs)) if json => {
+                scorecards.push(as_json(&Scorecard::of(&walk, &runs), &link.unwrap_or_default()))
+            }
             Ok((walk, runs)) => print(&Scorecard::of(&walk, &runs).markdown(&link.unwrap_or_default()))?,
             Err(error) => eprintln!("{}: {error}", file.display()),
         }
     }
+    if json {
+        print_json(&json!({"scorecards": scorecards}))?;
+    }
     Ok(true)
 }
 
-/// Checks a file: what can be seen in it, and if that is well, what its runs tell.
-pub fn check_file(file: &Path, text: &str) -> Result<bool, Unusable> {
+fn as_json(card: &Scorecard, address: &str) -> Value {
+    let requirements = card.requirements.iter().map(
+        |one| json!({"name": one.name, "asked": one.asked, "measured": one.measured, "is_met": one.is_met}),
+    );
+    json!({"requirements": Value::from_iter(requirements), "address": address, "markdown": card.markdown(address)})
+}
+
+/// Checks a file: what can be seen in it, and if that is well, what its runs tell. Also gives the number of runs.
+pub fn problems(file: &Path, text: &str) -> (Vec<String>, usize) {
     let (checked, mut problems) = check(text);
     let mut runs = BTreeMap::new();
     if let Some(checked) = checked.filter(|_| problems.is_empty()) {
@@ -45,11 +60,5 @@ pub fn check_file(file: &Path, text: &str) -> Result<bool, Unusable> {
                 .clone()
         });
     }
-    for problem in &problems {
-        print(&format!("{}: {problem}\n", file.display()))?;
-    }
-    if problems.is_empty() {
-        print(&format!("{}: good, {} runs\n", file.display(), runs.len()))?;
-    }
-    Ok(problems.is_empty())
+    (problems.iter().map(ToString::to_string).collect(), runs.len())
 }

@@ -28,11 +28,9 @@ pub enum Unusable {
     #[error("{unknown}")]
     NoSuchScenario { unknown: Box<UnknownName> },
     #[error("{unknown}; nor is there a file of this name")]
-    NoSuchScenarioOrFile { unknown: Box<UnknownName> },
+    NoSuchNameOrFile { unknown: Box<UnknownName> },
     #[error("{unknown}")]
     NoSuchLesson { unknown: Box<UnknownName> },
-    #[error("{unknown}; nor is there a file of this name")]
-    NoSuchChallenge { unknown: Box<UnknownName> },
     #[error("{name}: {problem}")]
     Incident { name: String, problem: String },
     #[error("{}: {mistake}", path.display())]
@@ -64,6 +62,8 @@ pub enum Unusable {
     NoPartFor { system: String, kind: &'static str },
     #[error("{0}")]
     Site(String),
+    #[error("cannot talk to the assistant: {problem}")]
+    Assistant { problem: String },
     #[error("--twist: {unknown}")]
     NoSuchTwist { unknown: Box<UnknownName> },
     #[error("--cluster: {unknown}")]
@@ -127,7 +127,7 @@ pub fn scenario(name_or_file: &str) -> Result<Scenario, Unusable> {
     let parsed = match presets::find(name_or_file) {
         Some(preset) => preset.scenario(),
         None if !exists(&path) => {
-            return Err(Unusable::NoSuchScenarioOrFile { unknown: unknown(name_or_file) });
+            return Err(Unusable::NoSuchNameOrFile { unknown: unknown(name_or_file) });
         }
         None => scenario::parse(&text(&path)?),
     };

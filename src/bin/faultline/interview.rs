@@ -1,7 +1,9 @@
 //! `faultline interview`: checks a question's file, shows a made-up candidate's verdict, or judges a design.
 
 use super::input::{self, Unusable};
-use super::{VIOLATED, guided_interview, print};
+use super::listing::ListOptions;
+use super::output::{Answers, print_json};
+use super::{VIOLATED, guided_interview, print, questions};
 use clap::Subcommand;
 use clap::builder::PossibleValuesParser;
 use faultline::challenge::attempt::design_in;
@@ -19,56 +21,76 @@ use faultline::interview::work::Results;
 use faultline::scenario::ScenarioError;
 use faultline::scenario::document::parse_tree;
 use faultline::scenario::error::UnknownName;
+use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 #[derive(Subcommand)]
 pub enum InterviewCommand {
+    /// Lists the questions that come with the program.
+    List(ListOptions),
     /// Plays data files as a strong, a middling and a careless candidate, and says what is wrong. Exit code 1 if something is.
     Check {
-        #[arg(required = true, value_name = "FILE")]
+        #[arg(required = true, value_name = "NAME|FILE")]
         files: Vec<PathBuf>,
+        /// Prints a JSON array in place of text.
+        #[arg(long)]
+        json: bool,
     },
     /// Prints the verdict of a made-up candidate as Markdown.
     Show {
-        #[arg(value_name = "FILE")]
+        #[arg(value_name = "NAME|FILE")]
         file: PathBuf,
         #[arg(long, default_value = "strong", value_parser = PossibleValuesParser::new(Candidate::ALL.map(|(name, _)| name)))]
         candidate: String,
+        /// Prints the data file itself, answers included; save it to change it.
+        #[arg(long)]
+        source: bool,
+        /// Prints one JSON object in place of text.
+        #[arg(long)]
+        json: bool,
     },
     /// Prints what the interviewer hears in questions, and answers.
     Ask {
-        #[arg(value_name = "FILE")]
+        #[arg(value_name = "NAME|FILE")]
         file: PathBuf,
         #[arg(required = true, value_name = "QUESTION")]
         questions: Vec<String>,
+        /// Prints a JSON array in place of text.
+        #[arg(long)]
+        json: bool,
     },
     /// Holds a design against all requirements. Exit code 1 unless it keeps them all.
     Try {
-        #[arg(value_name = "FILE")]
+        #[arg(value_name = "NAME|FILE")]
         file: PathBuf,
         /// A file with a design, or a scenario file with one.
         design: PathBuf,
         /// The requirements after this twist.
         #[arg(long, value_name = "NAME")]
         twist: Option<String>,
+        /// Prints one JSON object in place of text.
+        #[arg(long)]
+        json: bool,
     },
 }
 
 pub fn run(command: &InterviewCommand) -> Result<ExitCode, Unusable> {
     let is_good = match command {
-        InterviewCommand::Check { files } => {
-            files.iter().try_fold(true, |all, file| check(file).map(|is_good| all && is_good))?
+        InterviewCommand::List(options) => return options.print(&questions::entries(), "about", "about"),
+        InterviewCommand::Check { files, json } => check(files, Answers::new(*json))?,
+        InterviewCommand::Show { file, source: true, .. } => print(&questions::text(file)?).map(|()| true)?,
+        InterviewCommand::Show { file, candidate, json, .. } => show(file, candidate, *json)?,
+        InterviewCommand::Ask { file, questions, json } => ask(&read(file)?, questions, Answers::new(*json))?,
+        InterviewCommand::Try { file, design, twist, json } => {
+            attempt(&read(file)?, design, twist.as_deref(), *json)?
         }
-        InterviewCommand::Show { file, candidate } => show(file, candidate)?,
-        InterviewCommand::Ask { file, questions } => ask(&read(file)?, questions)?,
-        InterviewCommand::Try { file, design, twist } => attempt(&read(file)?, design, twist.as_deref())?,
     };
     Ok(if is_good { ExitCode::SUCCESS } else { ExitCode::from(VIOLATED) })
 }
 
 fn read(file: &Path) -> Result<Question, Unusable> {
-    let text = input::text(file)?;
+    let text = questions::text(file)?;
     let question = match is_guided(&text) {
         true => Err(ScenarioError::wrong(
             "version",
@@ -79,30 +101,33 @@ fn read(file: &Path) -> Result<Question, Unusable> {
     question.map_err(|error| Unusable::Scenario { path: file.to_path_buf(), error })
 }
 
-fn check(file: &Path) -> Result<bool, Unusable> {
-    let text = input::text(file)?;
-    if is_guided(&text) {
-        return guided_interview::check_file(file, &text);
+fn check(files: &[PathBuf], mut answers: Answers) -> Result<bool, Unusable> {
+    let mut is_good = true;
+    for file in files {
+        let text = questions::text(file)?;
+        let (problems, runs) =
+            if is_guided(&text) { guided_interview::problems(file, &text) } else { problems(&text) };
+        answers.add_checked(file, &problems, &format!("good, {runs} runs"), json!({"runs": runs}))?;
+        is_good &= problems.is_empty();
     }
+    answers.finish().map(|()| is_good)
+}
+
+/// The problems of a question, and the number of runs that it took to look for them.
+fn problems(text: &str) -> (Vec<String>, usize) {
     let mut results = Results::default();
-    let problems = match Question::read(&text).map(|question| (mistakes(&question, &text), question)) {
-        Ok((seen, question)) if seen.is_empty() => disproved(&question, &text, &mut results),
+    let problems = match Question::read(text).map(|question| (mistakes(&question, text), question)) {
+        Ok((seen, question)) if seen.is_empty() => disproved(&question, text, &mut results),
         Ok((seen, _)) => seen,
         Err(error) => vec![error],
     };
-    for problem in &problems {
-        print(&format!("{}: {problem}\n", file.display()))?;
-    }
-    if problems.is_empty() {
-        print(&format!("{}: good, {} runs\n", file.display(), results.runs()))?;
-    }
-    Ok(problems.is_empty())
+    (problems.iter().map(ToString::to_string).collect(), results.runs())
 }
 
-fn show(file: &Path, name: &str) -> Result<bool, Unusable> {
-    let text = input::text(file)?;
+fn show(file: &Path, name: &str, json: bool) -> Result<bool, Unusable> {
+    let text = questions::text(file)?;
     if is_guided(&text) {
-        return guided_interview::show(file, &text);
+        return guided_interview::show(file, &text, json);
     }
     let Ok(question) = Question::parse(&text).inspect_err(|error| eprintln!("{}: {error}", file.display()))
     else {
@@ -113,26 +138,28 @@ fn show(file: &Path, name: &str) -> Result<bool, Unusable> {
     let mut results = Results::default();
     let sitting = candidate.sit(&question, 0, &mut results);
     let verdict = results.settle(|results| Verdict::of(&question, &sitting, results));
+    if json {
+        let answer = json!({"candidate": name, "verdict": verdict, "sitting": sitting, "address": sitting.address().ok()});
+        return print_json(&answer).map(|()| true);
+    }
     print(&markdown(&question, &sitting, &verdict, "")).map(|()| true)
 }
 
-fn ask(question: &Question, questions: &[String]) -> Result<bool, Unusable> {
+fn ask(question: &Question, questions: &[String], mut answers: Answers) -> Result<bool, Unusable> {
     let (hearing, brief) = (Hearing::new(question), Brief::new(question, None));
     for typed in questions {
         let exchange = Exchange {
             typed: typed.clone(),
             topics: hearing.hear(typed).iter().map(|topic| topic.name.clone()).collect(),
         };
-        print(&format!(
-            "{typed}\n  [{}] {}\n",
-            exchange.topics.join(", "),
-            exchange.answer(&hearing, &brief)
-        ))?;
+        let answer = exchange.answer(&hearing, &brief);
+        let text = format!("{typed}\n  [{}] {answer}\n", exchange.topics.join(", "));
+        answers.add(&text, json!({"question": typed, "topics": exchange.topics, "answer": answer}))?;
     }
-    Ok(true)
+    answers.finish().map(|()| true)
 }
 
-fn attempt(question: &Question, design: &Path, twist: Option<&str>) -> Result<bool, Unusable> {
+fn attempt(question: &Question, design: &Path, twist: Option<&str>, json: bool) -> Result<bool, Unusable> {
     let unusable = |error| Unusable::Scenario { path: design.to_path_buf(), error };
     let text = input::text(design)?;
     let drawing = parse_tree(&text)
@@ -151,10 +178,17 @@ fn attempt(question: &Question, design: &Path, twist: Option<&str>) -> Result<bo
     let brief = Brief::new(question, twist.map(named).transpose()?);
     brief.scenario(&drawing).map_err(unusable)?;
     let exam = Results::default().settle(|results| Exam::of(&brief, &drawing, results));
+    let points: Vec<_> = exam.all().iter().map(|one| &one.point).collect();
+    if json {
+        print_json(
+            &json!({"grade": exam.grade(), "refused": exam.0.as_ref().err(), "requirements": points}),
+        )?;
+        return Ok(exam.grade() == Grade::Right);
+    }
     if let Err(why) = &exam.0 {
         print(&format!("{why}\n"))?;
     }
-    for point in exam.all().iter().map(|one| &one.point) {
+    for point in points {
         print(&format!("{:<12}{}\n{:<12}{}\n", point.grade.word(), point.title, "", point.said))?;
     }
     Ok(exam.grade() == Grade::Right)

@@ -33,6 +33,9 @@ impl Journal {
         let mut journal =
             Journal { file: None, known: BTreeMap::new(), quest: 0, bar: ProgressBar::hidden() };
         if let Some(path) = path {
+            if path != Path::new("/dev/null") {
+                super::output::check_regular(path)?;
+            }
             journal.read(path).map_err(|error| Unusable::Unwritable { path: path.to_path_buf(), error })?;
         }
         Ok(journal)

@@ -1,23 +1,32 @@
 //! `faultline ledger`: what became of the writes that both sides of a cut had accepted.
 
 use super::input::{self, Unusable};
-use super::{LedgerOptions, VIOLATED, print};
+use super::{LedgerOptions, VIOLATED, output};
 use faultline::check::split::Fate;
-use faultline::report::cut_ledger::{self, CutLedger, healed_cuts};
+use faultline::report::csv::line;
+use faultline::report::cut_ledger::{self, COLUMNS, CutLedger, healed_cuts};
+use serde_json::{Value, json};
 use std::fmt::Write;
-use std::fs;
 use std::process::ExitCode;
 
 pub fn ledger(options: &LedgerOptions) -> Result<ExitCode, Unusable> {
+    output::check(options.csv.as_deref(), options.json)?;
     let (session, cluster) = input::finished_run(&options.run)?;
     let cuts = healed_cuts(&session);
+    let answer = |text: &str, clusters: &[Value]| match options.json {
+        true => {
+            output::print_json(&json!({"cut": options.cut, "cuts_healed": cuts.len(), "clusters": clusters}))
+        }
+        false => output::print_beside(options.csv.as_deref(), text),
+    };
     let Some(cut) = cuts.get(options.cut as usize - 1) else {
         let count = cuts.len();
-        print(&format!("{count} cuts of the network were healed in this run; --cut goes from 1.\n"))?;
+        answer(&format!("{count} cuts of the network were healed in this run; --cut goes from 1.\n"), &[])?;
         return Ok(ExitCode::from(VIOLATED));
     };
-    let mut out = String::new();
-    let mut csv = String::new();
+    let (mut out, mut clusters) = (String::new(), Vec::new());
+    // The cluster comes last, so that the other columns stand where they do in the page's table.
+    let mut csv = COLUMNS.join(",") + ",cluster\n";
     for number in 0..session.clusters().len() {
         if cluster.is_some_and(|cluster| cluster != number) {
             continue;
@@ -25,13 +34,30 @@ pub fn ledger(options: &LedgerOptions) -> Result<ExitCode, Unusable> {
         let Some(ledger) = cut_ledger::of(&session, cut.number, number) else { continue };
         let name = session.clusters()[number].name();
         table(&mut out, name, &ledger);
-        csv.push_str(&ledger.csv());
+        clusters.push(as_json(name, &ledger));
+        csv.extend(ledger.lines.iter().map(|cells| line(&[&cells[..], &[name.to_string()]].concat())));
     }
     if let Some(path) = &options.csv {
-        fs::write(path, csv).map_err(|error| Unusable::Unwritable { path: path.clone(), error })?;
+        output::write(path, csv)?;
     }
-    print(&out)?;
-    Ok(ExitCode::SUCCESS)
+    answer(&out, &clusters).map(|()| ExitCode::SUCCESS)
+}
+
+fn as_json(cluster: &str, ledger: &CutLedger) -> Value {
+    let names = Fate::ALL.map(|fate| match fate {
+        Fate::Kept => "kept",
+        Fate::Overwritten => "overwritten",
+        Fate::Displaced => "displaced",
+        Fate::Conflicted => "conflicted",
+        Fate::Lost => "lost",
+    });
+    let sides = ledger.table().into_iter().map(
+        |(side, counts)| json!({"side": side, "fates": Value::from_iter(names.into_iter().zip(counts))}),
+    );
+    json!({
+        "name": cluster, "fault": ledger.fault, "accepted": ledger.writes.len(), "left_out": ledger.left_out,
+        "sides": Value::from_iter(sides),
+    })
 }
 
 fn table(out: &mut String, cluster: &str, ledger: &CutLedger) {

@@ -18,13 +18,14 @@ use std::process::ExitCode;
 #[derive(Subcommand)]
 pub enum LessonCommand {
     /// Lists the lessons that come with the program.
-    List {
-        /// Prints them as JSON.
+    List(super::listing::ListOptions),
+    /// Prints a lesson that comes with the program; save it to change it.
+    Show {
+        name: String,
+        /// Prints one JSON object with its name and its text.
         #[arg(long)]
         json: bool,
     },
-    /// Prints a lesson that comes with the program; save it to change it.
-    Show { name: String },
     /// Says what is wrong with lessons, with line and remedy.
     Check(CheckOptions),
 }
@@ -55,8 +56,11 @@ pub struct CheckOptions {
 
 pub fn carry_out(command: &LessonCommand) -> Result<ExitCode, Unusable> {
     match command {
-        LessonCommand::List { json } => print(&list(*json))?,
-        LessonCommand::Show { name } => print(bundled(name)?.text)?,
+        LessonCommand::List(options) => return options.print(&entries(), "title", "about"),
+        LessonCommand::Show { name, json: false } => print(bundled(name)?.text)?,
+        LessonCommand::Show { name, json: true } => {
+            output::print_json(&json!({"name": name, "text": bundled(name)?.text}))?
+        }
         LessonCommand::Check(options) => return check(options),
     }
     Ok(ExitCode::SUCCESS)
@@ -70,16 +74,12 @@ pub fn bundled(name: &str) -> Result<Bundled, Unusable> {
     })
 }
 
-fn list(as_json: bool) -> String {
-    let lessons = LESSONS
-        .iter()
-        .map(|bundled| (bundled.name, bundled.lesson().expect("every bundled lesson can be read")));
-    if as_json {
-        let entries = lessons.map(|(name, lesson)| json!({ "name": name, "title": lesson.title, "about": lesson.about, "minutes": lesson.minutes }));
-        return output::json_text(&entries.collect::<Value>());
-    }
-    let width = LESSONS.iter().map(|lesson| lesson.name.len()).max().unwrap_or(0);
-    lessons.map(|(name, lesson)| format!("{name:width$}  {}\n", lesson.title)).collect()
+fn entries() -> Vec<Value> {
+    let entry = |bundled: &Bundled| {
+        let lesson = bundled.lesson().expect("every bundled lesson can be read");
+        json!({"name": bundled.name, "title": lesson.title, "about": lesson.about, "minutes": lesson.minutes})
+    };
+    LESSONS.iter().map(entry).collect()
 }
 
 fn check(options: &CheckOptions) -> Result<ExitCode, Unusable> {

@@ -1,6 +1,8 @@
 //! `faultline on-call`: incidents with hidden faults, shown as text, and checked over many seeds.
 
 use super::input::{self, Unusable};
+use super::listing::ListOptions;
+use super::output::{Answers, json_text};
 use super::{UNUSABLE, VIOLATED, print};
 use clap::Subcommand;
 use faultline::on_call::bundled::{self, INCIDENTS};
@@ -10,8 +12,9 @@ use faultline::on_call::file::Incident;
 use faultline::on_call::harm::Damage;
 use faultline::on_call::night::{Night, NightError};
 use faultline::on_call::proof::flaws;
-use faultline::on_call::signal::{Dashboard, wall_clock};
+use faultline::on_call::signal::{Dashboard, READING_MS, wall_clock};
 use faultline::scenario::error::UnknownName;
+use serde_json::{Value, json};
 use std::fmt::Write;
 use std::path::Path;
 use std::process::ExitCode;
@@ -21,7 +24,7 @@ const BARS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█']
 #[derive(Subcommand)]
 pub enum OnCallCommand {
     /// Lists the incidents that come with the program.
-    List,
+    List(ListOptions),
     /// Draws one night of an incident, and prints what users see.
     Show {
         #[arg(value_name = "NAME|FILE")]
@@ -35,6 +38,12 @@ pub enum OnCallCommand {
         /// Also prints what happened, which mends hold, and the difficulty
         #[arg(long)]
         answer: bool,
+        /// Prints the data file itself, answers included; save it to change it.
+        #[arg(long)]
+        source: bool,
+        /// Prints one JSON object in place of text.
+        #[arg(long)]
+        json: bool,
     },
     /// Checks that nights of incidents can be solved and mended. Exit 1 if one cannot, 2 if a file is unusable.
     Check {
@@ -43,14 +52,20 @@ pub enum OnCallCommand {
         /// Nights to draw of each, from seed 1 on
         #[arg(long, default_value_t = 6, value_parser = clap::value_parser!(u32).range(1..=1000))]
         seeds: u32,
+        /// Prints a JSON array in place of text.
+        #[arg(long)]
+        json: bool,
     },
 }
 
 pub fn run(command: &OnCallCommand) -> Result<ExitCode, Unusable> {
     let text = match command {
-        OnCallCommand::List => list(),
-        OnCallCommand::Show { name, seed, look, answer } => show(name, *seed, look, *answer)?,
-        OnCallCommand::Check { names, seeds } => return check(names, *seeds),
+        OnCallCommand::List(options) => return options.print(&entries(), "about", "about"),
+        OnCallCommand::Show { name, source: true, .. } => source(name)?,
+        OnCallCommand::Show { name, seed, look, answer, json, .. } => {
+            show(name, *seed, look, *answer, *json)?
+        }
+        OnCallCommand::Check { names, seeds, json } => return check(names, *seeds, Answers::new(*json)),
     };
     print(&text).map(|()| ExitCode::SUCCESS)
 }
@@ -59,52 +74,71 @@ fn unusable(name: &str, problem: impl ToString) -> Unusable {
     Unusable::Incident { name: name.to_string(), problem: problem.to_string() }
 }
 
-/// An incident by name, or else from a file.
-fn incident(name: &str) -> Result<Incident, Unusable> {
-    let text = match bundled::find(name) {
-        Some(text) => text.to_string(),
-        None if Path::new(name).exists() => input::text(Path::new(name))?,
+/// The text of an incident by name, or else from a file.
+fn source(name: &str) -> Result<String, Unusable> {
+    match bundled::find(name) {
+        Some(text) => Ok(text.to_string()),
+        None if input::exists(Path::new(name)) => input::text(Path::new(name)),
         None => {
             let names = INCIDENTS.iter().map(|(name, _)| name.to_string()).collect();
-            return Err(unusable(
-                name,
-                format!("no such file, and {}", UnknownName::new("incident", name, names)),
-            ));
+            Err(unusable(name, format!("no such file, and {}", UnknownName::new("incident", name, names))))
         }
-    };
-    Incident::parse(&text).map_err(|error| unusable(name, error))
+    }
 }
 
-fn list() -> String {
-    let width = INCIDENTS.iter().map(|(name, _)| name.len()).max().unwrap_or(0);
-    let line = |(name, text): &(&str, &str)| {
-        format!(
-            "{name:width$}  {}\n",
-            Incident::parse(text).expect("every bundled incident can be read").about
-        )
-    };
-    INCIDENTS.iter().map(line).collect()
+fn incident(name: &str) -> Result<Incident, Unusable> {
+    Incident::parse(&source(name)?).map_err(|error| unusable(name, error))
 }
 
-fn show(name: &str, seed: u32, looks: &[String], answers: bool) -> Result<String, Unusable> {
+fn entries() -> Vec<Value> {
+    let entry = |(name, text): &(&str, &str)| {
+        let incident = Incident::parse(text).expect("every bundled incident can be read");
+        json!({"name": name, "title": incident.title, "about": incident.about})
+    };
+    INCIDENTS.iter().map(entry).collect()
+}
+
+fn show(name: &str, seed: u32, looks: &[String], answers: bool, json: bool) -> Result<String, Unusable> {
     let night = Night::draw(&incident(name)?, seed).map_err(|error| unusable(name, error))?;
     let Case { title, brief, monitoring, .. } = &night.case;
-    let mut text =
-        format!("{title}, night {seed}\n\n{brief}\n{}", drawn("What users see", &monitoring.users));
     let offered = || monitoring.looks().map(|look| monitoring.shown(look));
     let names: Vec<String> = offered().map(|(name, _)| name.to_ascii_lowercase()).collect();
+    let mut dashboards = vec![("What users see", &monitoring.users)];
     for look in looks {
         let found = offered().find(|(name, _)| name.eq_ignore_ascii_case(look));
-        let (title, dashboard) =
-            found.ok_or_else(|| unusable(name, UnknownName::new("machine", look, names.clone())))?;
-        text += &drawn(title, dashboard);
+        dashboards
+            .push(found.ok_or_else(|| unusable(name, UnknownName::new("machine", look, names.clone())))?);
     }
-    if answers {
-        text += &answer(&night.case, &Difficulty::measure(&night).map_err(|error| unusable(name, error))?);
-    } else {
-        let _ = writeln!(text, "\nGo on with --answer, or with --look and one of: {}", names.join(", "));
+    let difficulty =
+        answers.then(|| Difficulty::measure(&night)).transpose().map_err(|error| unusable(name, error))?;
+    if json {
+        let dashboards = dashboards
+            .iter()
+            .map(|(title, shown)| json!({"title": title, "signals": shown.signals, "notes": shown.notes}));
+        return Ok(json_text(&json!({
+            "title": title, "seed": seed, "brief": brief, "looks": names, "reading_ms": READING_MS,
+            "dashboards": Value::from_iter(dashboards),
+            "answer": difficulty.map(|difficulty| answer_as_json(&night.case, &difficulty)),
+        })));
     }
+    let mut text = format!("{title}, night {seed}\n\n{brief}\n");
+    text.extend(dashboards.iter().map(|(title, dashboard)| drawn(title, dashboard)));
+    text += &match difficulty {
+        Some(difficulty) => answer(&night.case, &difficulty),
+        None => format!("\nGo on with --answer, or with --look and one of: {}\n", names.join(", ")),
+    };
     Ok(text)
+}
+
+fn answer_as_json(case: &Case, difficulty: &Difficulty) -> Value {
+    let mends = case
+        .mends
+        .iter()
+        .map(|mend| json!({"label": mend.label, "holds": mend.holds, "damage": mend.damage}));
+    json!({
+        "causes": causes(case), "damage": Damage::of(&case.monitoring), "account": case.account, "promise": case.promise,
+        "mends": Value::from_iter(mends), "difficulty": difficulty.grade(), "idea": case.idea, "address": case.address,
+    })
 }
 
 /// A line of bars for each signal; a dot where there was no reading.
@@ -147,7 +181,7 @@ fn causes(case: &Case) -> String {
     case.hidden.iter().map(|hidden| hidden.cause().label()).collect::<Vec<_>>().join("; ")
 }
 
-fn check(names: &[String], seeds: u32) -> Result<ExitCode, Unusable> {
+fn check(names: &[String], seeds: u32, mut answers: Answers) -> Result<ExitCode, Unusable> {
     let mut worst = 0;
     for name in names {
         match incident(name) {
@@ -155,17 +189,19 @@ fn check(names: &[String], seeds: u32) -> Result<ExitCode, Unusable> {
                 for seed in 1..=seeds {
                     let (is_good, said) =
                         checked(&incident, seed).unwrap_or_else(|error| (false, error.to_string()));
-                    print(&format!("{name}, seed {seed}: {said}\n"))?;
+                    let entry = json!({"name": name, "seed": seed, "is_good": is_good, "said": said});
+                    answers.add(&format!("{name}, seed {seed}: {said}\n"), entry)?;
                     worst = worst.max(if is_good { 0 } else { VIOLATED });
                 }
             }
             Err(error) => {
-                print(&format!("{error}\n"))?;
+                let entry = json!({"name": name, "seed": null, "is_good": false, "said": error.to_string()});
+                answers.add(&format!("{error}\n"), entry)?;
                 worst = UNUSABLE;
             }
         }
     }
-    Ok(ExitCode::from(worst))
+    answers.finish().map(|()| ExitCode::from(worst))
 }
 
 /// Whether a night is good, and a line about it.

@@ -2,6 +2,7 @@
 
 use super::input::Unusable;
 use serde::Serialize;
+use serde_json::Value;
 use std::fs::File;
 use std::io::{self, BufWriter, ErrorKind, Write};
 use std::path::Path;
@@ -111,5 +112,52 @@ impl<'a> Sink<'a> {
             Err(error) if error.kind() != ErrorKind::BrokenPipe => Err(Unusable::Output { error }),
             _ => Ok(()),
         }
+    }
+}
+
+/// Makes a folder for several files, unless it is there.
+pub fn make_folder(path: &Path) -> Result<(), Unusable> {
+    if is_standard(path) || (path.exists() && !path.is_dir()) {
+        return Err(refused(path, "several files are written; name a folder"));
+    }
+    std::fs::create_dir_all(path).map_err(|error| Unusable::Unwritable { path: path.to_path_buf(), error })
+}
+
+/// The answer of a command that works through several things: text as it comes, or one JSON array at the end.
+pub struct Answers(Option<Vec<Value>>);
+
+impl Answers {
+    pub fn new(json: bool) -> Answers {
+        Answers(json.then(Vec::new))
+    }
+
+    /// Adds one entry, in both of its forms.
+    pub fn add(&mut self, text: &str, entry: Value) -> Result<(), Unusable> {
+        let Some(entries) = &mut self.0 else { return print(text) };
+        entries.push(entry);
+        Ok(())
+    }
+
+    /// Adds a file that was checked. The text `good` is said of one without problems; `entry` has further fields.
+    pub fn add_checked(
+        &mut self,
+        file: &Path,
+        problems: &[String],
+        good: &str,
+        mut entry: Value,
+    ) -> Result<(), Unusable> {
+        let file = file.display().to_string();
+        let text = match problems {
+            [] => format!("{file}: {good}\n"),
+            _ => problems.iter().map(|problem| format!("{file}: {problem}\n")).collect(),
+        };
+        entry["file"] = file.into();
+        entry["is_good"] = problems.is_empty().into();
+        entry["problems"] = problems.into();
+        self.add(&text, entry)
+    }
+
+    pub fn finish(self) -> Result<(), Unusable> {
+        self.0.map_or(Ok(()), |entries| print_json(&entries))
     }
 }

@@ -2,7 +2,7 @@
 
 use super::input::{self, Unusable};
 use super::sweep::{jobs, progress};
-use super::{RightSizeOptions, VIOLATED, print};
+use super::{RightSizeOptions, VIOLATED, output};
 use faultline::measure::load::Spare;
 use faultline::report::run_report::hash_digits;
 use faultline::scenario::Scenario;
@@ -16,11 +16,11 @@ use faultline::sweep::target::Target;
 use faultline::workload::recorded::Recording;
 use serde_json::{Map, Value, json};
 use std::fmt::Write;
-use std::fs;
 use std::process::ExitCode;
 use std::rc::Rc;
 
 pub fn right_size(options: &RightSizeOptions) -> Result<ExitCode, Unusable> {
+    output::check_out(options.out.as_deref(), options.json)?;
     let scenario = input::scenario(&options.scenario)?;
     let target = Target {
         read_ms_p99_max: options.read_p99_ms,
@@ -53,14 +53,13 @@ pub fn right_size(options: &RightSizeOptions) -> Result<ExitCode, Unusable> {
     }
     run(&mut search, recording.as_deref(), options.jobs.unwrap_or_else(jobs), options.runs);
     if options.json {
-        print(&format!("{:#}\n", as_json(&scenario, &search, seed)))?;
+        output::print_json(&as_json(&scenario, &search, seed))?;
     } else {
-        print(&as_text(&scenario, &search))?;
+        output::print_beside(options.out.as_deref(), &as_text(&scenario, &search))?;
     }
     let Some(best) = search.best() else { return Ok(ExitCode::from(VIOLATED)) };
     if let Some(path) = &options.out {
-        let text = serde_json::to_string_pretty(&search.points[best].scenario).expect("a scenario is JSON");
-        fs::write(path, text + "\n").map_err(|error| Unusable::Unwritable { path: path.clone(), error })?;
+        output::write(path, output::json_text(&search.points[best].scenario))?;
     }
     Ok(ExitCode::SUCCESS)
 }

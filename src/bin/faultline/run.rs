@@ -1,6 +1,7 @@
 //! `faultline run`: opens a session, runs it to its end, and writes what came of it.
 
 use super::input::{self, Unusable};
+use super::output::{self, Sink};
 use super::{DURATION_MS_MAX, RunOptions, VIOLATED, print};
 use faultline::engine::SimTime;
 use faultline::report::run_report::{RecordingReport, RunReport, hash_digits};
@@ -10,9 +11,7 @@ use faultline::session::Session;
 use faultline::session::link::ShareLink;
 use faultline::workload::recorded::Recording;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
-use std::fs::{self, File};
-use std::io::{BufWriter, Write};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::ExitCode;
 
 /// How often the progress bar moves, per run.
@@ -22,9 +21,10 @@ const TIMED_FOR_S: f64 = 1.0;
 const LONG_S: f64 = 10.0;
 
 pub fn run(options: &RunOptions) -> Result<ExitCode, Unusable> {
+    output::check(options.history.as_deref(), options.json)?;
     let ShareLink { mut scenario, seed, commands, trace_hash, at } = input::run(&options.scenario)?;
     for system in &options.defaults_of {
-        scenario = super::systems::with_defaults(scenario, system)?;
+        scenario = super::systems::with_defaults(scenario, system, |note| eprintln!("{note}"))?;
     }
     if let Some(prices) = &options.prices {
         scenario.prices.clone_from(prices);
@@ -59,14 +59,14 @@ pub fn run(options: &RunOptions) -> Result<ExitCode, Unusable> {
             );
         }
     }
-    tell_cores(&session);
+    notes_on_cores(&session).iter().for_each(|note| eprintln!("{note}"));
     session.without_checkpoints();
     // Opened before the run: nobody wants to wait for a run that then cannot be written.
-    let history = options.history.as_deref().map(create).transpose()?;
+    let history = options.history.as_deref().map(Sink::open).transpose()?;
     if history.is_some() {
         session.keep_history();
     }
-    let directory = options.report.as_deref().map(directory).transpose()?;
+    options.report.as_deref().map_or(Ok(()), output::make_folder)?;
 
     let wall_ms = run_to_end(&mut session, shared);
     let workload = recording.as_ref().zip(options.traffic.workload.as_ref()).map(|(recording, path)| {
@@ -78,16 +78,16 @@ pub fn run(options: &RunOptions) -> Result<ExitCode, Unusable> {
         )
     });
     let report = RunReport::of(&session, Some(wall_ms), workload);
-    if let Some((file, path)) = history {
+    if let Some((file, path)) = history.zip(options.history.as_deref()) {
         write_history(&session, file, path, &report)?;
     }
-    if let Some(directory) = directory {
+    if let Some(directory) = &options.report {
         write_report(&session, directory, &report)?;
     }
     if options.json {
         print(&format!("{}\n", report.to_json()))?;
     } else {
-        print(&table::text(&report))?;
+        output::print_beside(options.history.as_deref(), &table::text(&report))?;
     }
     let mut violated = report.checks.iter().filter(|check| !check.kept).peekable();
     if violated.peek().is_none() {
@@ -98,17 +98,19 @@ pub fn run(options: &RunOptions) -> Result<ExitCode, Unusable> {
 }
 
 /// A machine's type is only its price. Whoever names a larger one and leaves its cores as they were pays for nothing.
-fn tell_cores(session: &Session) {
+pub fn notes_on_cores(session: &Session) -> Vec<String> {
     let usual = MachineSection::default().cores;
     let blueprints = session.clusters().iter().map(|run| run.blueprint());
     let machines = blueprints
         .flat_map(|blueprint| blueprint.directory.seats.iter().filter_map(|seat| blueprint.machine(*seat)));
     let idle = machines.filter(|machine| machine.cores == usual && machine.machine_type.ends_with("xlarge"));
-    for name in idle.map(|machine| &machine.machine_type).collect::<std::collections::BTreeSet<_>>() {
-        eprintln!(
+    let names: std::collections::BTreeSet<_> = idle.map(|machine| &machine.machine_type).collect();
+    let note = |name| {
+        format!(
             "{name} is simulated with {usual} cores: `machine_type` sets the price, and `cores` beside it the speed"
-        );
-    }
+        )
+    };
+    names.into_iter().map(note).collect()
 }
 
 /// How much of a file was taken, what of it was not, and what the run is too short for.
@@ -178,36 +180,18 @@ fn run_to_end(session: &mut Session, shared: Option<(SimTime, u64)>) -> f64 {
     began.elapsed().as_secs_f64() * 1_000.0
 }
 
-fn create(path: &Path) -> Result<(File, &Path), Unusable> {
-    match File::create(path) {
-        Ok(file) => Ok((file, path)),
-        Err(error) => Err(Unusable::Unwritable { path: path.to_path_buf(), error }),
-    }
-}
-
-fn directory(path: &Path) -> Result<&Path, Unusable> {
-    match fs::create_dir_all(path) {
-        Ok(()) => Ok(path),
-        Err(error) => Err(Unusable::Unwritable { path: path.to_path_buf(), error }),
-    }
-}
-
-fn write_history(session: &Session, file: File, path: &Path, report: &RunReport) -> Result<(), Unusable> {
-    let mut out = BufWriter::new(file);
-    let written = history_file::write(session, &mut out).and_then(|count| out.flush().map(|()| count));
-    let count = written.map_err(|error| Unusable::Unwritable { path: path.to_path_buf(), error })?;
+fn write_history(session: &Session, file: Sink, path: &Path, report: &RunReport) -> Result<(), Unusable> {
+    let mut count = None;
+    file.fill(|out| history_file::write(session, out).map(|written| count = Some(written)))?;
     let invoked: u64 = report.clusters.iter().map(|cluster| cluster.operations.invoked).sum();
-    if count < invoked {
+    if let Some(count) = count.filter(|count| *count < invoked) {
         eprintln!("{}: holds {count} of {invoked} operations; a history keeps no more", path.display());
     }
     Ok(())
 }
 
 fn write_report(session: &Session, directory: &Path, report: &RunReport) -> Result<(), Unusable> {
-    let write = |name: &str, text: String| {
-        let path: PathBuf = directory.join(name);
-        fs::write(&path, text).map_err(|error| Unusable::Unwritable { path, error })
-    };
+    let write = |name: &str, text: String| output::write(&directory.join(name), text);
     write("index.html", page::page(session, report))?;
     for name in files::names(session) {
         write(&name, files::text(session, report, &name).unwrap_or_default())?;

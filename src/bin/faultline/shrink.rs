@@ -2,13 +2,18 @@
 
 use super::input::{self, Unusable};
 use super::sweep::progress;
-use super::{ShrinkOptions, VIOLATED, print};
+use super::{ShrinkOptions, VIOLATED, output};
 use faultline::search::shrink::{Shrink, Size, link_to};
+use serde_json::{Value, json};
 use std::fmt::Write;
-use std::fs;
 use std::process::ExitCode;
 
 pub fn shrink(options: &ShrinkOptions) -> Result<ExitCode, Unusable> {
+    output::check_out(options.out.as_deref(), options.json)?;
+    let answer = |text: &str, object: Value| match options.json {
+        true => output::print_json(&object),
+        false => output::print_beside(options.out.as_deref(), text),
+    };
     let (session, cluster) = input::finished_run(&options.run)?;
     let marks = session.state().marks().iter();
     let mut marks = marks.filter(|mark| cluster.is_none_or(|cluster| cluster == usize::from(mark.cluster)));
@@ -18,10 +23,11 @@ pub fn shrink(options: &ShrinkOptions) -> Result<ExitCode, Unusable> {
         Shrink::new(session.scenario(), session.seed(), session.commands(), wanted, options.runs as u32)
     });
     let (Some(mut search), Some((_, broken))) = (search, wanted) else {
-        print(&format!(
+        let text = format!(
             "There is no violation {} in this run; `faultline explain` lists them.\n",
             options.number
-        ))?;
+        );
+        answer(&text, json!({"violation": null}))?;
         return Ok(ExitCode::from(VIOLATED));
     };
     let bar = progress(&(0..options.runs));
@@ -36,16 +42,22 @@ pub fn shrink(options: &ShrinkOptions) -> Result<ExitCode, Unusable> {
     let _ = writeln!(out, "{}, after {} runs", broken.name(), search.runs());
     table(&mut out, before, after);
     if let Some(path) = &options.out {
-        let text = serde_json::to_string_pretty(&best).expect("a scenario is JSON") + "\n";
-        fs::write(path, text).map_err(|error| Unusable::Unwritable { path: path.clone(), error })?;
+        output::write(path, output::json_text(&best))?;
         let _ = writeln!(out, "\nfaultline explain {}", path.display());
     }
-    let link = link_to(best);
+    let link = link_to(best.clone());
     if !link.is_empty() {
         let _ = writeln!(out, "\nIn the page: #{link}");
     }
-    print(&out)?;
-    Ok(ExitCode::SUCCESS)
+    let object = json!({
+        "violation": broken.name(), "runs": search.runs(), "before": as_json(before), "after": as_json(after),
+        "scenario": best, "address": (!link.is_empty()).then(|| format!("#{link}")),
+    });
+    answer(&out, object).map(|()| ExitCode::SUCCESS)
+}
+
+fn as_json(Size { faults, duration_ms, clients, keys, nodes }: Size) -> Value {
+    json!({"faults": faults, "duration_ms": duration_ms, "clients": clients, "keys": keys, "nodes": nodes})
 }
 
 fn table(out: &mut String, before: Size, after: Size) {

@@ -5,7 +5,7 @@
 //! it refuses, whatever the file holds.
 
 use super::input::{self, Unusable};
-use super::{SweepOptions, print};
+use super::{SweepOptions, output, print};
 use faultline::session::behaviour::{BEHAVIOUR, FIRST_BEHAVIOUR};
 use faultline::sweep::limits::WAITING_PER_JOB_MAX;
 use faultline::sweep::plan::{Plan, Slice};
@@ -21,6 +21,11 @@ use std::process::ExitCode;
 use std::thread;
 
 pub fn sweep(options: &SweepOptions) -> Result<ExitCode, Unusable> {
+    let out = options.out.as_ref().filter(|path| !output::is_standard(path));
+    if let Some(path) = out {
+        output::check_regular(path)?;
+        output::check(Some(path), false)?;
+    }
     let scenario = input::scenario(&options.scenario)?;
     let plan = Plan::new(&scenario, &options.vary, options.seeds)
         .map_err(|error| Unusable::Plan { error: Box::new(error) })?;
@@ -37,10 +42,14 @@ pub fn sweep(options: &SweepOptions) -> Result<ExitCode, Unusable> {
     }
     let jobs = options.jobs.unwrap_or_else(jobs);
     let bar = progress(&all);
-    let Some(path) = &options.out else {
-        print(&header)?;
+    let Some(path) = out else {
+        print(if options.json { "[" } else { &header })?;
+        let row = |run| match options.json {
+            true => format!("{}\n{}", if run == all.start { "" } else { "," }, table.object(run)),
+            false => table.row(run),
+        };
         let mut result = Ok(());
-        run(&table, all, jobs, &bar, |row| match io::stdout().lock().write_all(row.as_bytes()) {
+        run(row, all.clone(), jobs, &bar, |row| match io::stdout().lock().write_all(row.as_bytes()) {
             Ok(()) => true,
             // A reader who has seen enough (`| head`) is no error.
             Err(error) if error.kind() == ErrorKind::BrokenPipe => false,
@@ -49,7 +58,8 @@ pub fn sweep(options: &SweepOptions) -> Result<ExitCode, Unusable> {
                 false
             }
         });
-        return result.map(|()| ExitCode::SUCCESS);
+        result?;
+        return print(if options.json { "\n]\n" } else { "" }).map(|()| ExitCode::SUCCESS);
     };
     let unwritable = |error| Unusable::Unwritable { path: path.clone(), error };
     let (mut file, rows) = open(path, &header, &all, &description(&plan, slice, &table))?;
@@ -60,26 +70,37 @@ pub fn sweep(options: &SweepOptions) -> Result<ExitCode, Unusable> {
     bar.set_position(rows);
     let mut written = Ok(());
     // Each row is written at once, so that whatever ends this leaves whole rows, but for the last.
-    run(&table, left, jobs, &bar, |row| {
-        written = file.write_all(row.as_bytes());
-        written.is_ok()
-    });
+    run(
+        |run| table.row(run),
+        left,
+        jobs,
+        &bar,
+        |row| {
+            written = file.write_all(row.as_bytes());
+            written.is_ok()
+        },
+    );
     written.map_err(unwritable)?;
     eprintln!("{}: {} rows", path.display(), all.end - all.start);
+    if options.json {
+        output::print_json(
+            &json!({"file": path.to_string_lossy(), "rows": all.end - all.start, "rows_kept": rows}),
+        )?;
+    }
     Ok(ExitCode::SUCCESS)
 }
 
-fn run(table: &Table, runs: Range<u64>, jobs: usize, bar: &ProgressBar, mut write: impl FnMut(&str) -> bool) {
-    pool::in_order(
-        jobs,
-        jobs * WAITING_PER_JOB_MAX,
-        runs,
-        |run| table.row(run),
-        |_, row| {
-            bar.inc(1);
-            write(&row)
-        },
-    );
+fn run(
+    row: impl Fn(u64) -> String + Sync,
+    runs: Range<u64>,
+    jobs: usize,
+    bar: &ProgressBar,
+    mut write: impl FnMut(&str) -> bool,
+) {
+    pool::in_order(jobs, jobs * WAITING_PER_JOB_MAX, runs, row, |_, row| {
+        bar.inc(1);
+        write(&row)
+    });
     bar.finish_and_clear();
 }
 
@@ -114,6 +135,7 @@ fn description(plan: &Plan, slice: Slice, table: &Table) -> Value {
 fn open(path: &Path, header: &str, all: &Range<u64>, description: &Value) -> Result<(File, u64), Unusable> {
     let unwritable = |error| Unusable::Unwritable { path: path.to_path_buf(), error };
     let plan_path = PathBuf::from(format!("{}.plan.json", path.display()));
+    output::check_regular(&plan_path)?;
     let has_rows = path.metadata().is_ok_and(|metadata| metadata.len() > 0);
     if has_rows {
         check_description(path, &plan_path, description)?;

@@ -8,6 +8,7 @@ use faultline::scenario::error::UnknownName;
 use faultline::scenario::parse::from_tree;
 use faultline::scenario::systems::{System, bundled};
 use faultline::sweep::path::tree_of;
+use serde_json::{Value, json};
 use std::fmt::Write;
 
 const HEAD: &str = "\
@@ -17,7 +18,7 @@ Faultline's own defaults have short time-outs, so that a run of a minute shows a
 system, select it on the board and open *Real systems of this kind*, or run `faultline run FILE --defaults-of \"Kafka 4\"`.
 The defaults replace what the part had, also what you wrote yourself; the command line lists it.
 
-`faultline systems` prints this page from `static/systems/`.
+`faultline systems` prints this page.
 ";
 
 /// `docs/systems.md`.
@@ -41,8 +42,25 @@ pub fn page() -> String {
     page
 }
 
+/// The same facts for `--json`.
+pub fn entries() -> Vec<Value> {
+    let entry = |(kind, system): (&str, System)| {
+        let System { name, date, sources, defaults, modelled, differs, missing } = system;
+        json!({
+            "name": name, "kind": kind, "modelled": modelled, "differs": differs, "missing": missing,
+            "defaults": defaults, "sources": sources, "date": date,
+        })
+    };
+    bundled().into_iter().map(entry).collect()
+}
+
 /// The scenario in which every part of a system's kind has that system's defaults. Its version may be left out of its name.
-pub fn with_defaults(mut scenario: Scenario, name: &str) -> Result<Scenario, Unusable> {
+/// `tell` hears which settings were replaced.
+pub fn with_defaults(
+    mut scenario: Scenario,
+    name: &str,
+    tell: impl FnOnce(String),
+) -> Result<Scenario, Unusable> {
     let mut systems = bundled();
     systems.retain(|(_, system)| !system.defaults.is_empty());
     let is_meant = |system: &System| {
@@ -79,7 +97,7 @@ pub fn with_defaults(mut scenario: Scenario, name: &str) -> Result<Scenario, Unu
         system.set(section);
     }
     if !replaced.is_empty() {
-        eprintln!("the defaults of {} replace: {}", system.name, Vec::from_iter(replaced).join(", "));
+        tell(format!("the defaults of {} replace: {}", system.name, Vec::from_iter(replaced).join(", ")));
     }
     from_tree(&tree, None).map_err(|error| Unusable::Options { error })
 }

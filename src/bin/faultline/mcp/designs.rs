@@ -1,0 +1,257 @@
+//! Tools that list, read, make and link scenarios, and the ways in which an assistant names one.
+
+use super::call::{Outcome, Refusal, Work};
+use super::tools::Tool;
+use crate::command_line::{input, scenarios, systems};
+use faultline::engine::SimTime;
+use faultline::scenario::design::{Design, draw};
+use faultline::scenario::document::{Step, at, parse_tree};
+use faultline::scenario::names::node_names;
+use faultline::scenario::parse::from_tree;
+use faultline::scenario::{Scenario, ScenarioError};
+use faultline::search::descent::fingerprint;
+use faultline::session::behaviour::remark_on;
+use faultline::session::link::ShareLink;
+use faultline::session::packed::pack;
+use faultline::sweep::path::{self, tree_of};
+use schemars::JsonSchema;
+use serde::Deserialize;
+use serde_json::{Map, Value, json};
+
+/// Nodes of a design that an answer names.
+const NODES_NAMED_MAX: usize = 60;
+/// Fields that [`shortest`] tries to leave out; each try reads the whole scenario.
+const TRIES_MAX: usize = 1_500;
+
+/// An `id` from an earlier result, a name from list_scenarios, a Faultline link, or a scenario object (see describe_format).
+#[derive(Deserialize, JsonSchema)]
+#[schemars(extend("anyOf" = [{"type": "string"}, {"type": "object"}]))]
+pub struct Asked(Value);
+
+impl Asked {
+    /// The run that is meant. The server has replaced an id by its link.
+    pub fn open(self, work: &mut Work) -> Result<ShareLink, Refusal> {
+        let scenario = match self.0 {
+            Value::Object(fields) if fields.contains_key("parts") || fields.contains_key("design") => {
+                let whole = r#"{"workload": {"rate_per_s": 100}, "clusters": [{"design": {"parts": ..., "wires": ...}}]}"#;
+                return Err(
+                    format!("scenario: this is a design alone; put it into a scenario: {whole}").into()
+                );
+            }
+            Value::Object(mut fields) => {
+                fields.entry("version").or_insert(1.into());
+                fields.entry("duration_ms").or_insert(30_000.into());
+                let name = fields.entry("name").or_insert("design".into()).clone();
+                fields.entry("title").or_insert(name);
+                from_tree(&fields.into(), None).map_err(with_advice)?
+            }
+            Value::String(text) if text.trim_start().starts_with('{') => {
+                let tree = parse_tree(&text)
+                    .map_err(|error| format!("scenario: it is not readable as JSON: {error}"))?;
+                return Asked(tree).open(work);
+            }
+            Value::String(text) => match text.trim().split_once('#') {
+                Some((_, link)) => {
+                    let (mut run, behaviour) = ShareLink::decode_as_made(link)?;
+                    work.notes.extend(remark_on(behaviour));
+                    run.scenario.seed = run.seed;
+                    return Ok(ShareLink { at: None, trace_hash: None, ..run });
+                }
+                None if text.contains(['/', '\\', '.']) => {
+                    return Err("scenario: tools read no files; pass the file's JSON itself, or a whole link with its #".into());
+                }
+                None => input::preset(&text)?.scenario()?,
+            },
+            _ => return Err("scenario: it must be an id, a name, a link or a scenario object".into()),
+        };
+        Ok(run_of(scenario))
+    }
+}
+
+fn with_advice(error: ScenarioError) -> Refusal {
+    format!("{error}\ndescribe_format gives a whole example, and with a field's name as `topic` what that field takes.").into()
+}
+
+pub fn run_of(scenario: Scenario) -> ShareLink {
+    ShareLink { seed: scenario.seed, scenario, commands: Vec::new(), trace_hash: None, at: None }
+}
+
+/// Whether a text has the shape of the ids that [`named`] gives.
+pub fn is_id(text: &str) -> bool {
+    text.contains('@') && !text.contains(['#', '{'])
+}
+
+/// An object with the `id` and the `link` of a run, to which a tool adds its own fields.
+pub fn named(run: &ShareLink, work: &mut Work) -> Result<Value, Refusal> {
+    run.validate()?;
+    let mut content = json!(run);
+    content["scenario"] = shortest(&run.scenario);
+    let link = format!("{}#{}", work.base_url, pack(&content.to_string())?);
+    let id = format!("{}@{:08x}", run.scenario.name, fingerprint(&(&run.scenario, &run.commands)) as u32);
+    work.ids.push((id.clone(), link.clone()));
+    Ok(json!({"id": id, "link": link}))
+}
+
+/// A scenario without the fields that only repeat a default. An assistant has to copy a link letter by letter, so it must be short.
+fn shortest(scenario: &Scenario) -> Value {
+    let mut tree = tree_of(scenario);
+    let (mut places, mut tries) = (vec![Vec::new()], 0);
+    while let Some(place) = places.pop() {
+        let below = |step| [&place[..], &[step]].concat();
+        match at(&tree, &place) {
+            Some(Value::Array(entries)) => {
+                places.extend((0..entries.len()).map(|index| below(Step::Entry(index))))
+            }
+            Some(Value::Object(fields)) => {
+                for name in Vec::from_iter(fields.keys().take(TRIES_MAX - tries).cloned()) {
+                    tries += 1;
+                    let value = remove(&mut tree, &place, &name).expect("the field is there");
+                    if from_tree(&tree, None).as_ref() != Ok(scenario) {
+                        let field = below(Step::Field(name));
+                        path::set(&mut tree, &field, value);
+                        places.push(field);
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+    tree
+}
+
+fn remove(tree: &mut Value, place: &[Step], name: &str) -> Option<Value> {
+    let around = place.iter().try_fold(tree, |tree, step| match step {
+        Step::Field(name) => tree.get_mut(name),
+        Step::Entry(index) => tree.get_mut(index),
+    });
+    around?.as_object_mut()?.remove(name)
+}
+
+/// Lists the bundled scenarios. Each shows one way in which systems fail, and is an example to start from.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct List {
+    /// Only scenarios that mention this word, each with the question that it answers.
+    about: Option<String>,
+}
+
+impl Tool for List {
+    fn call(self, work: &mut Work) -> Outcome {
+        let line = |entry: &Value| {
+            let [name, title, question] =
+                ["name", "title", "question"].map(|field| entry[field].as_str().unwrap_or_default());
+            let Some(word) = &self.about else { return Some(format!("{name}: {title}\n")) };
+            Some(format!("{name}: {title}. {question}\n"))
+                .filter(|line| line.to_ascii_lowercase().contains(&word.to_ascii_lowercase()))
+        };
+        let text: String = scenarios::entries().iter().filter_map(line).collect();
+        work.answer(if text.is_empty() {
+            "No scenario mentions this. Leave `about` out to see all."
+        } else {
+            &text
+        })
+    }
+}
+
+/// Gives a scenario as JSON, with parts and wires and without defaults. Saved as a file, it runs with `faultline run FILE`.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Read {
+    scenario: Asked,
+}
+
+impl Tool for Read {
+    fn call(self, work: &mut Work) -> Outcome {
+        let ShareLink { mut scenario, commands, .. } = self.scenario.open(work)?;
+        if !commands.is_empty() {
+            work.notes
+                .push(format!("The link also holds what somebody did during the run: {}", json!(commands)));
+        }
+        draw(&mut scenario);
+        work.answer(shortest(&scenario))
+    }
+}
+
+/// Checks a new scenario, or makes a changed copy of one, without running it. Gives its id for the other tools, its link,
+/// and the names of its nodes for faults. Read describe_format first.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Make {
+    scenario: Asked,
+    /// Real systems whose defaults replace the settings of all parts of their kind, such as ["Cassandra", "Kafka"].
+    #[serde(default)]
+    defaults_of: Vec<String>,
+    /// New values by path, set after defaults_of: {"workload.rate_per_s": 900, "clusters[0].design.parts.db.database.replicas": 2}.
+    /// A list such as `faults` is replaced whole. A part that is set to null is removed.
+    #[serde(default)]
+    set: Map<String, Value>,
+}
+
+impl Tool for Make {
+    fn call(self, work: &mut Work) -> Outcome {
+        let ShareLink { mut scenario, commands, .. } = self.scenario.open(work)?;
+        draw(&mut scenario);
+        for system in &self.defaults_of {
+            scenario = systems::with_defaults(scenario, system, |note| work.notes.push(note))?;
+        }
+        let run = ShareLink { commands, ..run_of(changed(&scenario, self.set)?) };
+        let nodes = run.scenario.clusters.iter().map(|cluster| {
+            let all = node_names(&Design::of(cluster), &run.scenario.workload).into_iter();
+            let names = all.filter(|(_, role)| *role != "client").map(|(name, _)| name.into());
+            (cluster.name(), super::runs::abridged(names.collect(), NODES_NAMED_MAX))
+        });
+        let mut answer = named(&run, work)?;
+        answer["nodes"] = nodes.collect();
+        work.answer(answer)
+    }
+}
+
+fn changed(scenario: &Scenario, changes: Map<String, Value>) -> Result<Scenario, Refusal> {
+    let mut tree = tree_of(scenario);
+    for (written, value) in changes {
+        // A field of the scenario itself may be missing from the tree while it is empty.
+        let steps = match written.contains(['.', '[']) {
+            true => path::resolve(&tree, &written).map_err(|error| format!("set: {written}: {error}"))?,
+            false => vec![Step::Field(written.clone())],
+        };
+        let is_done = match &steps[..] {
+            [.., Step::Field(parts), Step::Field(name)] if parts == "parts" && value.is_null() => {
+                remove(&mut tree, &steps[..steps.len() - 1], name).is_some()
+            }
+            _ => path::set(&mut tree, &steps, value),
+        };
+        if !is_done {
+            return Err(format!(
+                "set: {written}: this path leads nowhere; read_scenario shows what is there"
+            )
+            .into());
+        }
+    }
+    from_tree(&tree, None).map_err(with_advice)
+}
+
+/// Gives the link that opens a scenario in the browser, where the user can watch, change and break it. The link holds the whole scenario.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Link {
+    scenario: Asked,
+    /// The simulated moment at which the page opens; the start if left out.
+    at_ms: Option<u32>,
+}
+
+impl Tool for Link {
+    fn call(self, work: &mut Work) -> Outcome {
+        let at = self.at_ms.map(|ms| SimTime::from_ms(ms.into()));
+        let mut run = ShareLink { at, ..self.scenario.open(work)? };
+        run.validate()?;
+        // The page goes to a moment only if the link has the trace hash of that moment.
+        if let Some(at) = at {
+            let mut session = super::runs::opened(&run)?;
+            session.without_checkpoints();
+            session.run_until(at);
+            run.trace_hash = Some(session.trace_hash());
+        }
+        let answer = named(&run, work)?;
+        work.answer(answer)
+    }
+}

@@ -1,0 +1,184 @@
+//! The tool that teaches the scenario format: a short guide, and one piece of the JSON Schema at a time in a terse notation.
+//!
+//! The whole schema is too long for an assistant to read before its first design.
+
+use super::call::{Outcome, Work};
+use super::tools::Tool;
+use crate::command_line::{breaking, systems};
+use faultline::scenario::error::UnknownName;
+use faultline::scenario::json_schema::json_schema;
+use faultline::scenario::simplest::written_out;
+use schemars::JsonSchema;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+/// Fields that are told when a word is looked up.
+const FOUND_MAX: usize = 30;
+/// Topics that stand for types of the schema.
+const TOPICS: [(&str, &[&str]); 4] = [
+    ("workload", &["WorkloadSection", "DataSection", "RequestSection"]),
+    ("faults", &["ScheduledFault", "Selector", "FaultSpec"]),
+    ("parts", &["PartSection"]),
+    ("checks", &["ChecksSection"]),
+];
+
+/// Teaches how to write a scenario. Without a topic it gives a one-page guide with a whole example: read that first.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Describe {
+    /// A kind of part (database, service, cache, ring, ...) for all its settings; scenario, workload, wires, faults, checks,
+    /// promises or systems; a real system (Kafka); a type that an answer named; or a word to look for in all settings.
+    #[serde(default)]
+    topic: String,
+}
+
+impl Tool for Describe {
+    fn call(self, work: &mut Work) -> Outcome {
+        let schema = json_schema();
+        let types = &schema["$defs"];
+        let topic = self.topic.trim().to_ascii_lowercase();
+        let text = match topic.as_str() {
+            "" => Some(include_str!("guide.md").to_string()),
+            "wires" => Some(include_str!("../../../../docs/designs.md").to_string()),
+            "promises" => Some(breaking::choices()),
+            "scenario" => Some(definition("scenario", &schema)),
+            "systems" => Some(systems::entries().iter().map(system_line).collect()),
+            _ => part(types, &topic)
+                .or_else(|| named_types(types, &topic))
+                .or_else(|| system(&topic))
+                .or_else(|| looked_up(&schema, &topic)),
+        };
+        work.answer(text.ok_or_else(|| {
+            let kinds = choices(&types["PartSection"]).map(|kind| words(&kind["required"][0]));
+            let others =
+                ["scenario", "wires", "promises", "systems"].into_iter().chain(TOPICS.map(|(name, _)| name));
+            UnknownName::new("topic", &topic, kinds.chain(others.map(String::from)).collect())
+        })?)
+    }
+}
+
+/// The settings of a kind of part, with the defaults that it has in a design: the schema has those of a finished cluster.
+fn part(types: &Value, kind: &str) -> Option<String> {
+    let choice = choices(&types["PartSection"]).find(|choice| choice["required"][0] == kind)?;
+    let mut section = types[notation(&choice["properties"][kind])].clone();
+    section["description"] = choice["description"].clone();
+    let simplest = written_out(&json!({"clusters": [{"design": {"parts": {kind: {kind: {}}}}}]}))?;
+    for (name, value) in fields(&simplest["clusters"][0]["design"]["parts"][kind][kind]) {
+        section["properties"][name]["default"] = value.clone();
+    }
+    Some(definition(kind, &section) + "A capitalised type is a topic of its own.\n")
+}
+
+fn named_types(types: &Value, topic: &str) -> Option<String> {
+    if let Some((_, names)) = TOPICS.iter().find(|(name, _)| *name == topic) {
+        return Some(names.iter().map(|name| definition(name, &types[name])).collect());
+    }
+    fields(types)
+        .find(|(name, _)| name.eq_ignore_ascii_case(topic))
+        .map(|(name, schema)| definition(name, schema))
+}
+
+fn system_line(system: &Value) -> String {
+    let defaults = if fields(&system["defaults"]).next().is_some() { ", known to defaults_of" } else { "" };
+    format!("{}: a part of the kind {}{defaults}\n", words(&system["name"]), words(&system["kind"]))
+}
+
+/// What is modelled of a real system, and what is not.
+fn system(topic: &str) -> Option<String> {
+    let mut found = systems::entries();
+    found.retain(|system| words(&system["name"]).to_ascii_lowercase().contains(topic));
+    (!found.is_empty()).then(|| json!(found).to_string())
+}
+
+/// The fields of this name, each with its type written out; or else the fields and choices that mention the word.
+fn looked_up(schema: &Value, word: &str) -> Option<String> {
+    let types = &schema["$defs"];
+    let all = fields(types).map(|(name, one)| (name.as_str(), one)).chain([("scenario", schema)]);
+    let mut found: Vec<String> = all
+        .flat_map(|(name, one)| members(one).into_iter().map(move |line| format!("in {name}, {line}")))
+        .collect();
+    found.retain(|line| line.to_ascii_lowercase().contains(word));
+    let is_exact = |line: &String| line.contains(&format!(", {word}: "));
+    if found.iter().any(is_exact) {
+        found.retain(is_exact);
+        let text = found.concat();
+        let used = fields(types).filter(|(name, _)| {
+            text.split([' ', '.', '[', ']']).any(|own| own == *name) && !text.contains(&format!("in {name},"))
+        });
+        found.extend(used.map(|(name, one)| definition(name, one)));
+    }
+    if found.len() > FOUND_MAX {
+        let more = found.split_off(FOUND_MAX).len();
+        found.push(format!("{more} more are left out; ask for a longer word.\n"));
+    }
+    (!found.is_empty()).then(|| found.concat())
+}
+
+fn definition(name: &str, schema: &Value) -> String {
+    let head = if schema["properties"].is_object() { "has the fields" } else { "is one of" };
+    let lines: String = members(schema).iter().map(|line| format!("- {line}")).collect();
+    format!("{name} ({}) {head}:\n{lines}", words(&schema["description"]))
+}
+
+/// A line for each field of a section, or for each choice of a type that has several.
+fn members(schema: &Value) -> Vec<String> {
+    let field = |(name, field): (&String, &Value)| {
+        let default = match &field["default"] {
+            _ if is_required(schema, name) => ", required".to_string(),
+            Value::Null => String::new(),
+            Value::Object(section) if section.len() > 2 => String::new(),
+            default => format!(" = {default}"),
+        };
+        format!("{name}: {}{default}. {}\n", notation(field), words(&field["description"]))
+    };
+    let choice = |choice: &Value| format!("{} {}\n", notation(choice), words(&choice["description"]));
+    let lines: Vec<String> =
+        fields(&schema["properties"]).map(field).chain(choices(schema).map(choice)).collect();
+    if lines.is_empty() { vec![notation(schema) + "\n"] } else { lines }
+}
+
+/// A type in few letters, much as TypeScript writes it.
+fn notation(schema: &Value) -> String {
+    if let Some(name) = schema["$ref"].as_str() {
+        return name.trim_start_matches("#/$defs/").to_string();
+    }
+    let constants = schema["enum"].as_array().into_iter().flatten().chain(schema.get("const"));
+    let alternatives: Vec<String> =
+        constants.map(Value::to_string).chain(choices(schema).map(notation)).collect();
+    if !alternatives.is_empty() {
+        return alternatives.join(" | ");
+    }
+    let kind = words(schema["type"].get(0).unwrap_or(&schema["type"]));
+    let least = schema.get("minimum").or(schema.get("exclusiveMinimum"));
+    let written = match (kind.as_str(), least.zip(schema.get("maximum"))) {
+        ("array", _) => format!("[{}]", notation(&schema["items"])),
+        ("object", _) if schema["additionalProperties"].is_object() => {
+            format!("{{NAME: {}}}", notation(&schema["additionalProperties"]))
+        }
+        ("object", _) => {
+            let field = |(name, field): (&String, &Value)| {
+                format!("{name}{}: {}", if is_required(schema, name) { "" } else { "?" }, notation(field))
+            };
+            format!("{{{}}}", Vec::from_iter(fields(&schema["properties"]).map(field)).join(", "))
+        }
+        (_, Some((least, most))) => format!("{kind} {least}..{most}"),
+        _ => kind,
+    };
+    if schema["type"][1] == "null" { written + " | null" } else { written }
+}
+
+fn is_required(schema: &Value, name: &str) -> bool {
+    schema["required"].as_array().is_some_and(|names| names.iter().any(|own| own == name))
+}
+
+fn fields(object: &Value) -> impl Iterator<Item = (&String, &Value)> {
+    object.as_object().into_iter().flatten()
+}
+
+fn choices(schema: &Value) -> impl Iterator<Item = &Value> {
+    ["oneOf", "anyOf"].into_iter().filter_map(|key| schema[key].as_array()).flatten()
+}
+
+fn words(text: &Value) -> String {
+    text.as_str().unwrap_or_default().replace('\n', " ")
+}

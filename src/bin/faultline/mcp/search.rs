@@ -1,0 +1,138 @@
+//! The tool that looks for the fewest faults that break a promise.
+
+use super::call::{Outcome, Refusal, Work};
+use super::designs::{Asked, named, run_of};
+use super::runs::{STORY_MAX, abridged, compact, timed};
+use super::tools::Tool;
+use crate::command_line::breaking::{model_named, weigh};
+use crate::command_line::right_size::cluster_of;
+use crate::command_line::sweep::jobs;
+use faultline::search::remedies::Weighed;
+use faultline::search::rig::{Done, Job};
+use faultline::search::threads::{self, Follower};
+use faultline::search::{Quest, SCHEDULES_MAX, Search, likely_promise};
+use faultline::session::link::ShareLink;
+use schemars::JsonSchema;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+/// Schedules that are tried if the call does not say.
+const SCHEDULES: u32 = 200;
+
+/// Searches for the fewest faults that break one promise of one design; the scenario's own faults are left out. The verdict is
+/// broken, held (which is no proof) or unknown. A break comes with its faults, its story, and an id and a link that replay it.
+/// When its time is up, the search answers with what it has.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct FindBreak {
+    scenario: Asked,
+    /// The name of the design; needed only if the scenario has several.
+    cluster: Option<String>,
+    /// One of no-acknowledged-write-lost, linearizable, never-older-than:1000ms, answered:95%, p99-below:100ms, back-within:10000ms,
+    /// one-primary, stores-agree, every-view-counted-once; write your own limit behind a colon. If left out: the scenario's first
+    /// check, or else that no data is lost.
+    promise: Option<String>,
+    /// What may happen: usual (crashes, pauses and cuts; the default), one-crash, one-machine-at-a-time, one-zone, any-cut,
+    /// everything-but-lost-disks, everything; or kinds with commas, of crash,pause,cut,one-way-cut,loss,slow,clock,spike,disk-lost.
+    faults: Option<String>,
+    /// Parts, roles or nodes that no fault is aimed at, such as a managed load balancer.
+    #[serde(default)]
+    spare: Vec<String>,
+    /// The most schedules of faults to try; 200 if left out.
+    schedules: Option<u32>,
+    /// Also tries changes of the design against the break, and gives the cost and the id of each. This takes longer.
+    #[serde(default)]
+    remedies: bool,
+}
+
+impl Tool for FindBreak {
+    fn call(self, work: &mut Work) -> Outcome {
+        let wants_remedies = self.remedies;
+        let mut search = Search::new(self.quest(work)?)?;
+        threads::finish(&mut search, jobs(), work);
+        let finding = search.finding();
+        let mut answer = told(&search);
+        let Some(broken) = &finding.broken else { return work.answer(answer) };
+        let mut names = named(&run_of(broken.scenario.clone()), work)?;
+        answer["id"] = names["id"].take();
+        answer["link"] = names["link"].take();
+        answer["faults"] = json!(broken.faults);
+        answer["story"] =
+            abridged(broken.story.iter().map(|(ms, text)| timed(*ms, text)).collect(), STORY_MAX);
+        if wants_remedies {
+            let mut remedies = Vec::new();
+            leave(work, answer.clone(), "no remedy was tried");
+            weigh(&search, broken, jobs(), |weighed| {
+                remedies.push(remedy(weighed, work));
+                answer["remedies"] = json!(remedies);
+                leave(work, answer.clone(), "not all remedies were tried");
+            });
+        }
+        work.answer(answer)
+    }
+}
+
+impl FindBreak {
+    fn quest(self, work: &mut Work) -> Result<Quest, Refusal> {
+        let scenario = self.scenario.open(work)?.scenario;
+        let cluster = cluster_of(&scenario, self.cluster.as_deref())?;
+        let promise = match self.promise {
+            Some(name) => name.parse().map_err(|error| format!("promise: {error}"))?,
+            None => likely_promise(&scenario, cluster),
+        };
+        let mut model = model_named(self.faults.as_deref().unwrap_or("usual"))?;
+        model.spare.extend(self.spare);
+        let schedules = self.schedules.unwrap_or(SCHEDULES);
+        if !(1..=SCHEDULES_MAX).contains(&schedules) {
+            return Err(format!("schedules: it must be from 1 to {SCHEDULES_MAX}").into());
+        }
+        Ok(Quest { schedules, ..Quest::new(scenario, cluster, promise, model) })
+    }
+}
+
+impl Follower for Work {
+    fn hear(&mut self, search: &Search, _: &Job, _: &Done) {
+        let missing = if search.has_found() {
+            "the fewest faults were not found"
+        } else {
+            "not all schedules were tried"
+        };
+        leave(self, told(search), missing);
+    }
+}
+
+/// Leaves an answer for the case that the time is up, with what it then lacks.
+fn leave(work: &Work, mut answer: Value, missing: &str) {
+    let limit = work.time_limit_s;
+    answer["stopped_early"] = format!(
+        "The time limit of {limit} s is up: {missing}. Lower workload.rate_per_s, or run `faultline break` on the command line."
+    ).into();
+    work.if_time_is_up(work.answer(answer));
+}
+
+/// The state of a search, also of one that is not over.
+fn told(search: &Search) -> Value {
+    let finding = search.finding();
+    let verdict = match search.has_found() {
+        true => "broken",
+        false if search.is_over() && finding.has_held() => "held",
+        false => "unknown",
+    };
+    let sentence = match search.has_found() && finding.broken.is_none() {
+        true => finding.first_harm.clone().unwrap_or_default(),
+        false => format!("{} {}", finding.sentence(), finding.caveat()),
+    };
+    compact(json!({
+        "verdict": verdict, "sentence": sentence.replace("**", ""), "design": finding.design,
+        "promise": finding.promise.describe(), "fault_model": finding.fault_model.describe(), "schedules": finding.schedules,
+        "closest": finding.closest.map(|closest| closest.sentence.replace("**", "")),
+    }))
+}
+
+/// A remedy with an id in place of its long address.
+fn remedy(mut weighed: Weighed, work: &mut Work) -> Value {
+    let run = weighed.address.take().and_then(|address| ShareLink::decode(&address).ok());
+    let mut remedy = json!(weighed);
+    remedy["id"] = run.and_then(|run| named(&run, work).ok()).unwrap_or_default()["id"].clone();
+    compact(remedy)
+}

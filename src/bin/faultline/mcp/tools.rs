@@ -1,0 +1,89 @@
+//! The table of tools. The arguments of each are a type, whose doc comments are what the assistant reads.
+
+use super::call::{Outcome, Refusal, Work};
+use super::{designs, format, runs, search};
+use faultline::scenario::error::UnknownName;
+use faultline::scenario::parse::read_file;
+use rmcp::model::{self, ToolAnnotations};
+use schemars::generate::SchemaSettings;
+use schemars::{JsonSchema, Schema};
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+
+pub trait Tool: DeserializeOwned + JsonSchema {
+    fn call(self, work: &mut Work) -> Outcome;
+}
+
+const TOOLS: &[Entry] = &[
+    entry::<format::Describe>("describe_format"),
+    entry::<designs::List>("list_scenarios"),
+    entry::<designs::Read>("read_scenario"),
+    entry::<designs::Make>("make_design"),
+    entry::<runs::Run>("run_scenario"),
+    entry::<search::FindBreak>("find_break"),
+    entry::<runs::Explain>("explain"),
+    entry::<designs::Link>("get_link"),
+];
+
+struct Entry {
+    name: &'static str,
+    schema: fn() -> Schema,
+    call: fn(&Value, &mut Work) -> Outcome,
+}
+
+const fn entry<T: Tool>(name: &'static str) -> Entry {
+    Entry {
+        name,
+        schema: || {
+            let settings = SchemaSettings::draft2020_12().with(|settings| settings.inline_subschemas = true);
+            settings.into_generator().into_root_schema_for::<T>()
+        },
+        call: |arguments, work| {
+            // The assistant never saw this text, so its line number would tell nothing.
+            let read = read_file::<T>(&arguments.to_string(), |_| Vec::new());
+            read.map_err(|error| format!("wrong arguments: {error}").replace(" (line 1)", ""))?.call(work)
+        },
+    }
+}
+
+fn find(name: &str) -> Result<&'static Entry, Refusal> {
+    let names = TOOLS.iter().map(|tool| tool.name.to_string());
+    TOOLS
+        .iter()
+        .find(|tool| tool.name == name)
+        .ok_or_else(|| UnknownName::new("tool", name, names.collect()).into())
+}
+
+pub fn check_name(name: &str) -> Result<(), Refusal> {
+    find(name).map(drop)
+}
+
+pub fn call(name: &str, mut arguments: Value, work: &mut Work) -> Outcome {
+    // Some assistants send null for what they leave out.
+    if let Some(arguments) = arguments.as_object_mut() {
+        arguments.retain(|_, value| !value.is_null());
+    }
+    (find(name)?.call)(&arguments, work)
+}
+
+/// The tools as the protocol lists them.
+pub fn described() -> Vec<model::Tool> {
+    let described = |tool: &Entry| {
+        let mut schema = std::mem::take((tool.schema)().ensure_object());
+        let description = schema["description"].as_str().unwrap_or_default().replace('\n', " ");
+        schema.retain(|key, _| !["$schema", "title", "description"].contains(&key.as_str()));
+        let arguments = schema.entry("properties").or_insert(json!({})).as_object_mut();
+        // Not every client takes a list of types, or formats such as `uint32`.
+        for argument in
+            arguments.into_iter().flat_map(|all| all.values_mut()).filter_map(Value::as_object_mut)
+        {
+            argument.remove("format");
+            if let Some(first) = argument.get("type").and_then(|types| types.get(0)).cloned() {
+                argument.insert("type".to_string(), first);
+            }
+        }
+        model::Tool::new(tool.name, description, schema)
+            .annotate(ToolAnnotations::new().read_only(true).open_world(false))
+    };
+    TOOLS.iter().map(described).collect()
+}

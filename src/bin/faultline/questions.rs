@@ -1,0 +1,46 @@
+//! The interview questions that come with the program. The page reads the same files from its site.
+
+use super::input::{self, Unusable};
+use faultline::scenario::error::UnknownName;
+use serde_json::Value;
+use std::path::Path;
+
+macro_rules! questions {
+    ($($name:literal),+ $(,)?) => {
+        &[$(($name, include_str!(concat!("../../../static/interviews/", $name, ".json")))),+]
+    };
+}
+
+/// The name and the text of each.
+const QUESTIONS: &[(&str, &str)] = questions![
+    "booking-seats",
+    "chat",
+    "count-video-views",
+    "leaderboard",
+    "metrics-storage",
+    "nearby-drivers",
+    "news-feed",
+    "payment",
+    "rate-limiter",
+    "shopping-cart",
+    "unique-visitors",
+    "url-shortener",
+];
+
+/// The entries of the site's list, easy questions first.
+pub fn entries() -> Vec<Value> {
+    serde_json::from_str(include_str!("../../../static/interviews/index.json")).expect("the list is JSON")
+}
+
+/// The text of a question from a file, or else by name.
+pub fn text(asked: &Path) -> Result<String, Unusable> {
+    let name = asked.to_string_lossy();
+    match QUESTIONS.iter().find(|(own, _)| *own == name) {
+        Some((_, text)) if !asked.is_file() => Ok(text.to_string()),
+        _ if input::exists(asked) || asked.extension().is_some() => input::text(asked),
+        _ => {
+            let names = QUESTIONS.iter().map(|(name, _)| name.to_string()).collect();
+            Err(Unusable::NoSuchNameOrFile { unknown: Box::new(UnknownName::new("question", &name, names)) })
+        }
+    }
+}

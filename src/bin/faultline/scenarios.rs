@@ -1,0 +1,83 @@
+//! `faultline list`, `show` and `schema`: the scenarios that come with the program, and their format.
+
+use super::input::{self, Unusable};
+use super::output::{self, json_text};
+use clap::Args;
+use faultline::scenario::design::draw;
+use faultline::scenario::json_schema::json_schema;
+use faultline::scenario::presets::{PRESETS, Preset};
+use faultline::scenario::settings::{Setting, settings, settings_table};
+use faultline::scenario::switches::switches_file;
+use serde_json::{Value, json};
+use std::path::PathBuf;
+use std::process::ExitCode;
+
+#[derive(Args)]
+pub struct ShowOptions {
+    /// A name that `faultline list` prints.
+    name: String,
+    /// With its clusters written out as parts and wires; a run of it has the same trace hash.
+    #[arg(long)]
+    as_design: bool,
+    /// Changes nothing: a scenario is always printed as JSON.
+    #[arg(long)]
+    json: bool,
+}
+
+#[derive(Args)]
+pub struct SchemaOptions {
+    /// Prints every setting in its place: its path for `sweep --vary`, its range, its default, what it does.
+    #[arg(long)]
+    settings: bool,
+    /// Prints the settings as the page's panel offers them.
+    #[arg(long, conflicts_with = "settings")]
+    switches: bool,
+    /// Prints --settings as a JSON array; the others are always JSON.
+    #[arg(long)]
+    json: bool,
+    /// Writes it into this file, once all of it is there.
+    #[arg(long, value_name = "FILE", default_value = "-")]
+    out: PathBuf,
+}
+
+/// The name, title and question of every scenario that comes with the program.
+pub fn entries() -> Vec<Value> {
+    let entry = |preset: &Preset| {
+        let scenario = preset.scenario().expect("every bundled scenario is valid");
+        json!({"name": preset.name, "title": scenario.title, "question": scenario.question})
+    };
+    PRESETS.iter().map(entry).collect()
+}
+
+pub fn show(options: &ShowOptions) -> Result<ExitCode, Unusable> {
+    let preset = input::preset(&options.name)?;
+    if options.as_design {
+        let mut scenario = preset.scenario().expect("every bundled scenario is valid");
+        draw(&mut scenario);
+        output::print_json(&scenario)?;
+    } else {
+        output::print(preset.json)?;
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+pub fn schema(options: &SchemaOptions) -> Result<ExitCode, Unusable> {
+    output::check_out(Some(&options.out), false)?;
+    let text = match options {
+        SchemaOptions { settings: true, json: true, .. } => {
+            json_text(&Value::from_iter(settings().iter().map(described)))
+        }
+        SchemaOptions { settings: true, .. } => settings_table(),
+        SchemaOptions { switches: true, .. } => switches_file(),
+        _ => json_text(&json_schema()),
+    };
+    output::write(&options.out, text).map(|()| ExitCode::SUCCESS)
+}
+
+fn described(setting: &Setting) -> Value {
+    let Setting { path, field } = setting;
+    json!({
+        "path": path, "range": setting.right(), "is_required": field.default.is_none(),
+        "default": field.default, "help": field.words.help,
+    })
+}
