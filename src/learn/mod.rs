@@ -32,6 +32,7 @@ pub mod question;
 mod references;
 pub mod review;
 pub mod score;
+pub mod scorm;
 pub mod task;
 pub mod text;
 pub mod trial;

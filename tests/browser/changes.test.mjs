@@ -8,6 +8,7 @@ import { after, before, test } from "node:test";
 
 import { launchBrowser, openPage } from "./harness.mjs";
 import { SITE, serve } from "./host.mjs";
+import { predict, seeImage, writeOwnLesson } from "./own-lesson.mjs";
 
 const YEAR_S = 365 * 24 * 3_600;
 /** A file that is a year old is kept for a month by browsers that are told nothing else. */
@@ -84,3 +85,43 @@ for (const [how, dated] of Object.entries(HOSTS)) {
     });
   }
 }
+
+test("a teacher's own lesson is there offline without having been opened, and a change is offered in the middle of it", async () => {
+  const folder = await oldSite();
+  const lessons = path.join(folder, "static/lessons");
+  // The site is kept although the teacher has removed files of it.
+  await Promise.all([rm(path.join(lessons, "cost.md")), rm(path.join(folder, "serve.py"))]);
+  const host = await serve({ folder, dated: {} });
+  const opened = await openPage(browser, { url: `${host.url}#/learn`, keepsSite: true });
+  const { page } = opened;
+  await page.waitForFunction(() => navigator.serviceWorker.controller !== null);
+
+  const [lesson] = await writeOwnLesson(lessons, path.join(folder, "static/scenarios"));
+  await utimes(lesson, 1, 1);
+  await writeFile(path.join(lessons, "index.json"), JSON.stringify([{ file: "week-3.md", title: "Week 3", about: "Ours.", minutes: 1 }]));
+  await page.reload();
+  const missing = await page.evaluate(async (names) => {
+    for (let tries = 0; names.length > 0 && tries < 300; tries += 1) {
+      if (await caches.match(`static/${names[0]}`)) names.shift();
+      else await new Promise((resolve) => setTimeout(resolve, 100));
+    }
+    return names;
+  }, ["lessons/week-3.md", "lessons/sketch.png", "scenarios/our-shop.json"]);
+  assert.deepEqual(missing, [], "these are not kept");
+
+  await page.getByRole("link", { name: "Week 3" }).click();
+  await predict(page);
+  await writeFile(lesson, (await readFile(lesson, "utf8")).replace("Week 3", "Corrected"));
+  await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
+  await page.getByText("This lesson was changed").waitFor();
+  assert.ok(await title(page, "Week 3").isVisible(), "nobody is forced");
+  await opened.takeScreenshot("lesson-changed");
+
+  await host.stop();
+  await page.getByRole("button", { name: "Load the new version" }).click();
+  await title(page, "Corrected").waitFor();
+  await seeImage(page);
+  await page.getByText("1 of 2 predictions were right").waitFor();
+  await opened.close();
+  await rm(folder, { recursive: true });
+});

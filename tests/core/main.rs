@@ -71,6 +71,7 @@ mod rows;
 mod runs;
 mod scenario_errors;
 mod schema_change;
+mod scorm;
 mod scripting;
 mod search;
 mod search_commands;

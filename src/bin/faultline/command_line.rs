@@ -20,6 +20,7 @@ mod manual;
 mod mcp;
 mod on_call;
 mod output;
+mod pack;
 mod questions;
 mod right_size;
 mod run;

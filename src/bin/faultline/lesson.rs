@@ -28,6 +28,8 @@ pub enum LessonCommand {
     },
     /// Says what is wrong with lessons, with line and remedy.
     Check(CheckOptions),
+    /// Makes a package of a lesson, for Moodle, Canvas and their like.
+    Pack(super::pack::PackOptions),
 }
 
 #[derive(Args)]
@@ -62,6 +64,7 @@ pub fn carry_out(command: &LessonCommand) -> Result<ExitCode, Unusable> {
             output::print_json(&json!({"name": name, "text": bundled(name)?.text}))?
         }
         LessonCommand::Check(options) => return check(options),
+        LessonCommand::Pack(options) => super::pack::pack(options)?,
     }
     Ok(ExitCode::SUCCESS)
 }

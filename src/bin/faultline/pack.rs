@@ -1,0 +1,105 @@
+//! `faultline lesson pack`: a lesson as a package for a learning management system.
+
+use super::input::{self, Unusable};
+use super::{lesson, output, site};
+use clap::Args;
+use faultline::learn::lesson::{LESSON_BYTES_MAX, Lesson};
+use faultline::learn::scorm::{self, Files, PACKAGE_BYTES_MAX};
+use faultline::scenario::presets;
+use serde_json::json;
+use std::io::{self, IsTerminal, Read};
+use std::path::{Path, PathBuf};
+
+#[derive(Args)]
+#[command(after_help = "\
+The package has the lesson, its scenarios and images, and the page. It reports progress, score and time.
+Nothing is run: `faultline lesson check` says whether the lesson holds.")]
+pub struct PackOptions {
+    /// A lesson of the site, or a file; `-` is standard input.
+    #[arg(value_name = "NAME|FILE")]
+    lesson: PathBuf,
+    /// Makes a SCORM 1.2 package, as Moodle and Canvas take it.
+    #[arg(long, required = true)]
+    scorm: bool,
+    /// The zip file, or `-` for standard output; NAME-scorm.zip if not given.
+    #[arg(long, value_name = "FILE")]
+    out: Option<PathBuf>,
+    /// Takes the site in this folder, with its lessons, in place of the program's own.
+    #[arg(long, value_name = "DIR")]
+    site: Option<PathBuf>,
+    /// Prints the lesson's name, the file and its size as JSON.
+    #[arg(long)]
+    json: bool,
+}
+
+pub fn pack(options: &PackOptions) -> Result<(), Unusable> {
+    let path = options.lesson.as_path();
+    let name = name_of(path);
+    let out = options.out.clone().unwrap_or_else(|| scorm::file_name(&name).into());
+    output::check_out(Some(&out), options.json)?;
+    if output::is_standard(&out) && io::stdout().is_terminal() {
+        return Err(output::refused(&out, "a terminal cannot show a zip file; name a file"));
+    }
+    if out.canonicalize().is_ok_and(|out| path.canonicalize().is_ok_and(|path| path == out)) {
+        return Err(output::refused(&out, "it is the lesson itself; name another file"));
+    }
+    let mut site = site::files(options.site.as_deref())?;
+    let is_file = path.as_os_str() != name.as_str() || path.is_file();
+    let text = match &options.site {
+        _ if is_file => input::text_up_to(path, LESSON_BYTES_MAX)?,
+        Some(folder) => input::text_up_to(&folder.join(scorm::lesson_path(&name)), LESSON_BYTES_MAX)?,
+        None => lesson::bundled(&name)?.text.to_string(),
+    };
+    let lesson = Lesson::parse(&text).map_err(|mut mistakes| Unusable::Lesson {
+        path: path.to_path_buf(),
+        mistake: Box::new(mistakes.swap_remove(0)),
+    })?;
+    if is_file {
+        site.append(&mut files_near(path, &lesson)?);
+    }
+    site.insert(scorm::lesson_path(&name), text.into_bytes());
+    let zip = scorm::pack(&name, &lesson, site)
+        .map_err(|error| Unusable::Site(format!("{}: {error}", path.display())))?;
+    output::write(&out, &zip)?;
+    let file = out.display().to_string();
+    if options.json {
+        return output::print_json(
+            &json!({ "lesson": name, "title": lesson.title, "file": file, "bytes": zip.len() }),
+        );
+    }
+    let megabytes = zip.len() as f64 / 1e6;
+    output::print_beside(
+        Some(&out),
+        &format!("{file}: {megabytes:.1} MB. Upload it to your course as a SCORM package.\n"),
+    )
+}
+
+/// The name that the page gives to the lesson of a file: `Week 3.md` is `week-3`.
+fn name_of(path: &Path) -> String {
+    let stem = path.file_stem().unwrap_or_default().to_string_lossy().to_ascii_lowercase();
+    let words = stem.split(|letter: char| !letter.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
+    let words: Vec<&str> = words.collect();
+    if words.is_empty() { "lesson".to_string() } else { words.join("-") }
+}
+
+/// The scenarios and images of a lesson's file, found as `lesson check` finds them, by their paths in a site.
+fn files_near(path: &Path, lesson: &Lesson) -> Result<Files, Unusable> {
+    let (named, mut files) = (lesson.files(), Files::new());
+    for name in named.scenarios.into_iter().filter(|name| presets::find(name).is_none()) {
+        let places = ["", "../scenarios/"].map(|folder| path.with_file_name(format!("{folder}{name}.json")));
+        if let Some(place) = places.iter().find(|place| place.is_file()) {
+            files.insert(scorm::scenario_path(name), input::text(place)?.into_bytes());
+        }
+    }
+    // One byte more than a package may have is enough to be refused.
+    let mut room = PACKAGE_BYTES_MAX as u64 + 1;
+    for image in named.images {
+        let (path, mut content) = (path.with_file_name(image), Vec::new());
+        if path.is_file() {
+            let read = input::open(&path).and_then(|file| file.take(room).read_to_end(&mut content));
+            room -= read.map_err(|error| Unusable::Unreadable { path, error })? as u64;
+            files.insert(scorm::image_path(image), content);
+        }
+    }
+    Ok(files)
+}

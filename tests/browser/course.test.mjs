@@ -1,0 +1,142 @@
+// A lesson in somebody else's course: in a frame of a page, and as a SCORM package. scorm-again plays the learning management system.
+
+import assert from "node:assert/strict";
+import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { after, before, test } from "node:test";
+import { fileURLToPath } from "node:url";
+import { inflateRawSync } from "node:zlib";
+
+import { launchBrowser, openPage, runCommandLine, settings } from "./harness.mjs";
+import { SITE, serve } from "./host.mjs";
+import { predict, seeImage, writeOwnLesson } from "./own-lesson.mjs";
+
+const SCORM_AGAIN = fileURLToPath(new URL("node_modules/scorm-again/dist/scorm12.min.js", import.meta.url));
+const ADA = { core: { student_id: "1815", student_name: "Lovelace, Ada" } };
+
+let browser, folder, files, zip, names, host;
+before(async () => {
+  browser = await launchBrowser();
+  folder = await mkdtemp(path.join(tmpdir(), "faultline-course-"));
+  files = await writeOwnLesson(folder);
+  await runCommandLine("lesson", "pack", files[0], "--scorm", "--site", SITE, "--out", path.join(folder, "package.zip"));
+  zip = await readFile(path.join(folder, "package.zip"));
+  names = await unzip(zip, path.join(folder, "content"));
+  host = await serve({ folder, pages: { "/lms": '<!doctype html><title>A course</title><link rel="icon" href="data:,"><body>' } });
+});
+after(async () => {
+  await browser.close();
+  await host.stop();
+  await rm(folder, { recursive: true });
+});
+
+/** Unpacks by the header before each file, and returns their names. */
+async function unzip(bytes, into) {
+  const names = [];
+  for (let at = 0; bytes.readUInt32LE(at) === 0x04034b50; ) {
+    const [method, nameBytes, extraBytes] = [8, 26, 28].map((field) => bytes.readUInt16LE(at + field));
+    names.push(bytes.toString("utf8", at + 30, at + 30 + nameBytes));
+    const begin = at + 30 + nameBytes + extraBytes;
+    at = begin + bytes.readUInt32LE(at + 18);
+    const file = path.join(into, names.at(-1));
+    await mkdir(path.dirname(file), { recursive: true });
+    await writeFile(file, method === 0 ? bytes.subarray(begin, at) : inflateRawSync(bytes.subarray(begin, at)));
+  }
+  return names;
+}
+
+async function openLms() {
+  const opened = await openPage(browser, { url: `${host.url}lms`, keepsFiles: true });
+  await opened.page.addScriptTag({ path: SCORM_AGAIN });
+  return opened;
+}
+
+/** Launches what the manifest names, for a student of whom the LMS knows `cmi`. What the LMS objects to goes to the console. */
+async function launch(page, cmi) {
+  const { title, listed } = await page.evaluate(async (cmi) => {
+    const manifest = new DOMParser().parseFromString(await (await fetch("content/imsmanifest.xml")).text(), "text/xml");
+    window.API = cmi && new Scorm12API({ logLevel: 4 });
+    window.API?.loadFromJSON({ cmi });
+    document.body.innerHTML = `<iframe width="100%" height="860" src="content/${manifest.querySelector("resource").getAttribute("href")}"></iframe>`;
+    const listed = [...manifest.querySelectorAll("file")].map((file) => file.getAttribute("href"));
+    return { title: manifest.querySelector("item title").textContent, listed };
+  }, cmi);
+  assert.deepEqual(listed, names.filter((name) => name !== "imsmanifest.xml"));
+  const frame = page.frameLocator("iframe");
+  await frame.getByRole("heading", { name: title, level: 1 }).waitFor();
+  return frame;
+}
+
+/** Closes the lesson once the LMS has heard of this progress, and returns all that it has. */
+async function leave(page, progress) {
+  await page.waitForFunction((progress) => API.cmi.core.lesson_location === progress, progress);
+  await page.evaluate(() => (document.querySelector("iframe").src = "about:blank"));
+  await page.waitForFunction(() => API.isTerminated());
+  return page.evaluate(() => API.renderCMIToJSONObject().cmi);
+}
+
+test("a package reports progress, score and time, and each student goes on with their own work", async () => {
+  const opened = await openLms();
+  const { page } = opened;
+  let frame = await launch(page, ADA);
+  await seeImage(frame);
+  await opened.takeScreenshot("course");
+  assert.equal(await frame.getByRole("textbox", { name: "Your name" }).inputValue(), "Ada Lovelace");
+  await predict(frame);
+  const first = await leave(page, "2/3");
+  assert.deepEqual([first.core.lesson_status, first.core.score.raw, first.core.exit], ["incomplete", "75", "suspend"]);
+  assert.match(first.core.session_time, /^00:(?!00:00)\d\d:\d\d$/);
+  assert.deepEqual(await page.evaluate(() => Object.keys(localStorage)), ["faultline-visited"], "the LMS alone has the work");
+
+  // She goes on, and writes more than SCORM has room for.
+  frame = await launch(page, { ...ADA, suspend_data: first.suspend_data });
+  const essay = Array.from({ length: 1_900 }, (_, place) => String.fromCharCode(0x4e00 + (place ** 3 % 20_011))).join("");
+  await frame.getByRole("textbox", { name: "Why?" }).fill(essay);
+  await frame.locator(".own-words").getByRole("button").click();
+  await frame.getByRole("alert").filter({ hasText: "no room for all that you wrote" }).waitFor();
+  const second = await leave(page, "3/3");
+  assert.deepEqual([second.core.lesson_status, second.core.score.raw], ["completed", "75"]);
+  assert.ok(second.suspend_data.length <= 4_096);
+
+  frame = await launch(page, { core: { student_id: "1912", student_name: "Turing, Alan" } });
+  assert.equal(await frame.getByRole("textbox", { name: "Why?" }).inputValue(), "");
+  assert.equal((await leave(page, "0/3")).core.score.raw, "", "the next student at this computer begins with nothing");
+
+  frame = await launch(page, { ...ADA, suspend_data: second.suspend_data, student_data: { mastery_score: "80" } });
+  await frame.getByText(essay).waitFor();
+  await page.waitForFunction(() => API.cmi.core.lesson_status === "failed");
+  opened.assertNoProblems();
+
+  await page.evaluate(() => {
+    API.LMSCommit = () => "false";
+    frames[0].dispatchEvent(new Event("online"));
+  });
+  await frame.getByRole("alert").filter({ hasText: "did not take your latest answers" }).waitFor();
+  await opened.close();
+});
+
+test("a package says when nobody hears the score", async () => {
+  const opened = await openLms();
+  await (await launch(opened.page, undefined)).getByText("has not found your course").waitFor();
+  await (await launch(opened.page, { core: { ...ADA.core, lesson_mode: "review" } })).getByText("keeps nothing that you do now").waitFor();
+  assert.equal(await opened.page.evaluate(() => API.cmi.suspend_data), "");
+  await opened.close();
+});
+
+test("a lesson in the frame that the manual shows tells its height and its progress", async () => {
+  const manual = await readFile(new URL("../../docs/hosting.md", import.meta.url), "utf8");
+  const html = manual.match(/```html([^`]*)/)[1].replace(/https:[^"]*/, `${host.url}content/embed.html#/learn/week-3`);
+  const around = await serve({ pages: { "/course": `<!doctype html>${html}` } });
+  const opened = await openPage(browser, { url: `${around.url}course`, keepsFiles: true });
+  const { page } = opened;
+  const frame = page.frameLocator("iframe");
+  await page.locator('iframe[data-done="0"]').waitFor();
+  await predict(frame);
+  await page.locator('iframe[data-done="2"]').waitFor();
+  await page.frames()[1].waitForFunction(() => innerHeight > 1_000 && Math.abs(document.documentElement.offsetHeight - innerHeight) <= 1);
+  const [tab] = await Promise.all([page.context().waitForEvent("page"), frame.getByRole("link", { name: "the whole run" }).click()]);
+  await tab.getByRole("button", { name: "Pause", exact: true }).waitFor();
+  await opened.close();
+  await around.stop();
+});
