@@ -19,7 +19,8 @@ pub(super) fn hash(blocks: &[Block], figures: &Written, asked: &Written) -> u64 
             let (own, figure) = (named(asked, &prediction.id), named(figures, &prediction.figure));
             let choices: String = entries(own, "choices").map(|choice| fields(choice, &["when"])).collect();
             let number = fields(own, &["number", "factor", "within"]);
-            Some(format!("predict:{}:{choices}{number}{}", prediction.id, run(figure)))
+            let seed = figure.get("seed").map(Value::to_string).unwrap_or_default();
+            Some(format!("predict:{}:{choices}{number}{}{seed}", prediction.id, run(figure)))
         }
         Block::Task(task) => {
             let (own, figure) = (named(asked, &task.id), named(figures, &task.figure));

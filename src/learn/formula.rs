@@ -40,7 +40,9 @@ impl Formula {
             ));
         }
         let display = if self.is_displayed { MathDisplay::Block } else { MathDisplay::Inline };
-        let converted = LatexToMathML::default().convert_with_local_state(&self.tex, display);
+        // TeX reads these as angle brackets, and the converter does not.
+        let tex = self.tex.replace(r"\left<", r"\left\langle ").replace(r"\right>", r"\right\rangle ");
+        let converted = LatexToMathML::default().convert_with_local_state(&tex, display);
         let mathml = converted.map_err(|error| error.error_message())?.mathml;
         if mathml.split('<').skip(1).all(is_tag) {
             Ok(mathml)

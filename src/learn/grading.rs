@@ -15,7 +15,7 @@ use crate::session::behaviour::BEHAVIOUR;
 use crate::session::command::Command;
 use crate::session::link::ShareLink;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::btree_map::{BTreeMap, Entry};
 use std::fmt;
 use thiserror::Error;
 
@@ -39,7 +39,7 @@ pub struct Part {
     /// The verdict; none for a free-text question, which the teacher judges.
     pub is_right: Option<bool>,
     pub answer: Option<Given>,
-    /// The right answer in the student's run, or the model answer.
+    /// The right answer in the run that it was judged by, or the model answer.
     pub expected: Option<Given>,
     /// The unit of both, if they are numbers.
     pub unit: String,
@@ -179,7 +179,8 @@ pub(super) fn grade(hand_in: &HandIn, lesson: &Lesson, scenarios: Scenarios) -> 
     for task in lesson.tasks() {
         let mut part = Part::unanswered(&task.id, PartKind::Task, &task.goal, task.weight);
         if let Some(run) = hand_in.tasks.get(&task.id) {
-            let trial = trial(hand_in, lesson, scenarios, &task.figure, Some((&task.id, run)))?;
+            let trial =
+                trial(hand_in, lesson, scenarios, (&task.figure, Some(hand_in.seed)), Some((&task.id, run)))?;
             let outcome = trial.outcome(Some(run.at));
             let found = hash_digits(outcome.trace_hash);
             if found != run.trace_hash {
@@ -217,12 +218,20 @@ fn predictions(hand_in: &HandIn, lesson: &Lesson, scenarios: Scenarios) -> Resul
             part.unit.clone_from(unit);
         }
         if let Some(predicted) = hand_in.predictions.get(&asked.id) {
-            if !reports.contains_key(&asked.figure) {
-                let trial = trial(hand_in, lesson, scenarios, &asked.figure, None)?;
-                reports.insert(asked.figure.clone(), trial.outcome(None).report);
+            let mut grade_with = |seed: Option<u64>| {
+                let report = match reports.entry((&asked.figure, seed)) {
+                    Entry::Occupied(known) => known.into_mut(),
+                    Entry::Vacant(new) => new.insert(
+                        trial(hand_in, lesson, scenarios, (&asked.figure, seed), None)?.outcome(None).report,
+                    ),
+                };
+                asked.grade(*predicted, report).map_err(|error| Refusal::Lesson(error.to_string()))
+            };
+            // The page shows the lesson's own run, or on request the student's. What it called right must be right here.
+            let mut graded = grade_with(None)?;
+            if !graded.is_right {
+                graded = Some(grade_with(Some(hand_in.seed))?).filter(|own| own.is_right).unwrap_or(graded);
             }
-            let graded = asked.grade(*predicted, &reports[&asked.figure]);
-            let graded = graded.map_err(|error| Refusal::Lesson(error.to_string()))?;
             part.is_right = Some(graded.is_right);
             part.answer = Given::predicted(&asked.ask, *predicted);
             part.expected = graded.truth.and_then(|truth| Given::predicted(&asked.ask, truth));
@@ -250,19 +259,19 @@ fn all_there(hand_in: &HandIn, lesson: &Lesson) -> Result<(), Refusal> {
     }
 }
 
-/// The student's run of a figure: untouched, or as a task was handed in.
+/// A figure's run, with its own seed or another: untouched, or as a task was handed in.
 fn trial(
     hand_in: &HandIn,
     lesson: &Lesson,
     scenarios: Scenarios,
-    figure: &str,
+    (figure, seed): (&str, Option<u64>),
     run: Option<(&str, &TaskRun)>,
 ) -> Result<Trial, Refusal> {
     let figure = &lesson.figure(figure).expect("a lesson that parses has the figures that it names").figure;
     let scenario = scenarios(&figure.scenario).map_err(Refusal::Lesson)?;
     let (changes, commands) =
         run.map(|(_, run)| (run.changes.clone(), run.commands.clone())).unwrap_or_default();
-    Trial::new(figure, &scenario, Some(hand_in.seed), &changes, commands).map_err(|error| {
+    Trial::new(figure, &scenario, seed, &changes, commands).map_err(|error| {
         let Some((task, _)) = run else { return Refusal::Lesson(error.to_string()) };
         let task = task.to_string();
         // What a figure offers, its lesson says, which is the same. Its scenario may have changed with the simulator.

@@ -59,6 +59,12 @@ pub struct HandIn {
     /// Free-text answers, by the question's name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub answers: BTreeMap<String, String>,
+    /// How often the lesson was begun anew in the student's browser, if it was.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub restarts: Option<u32>,
+    /// The name under which this work was first saved as a hand-in, if that was another.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub first_saved_as: Option<String>,
     /// Of the simulator that its tasks were run with. The file has it elsewhere.
     #[serde(skip)]
     pub behaviour: u16,
@@ -143,6 +149,8 @@ impl HandIn {
             lesson_asks: Some(hash_digits(lesson.asks)),
             answers: BTreeMap::new(),
             seed: seed_of(student),
+            restarts: None,
+            first_saved_as: None,
             predictions: BTreeMap::new(),
             tasks: BTreeMap::new(),
             behaviour: BEHAVIOUR,

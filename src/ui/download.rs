@@ -6,9 +6,18 @@ use web_sys::{Blob, BlobPropertyBag, HtmlAnchorElement, Url};
 
 /// Saves a text under a name. None where the browser refuses.
 pub fn download(name: &str, text: &str) -> Option<()> {
-    let parts = js_sys::Array::of1(&JsValue::from_str(text));
+    save(name, &JsValue::from_str(text), "text/plain;charset=utf-8")
+}
+
+/// The same for a file that is no text.
+pub fn download_bytes(name: &str, bytes: &[u8]) -> Option<()> {
+    save(name, &js_sys::Uint8Array::from(bytes), "application/octet-stream")
+}
+
+fn save(name: &str, content: &JsValue, media_type: &str) -> Option<()> {
+    let parts = js_sys::Array::of1(content);
     let kind = BlobPropertyBag::new();
-    kind.set_type("text/plain;charset=utf-8");
+    kind.set_type(media_type);
     let blob = Blob::new_with_str_sequence_and_options(&parts, &kind).ok()?;
     let address = Url::create_object_url_with_blob(&blob).ok()?;
     let link: HtmlAnchorElement = web_sys::window()?.document()?.create_element("a").ok()?.unchecked_into();

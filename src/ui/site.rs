@@ -35,12 +35,41 @@ pub async fn read(name: &str) -> Result<String, String> {
 
 /// Asks for one of the site's files at once, whenever it is then waited for.
 pub fn begin_to_read(name: &str) -> impl Future<Output = Result<String, String>> + use<> {
-    let brought = of_this_tab().and_then(|storage| storage.get_item(&format!("{BROUGHT}{name}")).ok()?);
+    let brought = brought(name);
     let asked = match brought {
         Some(_) => None,
         None => asked_by_boot(name).or_else(|| ask(name, RequestCache::NoCache)),
     };
     text_of(name.to_string(), brought, asked)
+}
+
+/// Asks the host for a file at once. The answer is none if the host has no such file. The error is for users.
+pub fn bytes(name: &str) -> impl Future<Output = Result<Option<Vec<u8>>, String>> {
+    let asked = ask(name, RequestCache::NoCache).map(JsFuture::from);
+    async move {
+        let failed = |_: JsValue| text!("page.file-failed", name);
+        let response: Response =
+            asked.ok_or(JsValue::NULL).map_err(failed)?.await.map_err(failed)?.unchecked_into();
+        match response.status() {
+            200 => {
+                let content =
+                    JsFuture::from(response.array_buffer().map_err(failed)?).await.map_err(failed)?;
+                Ok(Some(js_sys::Uint8Array::new(&content).to_vec()))
+            }
+            // Buckets answer 403 for a missing file.
+            403 | 404 => Ok(None),
+            status => Err(text!("page.file-refused", name, status)),
+        }
+    }
+}
+
+/// The address of an image. One that somebody brought is kept as a `data:` address.
+pub fn image(name: &str) -> String {
+    brought(name).unwrap_or_else(|| address(name))
+}
+
+fn brought(name: &str) -> Option<String> {
+    of_this_tab()?.get_item(&format!("{BROUGHT}{name}")).ok()?
 }
 
 fn ask(name: &str, cache: RequestCache) -> Option<Promise> {

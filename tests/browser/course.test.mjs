@@ -140,3 +140,22 @@ test("a lesson in the frame that the manual shows tells its height and its progr
   await opened.close();
   await around.stop();
 });
+
+test("the teacher's page saves the same package as the command line, and names a file that is missing", async () => {
+  const opened = await openPage(browser, { url: `${settings.url}#/learn/for-teachers`, keepsFiles: true });
+  const { page } = opened;
+  const own = page.locator(".reviews");
+  const pack = () => own.getByRole("button", { name: "Save as SCORM" }).click();
+  await page.getByLabel("Choose files").setInputFiles(files.slice(0, 2));
+  await pack();
+  await own.getByText("No package was made: the lesson needs the file sketch.png").waitFor();
+  await page.getByLabel("Choose files").setInputFiles(files[2]);
+  await own.locator(".verdict.right").waitFor();
+  const [saved] = await Promise.all([page.waitForEvent("download"), pack()]);
+  assert.equal(saved.suggestedFilename(), "week-3-scorm.zip");
+  assert.ok(zip.equals(await readFile(await saved.path())));
+  await opened.takeScreenshot("teach-packed");
+  await own.getByRole("link").click();
+  await seeImage(page);
+  await opened.close();
+});

@@ -40,6 +40,9 @@ test("what students hand in is graded from a dropped folder, with the tables of 
   const role = (kind, name) => page.getByRole(kind, { name });
   await role("link", "For teachers").waitFor();
   await drop(page, await write("weights.md", LESSON));
+  await role("textbox", "Why does nothing fail?").fill("Keine Ahnung.");
+  await role("button", "Begin this lesson anew").click();
+  await role("button", "Delete it and begin anew").click();
   await role("textbox", "Why does nothing fail?").fill("Alle Knoten laufen; größtenteils.");
   assert.equal(await page.getByText("Every node is up.").count(), 0, "the model answer waits");
   await page.reload();
@@ -69,6 +72,7 @@ test("what students hand in is graded from a dropped folder, with the tables of 
   await drop(page, path.join(scratch, "course"));
   await page.getByText("2 of 3 hand-ins graded, from 3 students.").waitFor();
   await page.getByText("course/d/essay.pdf is not a hand-in").waitFor();
+  await role("row", /Jörg.*attempt 2 at the lesson.*first saved under the name 李雷/).waitFor();
   await role("row", /Eve.*Not graded.*changed after it was exported/).waitFor();
   for (const [button, option] of [["Save CSV by student", "--students-csv"], ["Save CSV by file", "--csv"]]) {
     const asked = ["grade", path.join(scratch, "course"), "--lesson", corrected, option, "-", "--csv-style", "semicolon"];

@@ -85,6 +85,7 @@ fn only_what_is_graded_makes_another_version() {
         ("failed > 0", "failed > 1"),
         ("{ text = \"No\" }", "{ text = \"Maybe\", when = \"events > 0\" }, { text = \"No\" }"),
         ("within = 5", "factor = 5"),
+        ("assumes", "seed = 7\nassumes"),
         ("ok > 60", "ok > 70"),
         ("duration_ms = 300", "duration_ms = 400"),
         ("assumes", "until_ms = 100\nassumes"),
@@ -244,4 +245,52 @@ fn the_command_takes_folders_and_pipes_and_gives_every_answer() {
     assert!(said.contains("there is no lesson `weights` here; name its file: --lesson weights.md"), "{said}");
     refused(&with(&["--csv", "-", "--students-csv", "-"]), &["two tables"]);
     refused(&["grade", &lessons], &["there is no hand-in in this folder"]);
+}
+
+#[test]
+fn a_prediction_that_the_page_calls_right_is_right_under_every_name() {
+    let exact = edited("within = 5", "within = 0.000001").replace("simulated_ms", "events");
+    let lesson = lesson(&exact);
+    let (asked, figure) =
+        (lesson.predictions().nth(1).expect("two"), &lesson.figure("run").expect("one").figure);
+    let scenario = Source::default().scenario(&figure.scenario).expect("it is bundled");
+    let shown = |seed| {
+        let trial = Trial::new(figure, &scenario, seed, &Default::default(), Vec::new()).expect("it runs");
+        asked
+            .grade(Predicted::Number(0.0), &trial.outcome(None).report)
+            .expect("it is there")
+            .truth
+            .expect("a number")
+    };
+    let mut ada = hand_in(&exact, "Ada", "");
+    assert_ne!(shown(None), shown(Some(ada.seed)));
+    for seed in [None, Some(ada.seed)] {
+        ada.predictions.insert(asked.id.clone(), shown(seed));
+        assert_eq!(sheet(&ada, &shelf(&[("weights", &exact)])).parts[1].is_right, Some(true), "{seed:?}");
+    }
+}
+
+#[test]
+fn a_long_answer_that_two_have_written_and_a_renamed_file_say_whose_they_are() {
+    let shelf = shelf(&[("weights", LESSON)]);
+    let writes = |student: &str, answer: &str| {
+        let mut hand_in = hand_in(LESSON, student, "");
+        hand_in
+            .answers
+            .insert(lesson(LESSON).questions().next().expect("one").id.clone(), answer.to_string());
+        sheet(&hand_in, &shelf)
+    };
+    let long = "Every read then meets at least one node that has seen the latest write.";
+    let renamed =
+        Sheet::of("eve.json", &text(&hand_in(LESSON, "Cy", "")).replace("\"Cy\"", "\"Eve\""), &shelf);
+    let book = Book::new(vec![
+        writes("Ada", long),
+        writes("Bo", long),
+        writes("Cy", "Overlap."),
+        writes("Di", "Overlap."),
+        renamed,
+    ]);
+    assert_eq!(book.sheets[1].notes, ["has the same written answer as Ada (weights-ada.json)"]);
+    assert!(book.sheets[3].notes.is_empty());
+    assert_eq!(book.sheets[4].notes, ["has the seed of Cy (weights-cy.json)"]);
 }

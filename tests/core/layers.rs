@@ -88,8 +88,8 @@ const BELOW_REPORT: [&str; 14] = [
 ];
 const BELOW_SWEEP: [&str; 9] =
     ["texts", "board", "engine", "check", "measure", "scenario", "cluster", "session", "report"];
-const BELOW_LEARN: [&str; 8] =
-    ["search", "engine", "measure", "scenario", "cluster", "session", "report", "sweep"];
+const BELOW_LEARN: [&str; 9] =
+    ["texts", "search", "engine", "measure", "scenario", "cluster", "session", "report", "sweep"];
 const BELOW_INTERVIEW: [&str; 14] = [
     "texts",
     "board",
@@ -109,7 +109,7 @@ const BELOW_INTERVIEW: [&str; 14] = [
 const BELOW_CHALLENGE: [&str; 10] =
     ["search", "texts", "quantity", "engine", "measure", "scenario", "cluster", "session", "report", "sweep"];
 /// Modules at the top, and files beside the modules.
-const TOP: [&str; 5] = ["ui", "bin", "main", "worker", "lib"];
+const TOP: [&str; 6] = ["ui", "bin", "main", "fast", "worker", "lib"];
 
 #[test]
 fn imports_go_down_and_never_back_up() {

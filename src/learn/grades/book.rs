@@ -66,6 +66,8 @@ fn copies(place: usize, sheets: &[Sheet]) -> Vec<String> {
             Some(format!("has the seed of {student} ({file})"))
         } else if is_another && own.moves.iter().any(|hash| other.moves.contains(hash)) {
             Some(format!("did the same at the same moment as {student} ({file})"))
+        } else if is_another && own.written.iter().any(|hash| other.written.contains(hash)) {
+            Some(format!("has the same written answer as {student} ({file})"))
         } else {
             None
         }

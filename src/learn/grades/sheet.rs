@@ -4,9 +4,13 @@ use super::shelf::{Marked, Shelf};
 use crate::engine::SimTime;
 use crate::engine::random::bytes_hash;
 use crate::learn::grading::{Part, PartKind, Refusal};
-use crate::learn::hand_in::{HandIn, field_in, printable, seed_of};
+use crate::learn::hand_in::{HandIn, STUDENT_CHARS_MAX, field_in, printable, seed_of};
 use crate::learn::score::Score;
+use crate::scenario::document::parse_tree;
 use serde::{Deserialize, Serialize};
+
+/// Two students may well give the same answer that is shorter than this.
+const OWN_WORDS_BYTES_MIN: usize = 60;
 
 /// A row of the table of files.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -37,6 +41,8 @@ pub(super) struct Traits {
     pub seed_of_name: u64,
     /// For each task with a command given in mid-run, a hash of its commands and their times.
     pub moves: Vec<u64>,
+    /// A hash of each written answer that is too long to be the same by chance.
+    pub written: Vec<u64>,
 }
 
 impl Sheet {
@@ -54,6 +60,12 @@ impl Sheet {
             traits: Some(Traits::of(&hand_in)),
             ..Sheet::default()
         };
+        sheet.notes.extend(
+            hand_in.restarts.map(|count| format!("this is attempt {} at the lesson", u64::from(count) + 1)),
+        );
+        sheet.notes.extend(hand_in.first_saved_as.iter().map(|name| {
+            format!("this work was first saved under the name {:.STUDENT_CHARS_MAX$}", printable(name))
+        }));
         match shelf.grade(&hand_in) {
             Ok(Marked { grade, by, asks_the_same }) => {
                 sheet.is_proven = asks_the_same && grade.is_proven();
@@ -79,7 +91,16 @@ impl Sheet {
         let [student, student_id, lesson] =
             ["student", "student_id", "lesson"].map(|name| field_in(text, name).unwrap_or_default());
         let problem = Some(printable(problem));
-        Sheet { file: printable(file), student, student_id, lesson, problem, ..Sheet::default() }
+        // A file that was renamed in an editor still has the seed of its first owner.
+        let seed = parse_tree(text).ok().and_then(|tree| tree["hand_in"]["seed"].as_u64());
+        let traits = seed.map(|seed| Traits {
+            checksum: bytes_hash(text.as_bytes()).to_string(),
+            seed,
+            seed_of_name: seed_of(&student),
+            moves: Vec::new(),
+            written: Vec::new(),
+        });
+        Sheet { file: printable(file), student, student_id, lesson, problem, traits, ..Sheet::default() }
     }
 
     pub fn is_graded(&self) -> bool {
@@ -125,7 +146,9 @@ impl Traits {
             let commands = serde_json::to_string(&run.commands).unwrap_or_default();
             bytes_hash(format!("{} {task} {commands}", hand_in.lesson).as_bytes())
         });
+        let long = hand_in.answers.values().filter(|text| text.len() >= OWN_WORDS_BYTES_MIN);
         Traits {
+            written: long.map(|text| seed_of(text)).collect(),
             checksum: hand_in.checksum(),
             seed: hand_in.seed,
             seed_of_name: seed_of(&hand_in.student),

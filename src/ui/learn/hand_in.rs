@@ -101,6 +101,10 @@ impl Open {
             Err(why) => return self.hand_in.saving = Saving::Failed(why),
         };
         let mut hand_in = HandIn::new(&self.name, &self.lesson, &self.hand_in.student);
+        let first = self.progress.first_saved_as.get_or_insert_with(|| hand_in.student.clone());
+        hand_in.first_saved_as = (seed_of(first) != hand_in.seed).then(|| first.clone());
+        hand_in.restarts = Some(self.progress.restarts).filter(|count| *count > 0);
+        self.keep();
         let predictions = &self.progress.predictions;
         hand_in.predictions =
             predictions.iter().map(|(id, answered)| (id.clone(), answered.predicted)).collect();

@@ -138,9 +138,16 @@ impl Learn {
                 if progress.parts > 0 {
                     <section class="sum">
                         <p>{ sum }{ " " }{ progress.points(&open.lesson) }</p>
+                        if progress.predictions.values().any(|answered| answered.graded.is_none()) { <p>{ text!("learn.unchecked") }</p> }
                         if !open.is_kept { <p role="alert">{ text!("learn.not_kept") }</p> }
-                        if progress.is_begun() {
-                            <button class="plain" onclick={self.send.reform(|_| Message::BeginAnew)}>{ text!("learn.begin_anew") }</button>
+                        if self.asks_to_forget {
+                            <p role="alert">{ text!("learn.really_anew") }</p>
+                            <p class="form-foot">
+                                <button onclick={self.send.reform(|_| Message::AskToForget(false))}>{ text!("learn.keep") }</button>
+                                <button onclick={self.send.reform(|_| Message::BeginAnew)}>{ text!("learn.anew_now") }</button>
+                            </p>
+                        } else if progress.is_begun() {
+                            <button class="plain" onclick={self.send.reform(|_| Message::AskToForget(true))}>{ text!("learn.begin_anew") }</button>
                         }
                         if open.is_kept { <ProgressFile is_begun={progress.is_begun()} /> }
                     </section>

@@ -35,6 +35,10 @@ pub struct Progress {
     pub tasks: BTreeMap<String, Reached>,
     /// Free-text answers, by the question's name.
     pub answers: BTreeMap<String, Written>,
+    /// How often the lesson was begun anew.
+    pub restarts: u32,
+    /// The name on the first hand-in that was saved of this work.
+    pub first_saved_as: Option<String>,
 }
 
 /// An answer in the reader's own words.

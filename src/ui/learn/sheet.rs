@@ -115,6 +115,7 @@ impl Component for Printed {
                 if self.has_answers { <a href={Sheet::Work.address(name)}>{ text!("print.worksheet") }</a> }
                 else if lesson.has_answer_sheet { <a href={Sheet::Answers.address(name)}>{ text!("print.answers") }</a> }
                 else if context.props().sheet == Sheet::Answers { <p>{ text!("print.no_answers") }</p> }
+                if !self.has_answers { <p class="hint">{ text!("print.left_out") }</p> }
             </>
         };
         html! {

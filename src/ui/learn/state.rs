@@ -81,7 +81,7 @@ pub enum Message {
 
     /// Deletes what is kept of this lesson, and begins it anew.
     BeginAnew,
-    /// Asks before everything is deleted.
+    /// Asks before the progress in this lesson, or in all of them, is deleted.
     AskToForget(bool),
     ForgetAll,
 }
@@ -331,7 +331,10 @@ impl Learn {
         let cards = open.cards.clone();
         let mut anew = Open::new(&open.name, (*open.lesson).clone(), &self.send);
         anew.cards = cards;
+        anew.progress.restarts = open.progress.restarts.saturating_add(1);
+        anew.keep();
         self.round += 1;
+        self.asks_to_forget = false;
         self.reading = Reading::Open(Box::new(anew));
         focus_soon(TITLE.to_string());
     }
@@ -370,7 +373,8 @@ fn focus(id: &str) -> bool {
 
 pub async fn read_entries() -> Result<Vec<Entry>, String> {
     let name = format!("{FOLDER}/index.json");
-    let tree = parse_tree(&site::read(&name).await?).map_err(|error| format!("{name}: {error}"))?;
+    let tree =
+        parse_tree(&site::read(&name).await?).map_err(|error| text!("learn.bad_index", name, error))?;
     read(&tree).map_err(|error| format!("{name}: {error}"))
 }
 

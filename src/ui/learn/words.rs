@@ -72,7 +72,7 @@ fn inline(part: &Inline, send: &Callback<Message>) -> Html {
         }
         Inline::Image(image) => html! {
             <span class="image">
-                <img src={site::address(&format!("{FOLDER}/{}", image.file))} alt={image.alt.clone()} />
+                <img src={site::image(&format!("{FOLDER}/{}", image.file))} alt={image.alt.clone()} />
                 if !image.caption.is_empty() { <small>{ image.caption.clone() }</small> }
             </span>
         },

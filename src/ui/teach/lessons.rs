@@ -4,6 +4,7 @@ use super::pile::Pile;
 use super::state::{Message, Teach};
 use crate::learn::grades::shelf::Source;
 use crate::learn::review::Review;
+use crate::learn::scorm;
 use crate::texts::text;
 use crate::ui::icon::icon;
 use web_sys::HtmlSelectElement;
@@ -12,16 +13,32 @@ use yew::prelude::*;
 /// The numbers of students that a lesson can be tried with.
 const STUDENTS: [u64; 4] = [0, 5, 20, 80];
 
-/// What a teacher can do with any lesson. `site::read` has its text as `static/lessons/{name}.md`.
-fn actions(name: &str) -> Html {
-    html! {
-        <>
-            <a class="button" href={format!("#/learn/{name}")}>{ icon("learn") }{ text!("teach.open") }</a>
-        </>
-    }
-}
-
 impl Teach {
+    /// What a teacher can do with any lesson. This tab has it under the name `shown_as`.
+    fn actions(&self, shown_as: &str, name: &str, file: &str) -> Html {
+        let (name, file) = (name.to_string(), file.to_string());
+        let pack = self.send.reform(move |_| Message::Pack { name: name.clone(), file: file.clone() });
+        let disabled = self.packing.as_ref().is_some_and(|packing| packing.outcome.is_none());
+        html! {
+            <>
+                <a class="button" href={format!("#/learn/{shown_as}")}>{ icon("learn") }{ text!("teach.open") }</a>
+                <button onclick={pack} {disabled}>{ icon("save") }{ text!("teach.pack") }</button>
+            </>
+        }
+    }
+
+    /// How far the package of a lesson is, if it was the last to be asked for.
+    fn packed(&self, name: &str, file: &str) -> Html {
+        let packing = self.packing.as_ref().filter(|packing| packing.name == name && packing.file == file);
+        let (class, said) = match packing.map(|packing| &packing.outcome) {
+            None => return Html::default(),
+            Some(None) => ("hint", text!("teach.packing").to_string()),
+            Some(Some(Ok(()))) => ("hint", text!("teach.packed-as", file = scorm::file_name(name))),
+            Some(Some(Err(why))) => ("refusal", text!("teach.not-packed", why)),
+        };
+        html! { <p {class} role="alert">{ said }</p> }
+    }
+
     pub fn lessons(&self, pile: &Pile) -> Html {
         let given = self
             .plan
@@ -36,7 +53,10 @@ impl Teach {
             html! { <option value={students.to_string()} selected={students == pile.students}>{ text!("teach.students", students) }</option> }
         };
         let listed = self.plan.listed.iter().map(|entry| html! {
-            <li key={entry.name().to_string()} class="in-a-row"><h3>{ entry.title.clone() }</h3>{ actions(entry.name()) }</li>
+            <li key={entry.name().to_string()} >
+                <div class="in-a-row"><h3>{ entry.title.clone() }</h3>{ self.actions(entry.name(), entry.name(), "") }</div>
+                { self.packed(entry.name(), "") }
+            </li>
         });
         html! {
             <>
@@ -62,9 +82,10 @@ impl Teach {
             <li key={lesson.file.clone()}>
                 <div class="in-a-row">
                     <h3>{ lesson.file.clone() }</h3>
-                    if let Some(name) = self.plan.shown_as.get(&lesson.file) { { actions(name) } }
+                    if let Some(name) = self.plan.shown_as.get(&lesson.file) { { self.actions(name, &lesson.name, &lesson.file) } }
                     <button onclick={remove}>{ icon("close") }{ text!("teach.remove") }</button>
                 </div>
+                { self.packed(&lesson.name, &lesson.file) }
                 if files > 0 { <p class="hint">{ text!("teach.grades-files", files) }</p> }
                 <div role="status">{ match pile.reviews.get(&lesson.file) {
                     None => html! { <p>{ text!("teach.checking") }</p> },

@@ -2,11 +2,12 @@
 //!
 //! [`folders`] finds the files of a drop, and the [`pile`] keeps them with their results while the page is loaded. A [`plan`]
 //! says which lessons and scenarios they need. [`state`] gives the jobs to workers. [`view`] draws the page, out of
-//! [`tables`], [`answers`] and [`lessons`].
+//! [`tables`], [`answers`] and [`lessons`]. A lesson can be saved as a [`package`].
 
 mod answers;
 pub mod folders;
 mod lessons;
+mod package;
 pub mod pile;
 mod plan;
 mod state;

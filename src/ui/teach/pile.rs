@@ -2,6 +2,7 @@
 
 use super::folders::files_in;
 use crate::file_kind::{Kind, Other, recognise};
+use crate::learn::files::IMAGE_ENDINGS;
 use crate::learn::grades::sheet::Sheet;
 use crate::learn::grades::{FILES_MAX, is_hand_in};
 use crate::learn::hand_in::HAND_IN_BYTES_MAX;
@@ -12,7 +13,7 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use web_sys::File;
 
-/// The most text that is held.
+/// The most that is held.
 const BYTES_MAX: usize = 128 << 20;
 
 thread_local! {
@@ -42,6 +43,7 @@ pub(super) enum Given {
     HandIn(String),
     Lesson(String),
     Scenario(String),
+    Image(Vec<u8>),
     /// Anything else, with a sentence that says why it is not used.
     Other(String),
 }
@@ -66,7 +68,11 @@ pub async fn add(given: &[File]) -> Result<usize, String> {
 }
 
 async fn read(path: &str, file: Option<File>) -> Given {
+    let ending = path.rsplit('.').next().unwrap_or_default().to_ascii_lowercase();
     let bytes = match &file {
+        Some(file) if IMAGE_ENDINGS.contains(&ending.as_str()) => {
+            return opening::read(file).await.map_or_else(Given::Other, Given::Image);
+        }
         Some(file) if file.size() > HAND_IN_BYTES_MAX as f64 => {
             return Given::Other(text!("teach.too-large", file = path));
         }
@@ -89,8 +95,12 @@ async fn read(path: &str, file: Option<File>) -> Given {
 
 impl Given {
     fn bytes(&self) -> usize {
-        let (Given::HandIn(text) | Given::Lesson(text) | Given::Scenario(text) | Given::Other(text)) = self;
-        text.len()
+        match self {
+            Given::HandIn(text) | Given::Lesson(text) | Given::Scenario(text) | Given::Other(text) => {
+                text.len()
+            }
+            Given::Image(bytes) => bytes.len(),
+        }
     }
 }
 

@@ -4,9 +4,11 @@ use super::pile::{Given, PILE};
 use crate::learn::grades::shelf::Source;
 use crate::learn::hand_in::field_in;
 use crate::learn::lesson::Lesson;
+use crate::learn::scorm::{self, Files};
 use crate::ui::learn::{Entry, read_entries};
 use crate::ui::opening::{LESSONS, name_of};
 use crate::ui::{gallery, site};
+use base64::prelude::{BASE64_STANDARD, Engine};
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Default)]
@@ -71,6 +73,21 @@ impl Plan {
         paths
     }
 
+    /// A given lesson with its scenarios and images, by their paths in a site.
+    pub fn files_of(&self, path: &str) -> Files {
+        let mut files = Files::new();
+        if let Some(source) = self.lessons.iter().find(|lesson| lesson.file == path) {
+            files.insert(scorm::lesson_path(&source.name), source.text.clone().into_bytes());
+            for (name, text) in &source.scenarios {
+                files.extend(text.clone().map(|text| (scorm::scenario_path(name), text.into_bytes())));
+            }
+            files.extend(
+                images_of(source).into_iter().map(|(image, bytes)| (scorm::image_path(&image), bytes)),
+            );
+        }
+        files
+    }
+
     fn is_listed(&self, name: &str) -> bool {
         self.listed.iter().any(|entry| entry.name() == name)
     }
@@ -79,7 +96,7 @@ impl Plan {
     async fn add(&mut self, mut source: Source) -> bool {
         let lesson = Lesson::parse(&source.text).ok();
         let names: BTreeSet<String> =
-            lesson.iter().flat_map(Lesson::figures).map(|live| live.figure.scenario.clone()).collect();
+            lesson.iter().flat_map(|lesson| lesson.files().scenarios).map(String::from).collect();
         for name in names {
             let folder = split(&source.file).0;
             let near = [folder.to_string(), format!("{}scenarios/", split(folder.trim_end_matches('/')).0)];
@@ -126,7 +143,28 @@ impl Plan {
         if bring(format!("{LESSONS}/{name}.md"), &source.text) {
             self.shown_as.insert(source.file.clone(), name);
         }
+        for (image, bytes) in images_of(source) {
+            // Browsers tell the other kinds of images apart by their content.
+            let kind = if image.to_ascii_lowercase().ends_with(".svg") { "svg+xml" } else { "png" };
+            bring(
+                scorm::image_path(&image),
+                &format!("data:image/{kind};base64,{}", BASE64_STANDARD.encode(bytes)),
+            );
+            self.used.insert(format!("{}{image}", split(&source.file).0));
+        }
     }
+}
+
+/// The given images that a lesson names, by their paths from its folder.
+fn images_of(source: &Source) -> Files {
+    let Ok(lesson) = Lesson::parse(&source.text) else { return Files::new() };
+    PILE.with_borrow(|pile| {
+        let given = |image: &str| match pile.files.get(&format!("{}{image}", split(&source.file).0))? {
+            Given::Image(bytes) => Some((image.to_string(), bytes.clone())),
+            _ => None,
+        };
+        lesson.files().images.into_iter().filter_map(given).collect()
+    })
 }
 
 fn bring(name: String, text: &str) -> bool {

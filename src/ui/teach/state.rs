@@ -36,6 +36,12 @@ pub enum Message {
     SaveStudents,
     SaveFiles,
     SaveMended(String),
+    /// Saves a lesson as a package. `file` is its path in the pile, or empty for a lesson of the site.
+    Pack {
+        name: String,
+        file: String,
+    },
+    Packed(Result<(), String>),
     /// Shows the answers of the sheet at this place, or of none.
     Look(Option<usize>),
 }
@@ -53,6 +59,13 @@ impl Drop for Busy {
     }
 }
 
+/// The package that was last asked for.
+pub struct Packing {
+    pub name: String,
+    pub file: String,
+    pub outcome: Option<Result<(), String>>,
+}
+
 pub struct Teach {
     pub send: Callback<Message>,
     pub plan: Plan,
@@ -62,6 +75,7 @@ pub struct Teach {
     pub looked_at: Option<usize>,
     pub is_reading: bool,
     pub refusal: Option<String>,
+    pub packing: Option<Packing>,
     /// The pile's round that the work is for.
     round: u32,
     /// The paths of the files that wait for a worker; the last is next.
@@ -84,6 +98,7 @@ impl Component for Teach {
             looked_at: None,
             is_reading: false,
             refusal: None,
+            packing: None,
             round: 0,
             waiting: Vec::new(),
             busy: Vec::new(),
@@ -134,6 +149,18 @@ impl Component for Teach {
                 let mended = PILE.with_borrow(|pile| pile.reviews.get(&path)?.as_ref().ok()?.mended.clone());
                 self.save(split(&path).1, mended);
             }
+            Message::Pack { name, file } => {
+                let (send, own) = (self.send.clone(), self.plan.files_of(&file));
+                self.packing = Some(Packing { name: name.clone(), file, outcome: None });
+                yew::platform::spawn_local(async move {
+                    send.emit(Message::Packed(super::package::save(&name, own).await))
+                });
+            }
+            Message::Packed(outcome) => {
+                if let Some(packing) = &mut self.packing {
+                    packing.outcome = Some(outcome);
+                }
+            }
             Message::Look(place) => self.looked_at = place,
         }
         true
@@ -153,6 +180,7 @@ impl Teach {
             (self.round, self.is_reading) = (pile.round, !pile.files.is_empty());
         });
         (self.looked_at, self.refusal) = (None, None);
+        self.packing.take_if(|packing| packing.outcome.is_some());
         self.busy.clear();
         self.close_book();
         let (send, round) = (self.send.clone(), self.round);

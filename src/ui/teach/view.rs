@@ -95,6 +95,7 @@ impl Teach {
             pile.files.iter().filter(|(path, _)| !self.is_reading && !self.plan.used.contains(*path));
         let reasons = unused.filter_map(|(file, given)| match given {
             Given::Other(why) => Some(why.clone()),
+            Given::Image(_) => Some(text!("teach.unused-image", file)),
             Given::Scenario(_) => Some(text!("teach.unused-scenario", file)),
             _ => None,
         });
