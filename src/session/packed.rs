@@ -62,7 +62,7 @@ pub fn unpack(link: &str) -> Result<Unpacked, LinkError> {
     if link.len() > LINK_CHARS_MAX {
         return Err(LinkError::TooLong { chars: link.len() });
     }
-    let link = link.trim().trim_start_matches('#');
+    let (link, _) = without_moment(link.trim().trim_start_matches('#'));
     let (version, text) = link.split_once('.').ok_or(LinkError::NotALink)?;
     if version != VERSION {
         // A short number is a version that is yet to come; anything else was never a link.
@@ -108,4 +108,9 @@ fn inflate(packed: &[u8]) -> Result<(Vec<u8>, &[u8]), LinkError> {
 fn checksum(packed: &[u8]) -> [u8; CHECKSUM_BYTES] {
     let hash = bytes_hash(packed);
     ((hash ^ (hash >> 32)) as u32).to_le_bytes()
+}
+
+/// A link may end in `@16000`: the page then opens it paused at that millisecond.
+pub fn without_moment(link: &str) -> (&str, Option<u32>) {
+    link.split_once('@').and_then(|(run, ms)| Some((run, Some(ms.parse().ok()?)))).unwrap_or((link, None))
 }

@@ -11,6 +11,7 @@
 //!   it they are spread over what they cost: what keeps it too leaves out all that is dearer, what does not
 //!   all that has less of everything and no other difference. Next to what ran exactly as something else,
 //!   nothing is looked for.
+//! - An overloaded design is first tried with two and four times of everything: where several parts are full, no one knob helps.
 //! - Where the best so far has the most nodes or shards that are on offer, more are offered.
 //! - A candidate runs with one seed first; one that keeps the target, and is the cheapest or on the frontier,
 //!   then runs with the others. It is judged by the worst of its runs.
@@ -242,6 +243,11 @@ impl Search {
             if !point.is_expanded && (!point.misses.is_empty() || point.meets()) {
                 point.is_expanded = true;
                 decided.push(place);
+            }
+        }
+        if decided.contains(&0) && self.points[0].misses.iter().any(|miss| miss.is_of_load) {
+            for factor in [2, 4] {
+                self.look_at(self.space.grown(factor), 0.0);
             }
         }
         let best = self.best();

@@ -149,6 +149,16 @@ impl Space {
         self.knobs.iter().map(|knob| knob.now).collect()
     }
 
+    /// The present configuration with every count at least `factor` times as high, as far as its choices go.
+    pub fn grown(&self, factor: u64) -> Configuration {
+        let grown = |knob: &Knob| {
+            let now = knob.choices[usize::from(knob.now)].value.as_u64().filter(|_| knob.is_more)?;
+            let enough = knob.choices.iter().position(|choice| choice.value.as_u64() >= Some(now * factor));
+            Some(enough.unwrap_or(knob.choices.len() - 1) as u8)
+        };
+        self.knobs.iter().map(|knob| grown(knob).unwrap_or(knob.now)).collect()
+    }
+
     /// Gives every count at whose upper end a configuration stands two more choices, as far as scenarios allow them.
     pub fn widen(&mut self, configuration: &[u8]) {
         for (place, choice) in configuration.iter().enumerate() {

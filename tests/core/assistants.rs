@@ -125,7 +125,7 @@ fn a_short_link_holds_the_very_same_scenario() {
         let run = ShareLink::decode(link.expect("it leads to the page")).expect("it opens");
         assert_eq!(Ok(run.scenario), presets::find(name).expect("it is there").scenario());
         assert_eq!(run.at.map(|at| at.0), Some(500_000_000));
-        assert!(run.trace_hash.is_some(), "the page needs it to go to that moment");
+        assert!(link.is_some_and(|link| link.ends_with("@500")), "the page needs it to go to that moment");
     }
     refused(&["mcp", "--base-url", "example.org"], &["such as https://"]);
 }

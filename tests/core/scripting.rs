@@ -176,3 +176,23 @@ fn out_leaves_alone_what_is_no_file() {
     assert!(faultline(&["schema", "--settings", "--json", "--out", &to_file]).status.success());
     assert!(fs::read_to_string(file).expect("a file").contains("\"path\": \"workload.reads\""));
 }
+
+#[test]
+fn no_table_or_diagram_is_written_over_its_own_input() {
+    let scratch = Scratch::new("own-input");
+    let file = scratch.file("cut.json", cut().to_string());
+    let same = scratch.path("./cut.json");
+    for (command, option) in
+        [("run", "--history"), ("explain", "--out"), ("ledger", "--csv"), ("sweep", "--out")]
+    {
+        let output = faultline(&[command, &file, option, &same]);
+        assert!(error(&output).contains("this command's input"), "{command}: {}", error(&output));
+        assert_eq!(fs::read_to_string(&file).ok(), Some(cut().to_string()), "{command}");
+    }
+}
+
+#[test]
+fn defaults_that_overrule_a_quorum_say_so() {
+    let said = error(&piped("run - --defaults-of Cassandra", cut()));
+    assert!(said.contains("w has no effect while write_level is set"), "{said}");
+}

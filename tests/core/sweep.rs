@@ -873,3 +873,23 @@ fn where_all_are_far_too_slow_the_fastest_is_closest() {
     assert!(fastest < search.points[0].ms_p99(), "something is faster than the design as it is");
     assert_eq!(search.points[search.closest().expect("something was run")].ms_p99(), fastest);
 }
+
+#[test]
+fn a_design_with_several_full_parts_is_grown_as_a_whole() {
+    let slow = json!({"service": {"nodes": 1, "service": {"constant_ms": 10}}});
+    let scenario = crate::runs::scenario(&json!({
+        "version": 1, "name": "full", "title": "Full", "duration_ms": 2_000, "workload": {"rate_per_s": 500, "reads": 1},
+        "clusters": [{"design": {"wires": [["people", "a"], ["a", "b"], ["b", "c"], ["c", "db"]],
+            "parts": {"people": {"users": {}}, "a": slow, "b": slow, "c": slow, "db": {"database": {}}}}}]
+    }));
+    let knobs = r#"[{"cluster": "service_part", "label": "Nodes", "path": "nodes", "more": true, "values": [1, 2, 3, 4, 6]}]"#;
+    let target = Target { read_ms_p99_max: Some(200.0), ..Target::default() }.with_success(&scenario);
+    let mut search = Search::new(Space::new(&scenario, 0, knobs), target, 1, 12);
+    while let Some(job) = search.take() {
+        search.hear(job, measure(search.points[job.point].scenario.clone(), job.seed, 0).expect("valid"));
+    }
+    assert_eq!(
+        search.space().words(&search.points[search.best().expect("one will do")].configuration),
+        ["4", "4", "4"]
+    );
+}

@@ -25,6 +25,7 @@ pub fn explain(options: &ExplainOptions) -> Result<ExitCode, Unusable> {
     };
     if let Some((path, told)) = options.out.as_ref().zip(explanation.told.as_ref()) {
         let title = if told.sentence.is_empty() { "What happened" } else { &told.sentence };
+        output::check_not_input(path)?;
         output::write(path, svg::file(&told.diagram, &title.replace("**", "")))?;
     }
     match options.json {

@@ -15,6 +15,7 @@ use faultline::session::behaviour::remark_on;
 use faultline::session::link::{LinkError, ShareLink};
 use faultline::sweep::plan::PlanError;
 use faultline::workload::recorded::{self, Recording, RecordingError, SkippedFor, SkippedLine};
+use std::cell::RefCell;
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
@@ -96,10 +97,20 @@ pub fn exists(path: &Path) -> bool {
     is_standard(path) || path.exists()
 }
 
+thread_local! {
+    static READ: RefCell<Vec<PathBuf>> = const { RefCell::new(Vec::new()) };
+}
+
+/// Whether the command has read this regular file, under whatever name.
+pub fn was_read(path: &Path) -> bool {
+    path.is_file() && path.canonicalize().is_ok_and(|path| READ.with_borrow(|read| read.contains(&path)))
+}
+
 /// Opens a file, or standard input for `-`. Every function here that takes a path reads through this one.
 pub fn open(path: &Path) -> io::Result<Box<dyn Read>> {
     static IS_TAKEN: AtomicBool = AtomicBool::new(false);
     if !is_standard(path) {
+        READ.with_borrow_mut(|read| read.extend(path.canonicalize()));
         return Ok(Box::new(File::open(path)?));
     }
     if IS_TAKEN.swap(true, Ordering::Relaxed) {

@@ -38,6 +38,7 @@ pub fn ledger(options: &LedgerOptions) -> Result<ExitCode, Unusable> {
         csv.extend(ledger.lines.iter().map(|cells| line(&[&cells[..], &[name.to_string()]].concat())));
     }
     if let Some(path) = &options.csv {
+        output::check_not_input(path)?;
         output::write(path, csv)?;
     }
     answer(&out, &clusters).map(|()| ExitCode::SUCCESS)

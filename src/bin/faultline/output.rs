@@ -73,6 +73,14 @@ pub fn check_regular(path: &Path) -> Result<(), Unusable> {
     }
 }
 
+/// Refuses a file that the command has read. Only a scenario or lesson may be replaced, and only by its own next version.
+pub fn check_not_input(path: &Path) -> Result<(), Unusable> {
+    if super::input::was_read(path) {
+        return Err(refused(path, "it is this command's input; name another file"));
+    }
+    Ok(())
+}
+
 /// The error for a path that is left as it is.
 pub fn refused(path: &Path, why: &str) -> Unusable {
     Unusable::Unwritable { path: path.to_path_buf(), error: io::Error::other(why) }

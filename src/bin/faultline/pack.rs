@@ -40,9 +40,7 @@ pub fn pack(options: &PackOptions) -> Result<(), Unusable> {
     if output::is_standard(&out) && io::stdout().is_terminal() {
         return Err(output::refused(&out, "a terminal cannot show a zip file; name a file"));
     }
-    if out.canonicalize().is_ok_and(|out| path.canonicalize().is_ok_and(|path| path == out)) {
-        return Err(output::refused(&out, "it is the lesson itself; name another file"));
-    }
+
     let mut site = site::files(options.site.as_deref())?;
     let is_file = path.as_os_str() != name.as_str() || path.is_file();
     let text = match &options.site {
@@ -60,6 +58,7 @@ pub fn pack(options: &PackOptions) -> Result<(), Unusable> {
     site.insert(scorm::lesson_path(&name), text.into_bytes());
     let zip = scorm::pack(&name, &lesson, site)
         .map_err(|error| Unusable::Site(format!("{}: {error}", path.display())))?;
+    output::check_not_input(&out)?;
     output::write(&out, &zip)?;
     let file = out.display().to_string();
     if options.json {

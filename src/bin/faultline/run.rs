@@ -61,6 +61,7 @@ pub fn run(options: &RunOptions) -> Result<ExitCode, Unusable> {
     }
     notes_on_cores(&session).iter().for_each(|note| eprintln!("{note}"));
     session.without_checkpoints();
+    options.history.as_deref().map(output::check_not_input).transpose()?;
     // Opened before the run: nobody wants to wait for a run that then cannot be written.
     let history = options.history.as_deref().map(Sink::open).transpose()?;
     if history.is_some() {

@@ -14,7 +14,7 @@ use std::process::ExitCode;
 
 #[derive(Args)]
 pub struct ShowOptions {
-    /// A name that `faultline list` prints.
+    /// A name that `faultline list` prints, or a file.
     name: String,
     /// With its clusters written out as parts and wires; a run of it has the same trace hash.
     #[arg(long)]
@@ -50,13 +50,17 @@ pub fn entries() -> Vec<Value> {
 }
 
 pub fn show(options: &ShowOptions) -> Result<ExitCode, Unusable> {
-    let preset = input::preset(&options.name)?;
     if options.as_design {
-        let mut scenario = preset.scenario().expect("every bundled scenario is valid");
+        let mut scenario = input::scenario(&options.name)?;
         draw(&mut scenario);
         output::print_json(&scenario)?;
     } else {
-        output::print(preset.json)?;
+        match input::preset(&options.name) {
+            Err(_) if input::exists(options.name.as_ref()) => {
+                output::print_json(&input::scenario(&options.name)?)?
+            }
+            preset => output::print(preset?.json)?,
+        }
     }
     Ok(ExitCode::SUCCESS)
 }

@@ -27,6 +27,7 @@ pub fn sweep(options: &SweepOptions) -> Result<ExitCode, Unusable> {
         output::check(Some(path), false)?;
     }
     let scenario = input::scenario(&options.scenario)?;
+    out.map(|path| output::check_not_input(path)).transpose()?;
     let plan = Plan::new(&scenario, &options.vary, options.seeds)
         .map_err(|error| Unusable::Plan { error: Box::new(error) })?;
     let slice = options.slice.unwrap_or(Slice::WHOLE);

@@ -86,7 +86,14 @@ pub fn with_defaults(
     for section in sections {
         for (path, new) in &system.defaults {
             let old = path.split('.').fold(&*section, |around, field| &around[field]);
-            if !old.is_null() && !fits(new, old) {
+            let count =
+                [("read_level", "r"), ("write_level", "w")].into_iter().find(|(level, _)| level == path);
+            if let Some((_, count)) = count.filter(|_| old.is_null()) {
+                replaced.insert(format!(
+                    "{count} ({} → {path} {new}; {count} has no effect while {path} is set)",
+                    section[count]
+                ));
+            } else if !old.is_null() && !fits(new, old) {
                 replaced.insert(if old.is_object() || new.is_object() {
                     path.clone()
                 } else {

@@ -212,6 +212,9 @@ impl App {
                 self.page = Page::Playground;
                 self.opening = Some(text!("app.opening-link").to_string());
                 self.player.run = None;
+                if let (_, Some(ms)) = crate::session::packed::without_moment(&link) {
+                    self.opens_at = Some((u64::from(ms) * 1_000_000, None));
+                }
                 self.tell(ToWorker::OpenLink { link, play: self.opens_at.is_none() });
             }
             Route::Traffic(link) => {

@@ -242,16 +242,11 @@ pub struct Link {
 impl Tool for Link {
     fn call(self, work: &mut Work) -> Outcome {
         let at = self.at_ms.map(|ms| SimTime::from_ms(ms.into()));
-        let mut run = ShareLink { at, ..self.scenario.open(work)? };
-        run.validate()?;
-        // The page goes to a moment only if the link has the trace hash of that moment.
-        if let Some(at) = at {
-            let mut session = super::runs::opened(&run)?;
-            session.without_checkpoints();
-            session.run_until(at);
-            run.trace_hash = Some(session.trace_hash());
+        let run = ShareLink { at, trace_hash: None, ..self.scenario.open(work)? };
+        let mut answer = named(&run, work)?;
+        if let (Some(ms), Value::String(link)) = (self.at_ms, &mut answer["link"]) {
+            link.push_str(&format!("@{ms}"));
         }
-        let answer = named(&run, work)?;
         work.answer(answer)
     }
 }
