@@ -23,6 +23,6 @@ pub mod setting;
 pub mod sql;
 pub mod sweep;
 pub mod texts;
-#[cfg(target_arch = "wasm32")]
+#[cfg(all(target_arch = "wasm32", feature = "page"))]
 pub mod ui;
 pub mod workload;

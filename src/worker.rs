@@ -6,6 +6,9 @@
 //! which is tested natively. What few ask of a driver is loaded when it is first asked for, and so is what nodes do that the
 //! first page has none of.
 
+mod crew;
+
+use crew::AnyCrew;
 use faultline::challenge::attempt::{Attempt, design_in};
 use faultline::challenge::file::Challenge;
 use faultline::cluster::further::{self, FURTHER, Further, has_further_nodes};
@@ -28,7 +31,7 @@ use std::collections::VecDeque;
 use std::rc::{Rc, Weak};
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
-use wasm_split_helpers::{SplitLoaderError, wasm_split};
+use wasm_split_helpers::SplitLoaderError;
 use web_sys::{DedicatedWorkerGlobalScope, MessageChannel, MessageEvent};
 
 /// The driver, and the ways in and out of it.
@@ -49,6 +52,12 @@ struct Worker {
     reports: Option<Reports>,
     /// A search for a smaller run.
     search: Option<Search>,
+    /// The first message that waits has something loaded.
+    is_loading: bool,
+    /// Other workers that simulate the run, once the page has offered them.
+    crew: Option<Box<dyn AnyCrew>>,
+    /// The message that set the language, for those workers.
+    language: Option<Vec<u8>>,
 }
 
 /// What has to be loaded for a message.
@@ -64,6 +73,7 @@ enum Lacking {
 struct Reports {
     answer: fn(&Driver, &ToWorker) -> Option<FromWorker>,
     ask: fn(&Driver, &[u8]) -> Result<Asked, String>,
+    follow: fn(&mut Driver, &[u8]) -> FromWorker,
 }
 
 /// What comes of a question.
@@ -77,25 +87,31 @@ enum Asked {
 /// Takes one more run each time; the answer, and whether it was the last one.
 type Search = Box<dyn FnMut() -> (Vec<u8>, bool)>;
 
-/// All that only this function needs is a later part of the module (`xtask/src/parts.rs`).
-#[wasm_split(nodes, fallible)]
-fn load_nodes() -> Result<&'static Further, SplitLoaderError> {
-    Ok(&FURTHER)
+/// Makes a function that loads a value. All that only this value needs is a later part of the page's module
+/// (`xtask/src/parts.rs`). The fast module is in one piece.
+macro_rules! loaded_later {
+    ($part:ident, $load:ident: $kind:ty = $value:expr) => {
+        #[cfg(feature = "page")]
+        #[wasm_split_helpers::wasm_split($part, fallible)]
+        fn $load() -> Result<$kind, SplitLoaderError> {
+            Ok($value)
+        }
+        #[cfg(not(feature = "page"))]
+        async fn $load() -> Result<$kind, SplitLoaderError> {
+            Ok($value)
+        }
+    };
 }
 
-/// Of this one, too.
-#[wasm_split(extras, fallible)]
-fn load_extras() -> Result<(&'static Extras, Reports), SplitLoaderError> {
-    Ok((&EXTRAS, Reports { answer: answer_with_report, ask }))
-}
-
+type Hire = fn(&Rc<RefCell<Worker>>, &js_sys::Array);
 type Teach = fn(&[u8]) -> Result<Vec<u8>, String>;
 
-/// The part that grades hand-ins and checks lessons.
-#[wasm_split(grading, fallible)]
-fn load_grading() -> Result<Teach, SplitLoaderError> {
-    Ok(faultline::learn::grades::job::work)
-}
+const REPORTS: Reports = Reports { answer: answer_with_report, ask, follow: Driver::follow };
+
+loaded_later!(nodes, load_nodes: &'static Further = &FURTHER);
+loaded_later!(extras, load_extras: (&'static Extras, Reports) = (&EXTRAS, REPORTS));
+loaded_later!(lanes, load_crew: Hire = crew::hire);
+loaded_later!(grading, load_grading: Teach = faultline::learn::grades::job::work);
 
 async fn teach(job: Vec<u8>) {
     let work =
@@ -194,7 +210,7 @@ fn needs_nodes(message: &ToWorker) -> bool {
         | ToWorker::Report { scenario, .. } => {
             scenario::parse(scenario).is_ok_and(|scenario| has_further_nodes(&scenario))
         }
-        ToWorker::OpenLink { .. } | ToWorker::Ask(_) => true,
+        ToWorker::OpenLink { .. } | ToWorker::Follow(_) | ToWorker::Ask(_) => true,
         _ => false,
     }
 }
@@ -220,15 +236,21 @@ pub fn start() {
             has_nodes: false,
             reports: None,
             search: None,
+            is_loading: false,
+            crew: None,
+            language: None,
         })
     });
 
     let on_message = {
         let worker = worker.clone();
         Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
-            let lacking = worker.borrow_mut().hear(&event.data());
-            if let Some(lacking) = lacking {
-                wasm_bindgen_futures::spawn_local(load(worker.clone(), lacking));
+            match event.data().dyn_into::<js_sys::Array>() {
+                Ok(offer) => wasm_bindgen_futures::spawn_local(hire(worker.clone(), offer)),
+                Err(data) => {
+                    worker.borrow_mut().hear(&data);
+                    resume(&worker);
+                }
             }
         })
     };
@@ -238,6 +260,24 @@ pub fn start() {
     // It lives as long as the worker.
     on_message.forget();
     post(&worker.scope, &FromWorker::Ready);
+}
+
+/// Does what waits, and loads what that takes.
+fn resume(worker: &Rc<RefCell<Worker>>) {
+    let mut own = worker.borrow_mut();
+    if !own.is_loading
+        && let Some(lacking) = own.go_on()
+    {
+        wasm_bindgen_futures::spawn_local(load(worker.clone(), lacking));
+    }
+}
+
+async fn hire(worker: Rc<RefCell<Worker>>, offer: js_sys::Array) {
+    if cfg!(feature = "page")
+        && let Ok(hire) = load_crew().await
+    {
+        hire(&worker, &offer);
+    }
 }
 
 /// Loads what the first waits for, and goes on. What cannot be loaded is refused to whoever needs it.
@@ -260,11 +300,13 @@ async fn load(worker: Rc<RefCell<Worker>>, mut lacking: Lacking) {
             && let Some(message) = worker.waiting.pop_front()
         {
             match lacking {
+                _ if matches!(message, ToWorker::Follow(_)) => {
+                    worker.answer(vec![FromWorker::Followed(Vec::new())])
+                }
                 Lacking::Nodes => worker.answer(vec![FromWorker::Refused(
                     "A part of the simulation could not be loaded. Is there a connection?".to_string(),
                 )]),
-                // The driver says so.
-                Lacking::Extras => worker.handle(message),
+                Lacking::Extras => worker.answer(vec![Driver::lacks_extras()]),
             }
         }
         match worker.go_on() {
@@ -275,25 +317,41 @@ async fn load(worker: Rc<RefCell<Worker>>, mut lacking: Lacking) {
 }
 
 impl Worker {
-    /// Does what was said; what has to be loaded before, if something has.
-    fn hear(&mut self, data: &JsValue) -> Option<Lacking> {
+    /// Lets a message wait for its turn.
+    fn hear(&mut self, data: &JsValue) {
         let bytes = js_sys::Uint8Array::new(data).to_vec();
         let Ok(message) = postcard::from_bytes::<ToWorker>(&bytes) else {
             self.answer(vec![FromWorker::Refused(
                 "The page and its simulation are of different versions. Reload the page.".to_string(),
             )]);
-            return None;
+            return;
         };
-        let is_first = self.waiting.is_empty();
+        if matches!(message, ToWorker::Speak { .. }) {
+            self.language = Some(bytes);
+        }
         self.waiting.push_back(message);
-        if is_first { self.go_on() } else { None }
+    }
+
+    fn waits_for_lanes(&self) -> bool {
+        self.crew.as_ref().is_some_and(|crew| crew.is_waiting())
+    }
+
+    /// Goes on without the crew unless `work` says that all is well.
+    fn with_crew(&mut self, work: impl FnOnce(&mut dyn AnyCrew, &mut Driver) -> bool) {
+        if let Some(failed) = self.crew.take_if(|crew| !work(crew.as_mut(), &mut self.driver)) {
+            failed.give_up(&mut self.driver);
+        }
     }
 
     /// Does what waits, up to the first for which something has to be loaded.
     fn go_on(&mut self) -> Option<Lacking> {
-        while let Some(message) = self.waiting.pop_front() {
+        self.is_loading = false;
+        while !self.waits_for_lanes()
+            && let Some(message) = self.waiting.pop_front()
+        {
             if let Some(lacking) = self.lacks_for(&message) {
                 self.waiting.push_front(message);
+                self.is_loading = true;
                 return Some(lacking);
             }
             self.handle(message);
@@ -311,6 +369,14 @@ impl Worker {
     }
 
     fn handle(&mut self, message: ToWorker) {
+        let left = match &mut self.crew {
+            Some(crew) => crew.hear_page(&mut self.driver, message),
+            None => Some(message),
+        };
+        let Some(message) = left else { return self.answer(Vec::new()) };
+        if let (ToWorker::Follow(order), Some(reports)) = (&message, self.reports) {
+            return post(&self.scope, &(reports.follow)(&mut self.driver, order));
+        }
         if let (ToWorker::Ask(question), Some(reports)) = (&message, self.reports) {
             let answer = match (reports.ask)(&self.driver, question) {
                 Ok(Asked::Answered(answer)) => Some(FromWorker::Told(answer)),
@@ -325,9 +391,7 @@ impl Worker {
         }
         if needs_report(&message) {
             let answer = self.reports.and_then(|reports| (reports.answer)(&self.driver, &message));
-            let refusal =
-                || FromWorker::Refused("Reports could not be loaded. Is there a connection?".to_string());
-            self.answer(vec![answer.unwrap_or_else(refusal)]);
+            self.answer(answer.into_iter().collect());
             return;
         }
         let mut clock = clock(&self.scope);
@@ -337,6 +401,9 @@ impl Worker {
 
     fn slice(&mut self) {
         self.slice_is_due = false;
+        if self.waits_for_lanes() {
+            return;
+        }
         let mut clock = clock(&self.scope);
         let mut answers = self.driver.slice(&mut clock);
         if let Some(search) = &mut self.search {
@@ -348,10 +415,14 @@ impl Worker {
     }
 
     fn answer(&mut self, answers: Vec<FromWorker>) {
-        for answer in &answers {
-            post(&self.scope, answer);
+        match self.crew {
+            Some(_) => self.with_crew(|crew, driver| crew.hear_driver(driver, answers)),
+            None => answers.iter().for_each(|answer| post(&self.scope, answer)),
         }
-        if (self.driver.wants_slice() || self.search.is_some()) && !self.slice_is_due {
+        if (self.driver.wants_slice() || self.search.is_some())
+            && !self.slice_is_due
+            && !self.waits_for_lanes()
+        {
             let rest_ms = if self.search.is_some() { 0 } else { self.driver.rest_ms() };
             self.slice_is_due = if rest_ms > 0 {
                 let rest =

@@ -52,9 +52,10 @@ async function start() {
     const page = import(siteUrl("faultline-ui.js"));
     // Its failure is handled below; here, only not reported twice.
     page.catch(() => {});
+    let playing;
     // A figure begins its own when somebody sees it.
     if (document.documentElement.dataset.page !== "embed") {
-      beginWorker();
+      playing = beginWorker();
       askForFirstScenario().catch(() => {});
     }
     const { compile } = await import(siteUrl("web-assembly.js"));
@@ -63,6 +64,8 @@ async function start() {
     // In a course, the student's earlier work has to be there first: see scorm.js.
     await globalThis.faultline_ready;
     await startPage({ module_or_path: webAssembly });
+    // The page works without it.
+    playing?.then(async (worker) => (await import(siteUrl("fast.js"))).speedUp(worker, webAssembly)).catch(() => {});
   } catch (error) {
     if (error.name === "CannotLoad") {
       fail(error.message, String(error.cause));
@@ -75,12 +78,13 @@ async function start() {
 
 /**
  * Begins the worker that the page will run its simulation in: so its files come while the WebAssembly does. If it fails, the
- * page begins another one, and hears why that fails.
+ * page begins another one, and hears why that fails. Resolves to the worker a second after its first word, when the first page has all it needs.
  */
 function beginWorker() {
   const worker = new Worker(siteUrl("worker-boot.js"), { type: "module" });
   worker.onerror = () => delete globalThis.faultline_worker;
   globalThis.faultline_worker = worker;
+  return new Promise((resolve) => worker.addEventListener("message", () => setTimeout(resolve, 1_000, worker), { once: true }));
 }
 
 /** Asks for what the page will read first, by name: see src/ui/site.rs, which asks again where this fails. */

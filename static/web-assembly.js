@@ -1,10 +1,12 @@
 // Fetches the site's WebAssembly, for the page's start (boot.js) and for its later parts (parts.js), in the page
 // and in its workers.
 //
-// It is compressed with xz (xtask/src/compress.rs), which browsers can't undo: the decoder is bundled into this
+// It is sorted into streams (streams.js) and compressed with xz (xtask/src/compress.rs), which browsers can't undo: the decoder is bundled into this
 // file (xtask/src/bundle.rs).
 
 import { XzReadableStream } from "xz-decompress";
+
+import { BEGINNING as STREAMS_BEGINNING, join } from "./streams.js";
 
 /** What every xz file begins with. */
 const XZ_BEGINNING = [0xfd, 0x37, 0x7a, 0x58, 0x5a, 0x00];
@@ -35,9 +37,9 @@ export async function compile(name, what) {
     throw new CannotLoad(why, { cause: `${response.status} ${response.statusText}` });
   }
   try {
-    const module = await decompressed(response.body, what, where);
-    const headers = { "Content-Type": "application/wasm" };
-    return await WebAssembly.compileStreaming(new Response(module, { headers }));
+    const bytes = await new Response(await decompressed(response.body, what, where)).arrayBuffer();
+    const isSorted = STREAMS_BEGINNING.every((byte, index) => new Uint8Array(bytes)[index] === byte);
+    return await WebAssembly.compile(isSorted ? join(bytes) : bytes);
   } catch (cause) {
     if (cause instanceof CannotLoad) throw cause;
     // A damaged file may decompress for a while, to what is no WebAssembly.
@@ -60,7 +62,7 @@ async function decompressed(stream, what, where) {
   if (beginsWith(XZ_BEGINNING)) return new XzReadableStream(whole);
   // A site that was built by `cargo install` has gzip in place of xz.
   if (beginsWith([0x1f, 0x8b])) return whole.pipeThrough(new DecompressionStream("gzip"));
-  if (beginsWith(WEB_ASSEMBLY_BEGINNING)) return whole;
+  if (beginsWith(WEB_ASSEMBLY_BEGINNING) || beginsWith(STREAMS_BEGINNING)) return whole;
   const hexadecimal = first.map((byte) => byte.toString(16).padStart(2, "0")).join(" ");
   throw new CannotLoad(`${what} could not be read: ${where} is something else. ${RELOAD}`, {
     cause: `its first bytes are ${hexadecimal || "none"}`,

@@ -87,6 +87,8 @@ pub struct ClusterRun {
     pub(super) convergence: Convergence,
     /// While it is looked at what travels.
     tap: Option<OpenTap>,
+    /// The trace hash that was last heard of it, if another worker simulates it. This copy then stands still.
+    pub elsewhere: Option<u64>,
 }
 
 impl ClusterRun {
@@ -151,6 +153,7 @@ impl ClusterRun {
             views_compared: SimTime::ZERO,
             convergence: Convergence::default(),
             tap: None,
+            elsewhere: None,
         }
     }
 
@@ -238,7 +241,12 @@ impl ClusterRun {
     }
 
     pub fn trace_hash(&self) -> u64 {
-        self.world.trace_hash()
+        self.elsewhere.unwrap_or_else(|| self.world.trace_hash())
+    }
+
+    /// Whether this copy of it is simulated.
+    pub fn is_here(&self) -> bool {
+        self.elsewhere.is_none()
     }
 
     pub fn events(&self) -> u64 {
@@ -287,7 +295,7 @@ impl ClusterRun {
 
     /// Processes everything up to and including `until`.
     pub fn run_until(&mut self, until: SimTime) {
-        loop {
+        while self.is_here() {
             let bucket_ends = SimTime(self.bucket.0 * (self.buckets.len() as u64 + 1));
             let upto = until.min(bucket_ends);
             let ClusterRun { world, watcher, tap, .. } = self;
@@ -320,7 +328,7 @@ impl ClusterRun {
     }
 
     pub fn next_event_time(&self) -> Option<SimTime> {
-        self.world.next_event_time()
+        self.world.next_event_time().filter(|_| self.is_here())
     }
 
     fn close_bucket(&mut self) {

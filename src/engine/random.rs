@@ -110,7 +110,8 @@ impl Stream {
     /// Standard normal (Box–Muller, one of the pair).
     #[inline(always)]
     pub fn normal(&mut self) -> f64 {
-        let radius = libm::sqrt(-2.0 * libm::log(self.unit_positive()));
+        // IEEE 754 fixes every bit of a square root. WebAssembly has an instruction for it, which libm does not use.
+        let radius = (-2.0 * libm::log(self.unit_positive())).sqrt();
         radius * libm::cos(2.0 * std::f64::consts::PI * self.unit())
     }
 }

@@ -22,8 +22,8 @@ const STALE_READS_MIN: f64 = 2.0;
 #[derive(Clone, Debug)]
 pub struct BegunFault {
     pub number: u32,
-    /// Its name in each cluster.
-    ids: Vec<FaultId>,
+    /// Its name in each cluster that is simulated here.
+    ids: Vec<Option<FaultId>>,
     began: SimTime,
     counts_before: Vec<Counts>,
     /// What an operator asked for, if that is what it is, and by cluster when it was over and what it had touched.
@@ -45,9 +45,15 @@ impl BegunFault {
     pub fn begin(fault: &NumberedFault, clusters: &mut [ClusterRun]) -> BegunFault {
         BegunFault {
             number: fault.number,
-            began: clusters.first().map_or(SimTime::ZERO, |cluster| cluster.world().now()),
+            began: clusters
+                .iter()
+                .find(|cluster| cluster.is_here())
+                .map_or(SimTime::ZERO, |cluster| cluster.world().now()),
             counts_before: clusters.iter().map(counts).collect(),
-            ids: clusters.iter_mut().map(|cluster| cluster.begin_fault(&fault.fault)).collect(),
+            ids: clusters
+                .iter_mut()
+                .map(|cluster| cluster.is_here().then(|| cluster.begin_fault(&fault.fault)))
+                .collect(),
             operation: fault.fault.operation(),
             over: clusters.iter().map(|cluster| never_begins(cluster, fault.fault.operation())).collect(),
             ended: None,
@@ -62,7 +68,7 @@ impl BegunFault {
             // The clusters take back what is over already: nothing happens.
             if !std::mem::replace(&mut self.is_lifted, true) {
                 for (cluster, id) in clusters.iter_mut().zip(&self.ids) {
-                    cluster.lift_fault(*id);
+                    id.map(|id| cluster.lift_fault(id));
                 }
             }
             return false;
@@ -71,7 +77,7 @@ impl BegunFault {
         self.is_lifted = true;
         self.touched = (0..clusters.len())
             .map(|at| {
-                let messages = clusters[at].lift_fault(self.ids[at]).unwrap_or_default();
+                let messages = self.ids[at].and_then(|id| clusters[at].lift_fault(id)).unwrap_or_default();
                 FaultTouch { messages, ..self.damage(at, &clusters[at]) }
             })
             .collect();
@@ -106,7 +112,7 @@ impl BegunFault {
             .iter()
             .enumerate()
             .map(|(at, cluster)| {
-                let messages = cluster.touched(self.ids[at]).unwrap_or_default();
+                let messages = self.ids[at].and_then(|id| cluster.touched(id)).unwrap_or_default();
                 FaultTouch { messages, ..self.damage(at, cluster) }
             })
             .collect()
@@ -114,6 +120,9 @@ impl BegunFault {
 
     /// What happened in a cluster since it began.
     fn damage(&self, at: usize, cluster: &ClusterRun) -> FaultTouch {
+        if !cluster.is_here() {
+            return FaultTouch::default();
+        }
         let before = &self.counts_before[at];
         let since = counts(cluster).since(before);
         // Where some reads are old at all times, those are none of its doing.

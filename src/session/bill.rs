@@ -19,11 +19,11 @@ use crate::texts::text;
 
 /// The bill of a cluster, for the page.
 pub fn bill(session: &Session, cluster: u8) -> Option<Bill> {
-    let run = session.clusters().get(usize::from(cluster))?;
+    let run = session.clusters().get(usize::from(cluster)).filter(|run| run.is_here())?;
     Some(Bill {
         cluster,
         sentence: sentence(session, run),
-        bars: bars(session),
+        bars: bars(session, session.clusters().iter().map(|run| by_role(session, run)).collect()),
         tables: tables(session, run),
         prices: prices(session, run),
     })
@@ -82,17 +82,16 @@ fn advice(forecast: &Forecast) -> String {
     said.join(" ")
 }
 
-fn bars(session: &Session) -> Vec<CostBar> {
+/// Dollars a month of each role that costs any.
+pub(super) fn by_role(session: &Session, run: &ClusterRun) -> Vec<(String, f64)> {
     let hours = session.prices().hours_per_month;
-    let costs: Vec<Vec<(String, f64)>> = session
-        .clusters()
-        .iter()
-        .map(|run| {
-            let split = run.split(session.now());
-            let paid = split.iter().filter(|role| role.usd_per_hour.total() > 0.0);
-            paid.map(|role| (role.role.to_string(), role.usd_per_hour.total() * hours)).collect()
-        })
-        .collect();
+    let split = if run.is_here() { run.split(session.now()) } else { Vec::new() };
+    let paid = split.iter().filter(|role| role.usd_per_hour.total() > 0.0);
+    paid.map(|role| (role.role.to_string(), role.usd_per_hour.total() * hours)).collect()
+}
+
+/// The `costs` of all clusters on one scale.
+pub(super) fn bars(session: &Session, costs: Vec<Vec<(String, f64)>>) -> Vec<CostBar> {
     let sum = |parts: &[(String, f64)]| parts.iter().map(|(_, usd)| usd).sum::<f64>();
     let dearest = costs.iter().map(|parts| sum(parts)).fold(f64::MIN_POSITIVE, f64::max);
     let bar = |(run, parts): (&ClusterRun, Vec<(String, f64)>)| CostBar {

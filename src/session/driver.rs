@@ -4,6 +4,8 @@
 //! sent when the last one was drawn, so that a slow page gets fewer frames, not
 //! a longer queue. The clock is handed in: the same driver runs under test.
 
+mod following;
+
 use super::extras::{self, EXTRAS, Extras, Redrawn};
 use super::frame::{Frame, Line, MarkFrame};
 use super::frames::{branch_frames, cluster_frame, fault_frames};
@@ -23,6 +25,10 @@ const SLICE_MS: f64 = 8.0;
 const REST_MS: i32 = 4;
 /// Simulated time between two looks at the clock while running, at most.
 const STRIDE_MAX: SimDuration = SimDuration::from_ms(5);
+/// Time between two frames of a run that goes as fast as it can, in ms: drawing takes a core from simulating.
+const HURRIED_FRAME_MS: f64 = 250.0;
+/// A run that plays heads for where it will be after this much wall time, in ns.
+const AHEAD_NS: f64 = 0.5e9;
 /// Simulated seconds per real second.
 pub const SPEED_MIN: f64 = 0.001;
 pub const SPEED_MAX: f64 = 100.0;
@@ -59,8 +65,12 @@ pub struct Driver {
     as_opened: Option<Scenario>,
     /// What the run replays in place of generated traffic.
     recording: Option<Rc<Recording>>,
-    /// The name of its file, and how its times were scaled.
-    recorded_in: (String, f64),
+    /// The file that it was read from.
+    recorded_in: RecordedIn,
+    /// The time that slices stop at, until [lanes](super::lanes) have come there too.
+    pub(super) horizon: SimTime,
+    /// Wall time before which an errand sends no frame.
+    quiet_until_ms: f64,
     playing: bool,
     speed: f64,
     /// Where playing pauses by itself.
@@ -78,6 +88,15 @@ pub struct Driver {
     owed_ns: f64,
     speed_meter: SpeedMeter,
     told: Told,
+}
+
+/// A file of recorded traffic, and how it was read.
+#[derive(Default)]
+struct RecordedIn {
+    file_name: String,
+    text: String,
+    time_scale: f64,
+    key: KeyParts,
 }
 
 /// How fast the last second went.
@@ -108,7 +127,9 @@ impl Driver {
             extras: None,
             as_opened: None,
             recording: None,
-            recorded_in: (String::new(), 1.0),
+            recorded_in: RecordedIn::default(),
+            horizon: SimTime::MAX,
+            quiet_until_ms: 0.0,
             playing: false,
             speed: 1.0,
             pause_at: None,
@@ -135,13 +156,18 @@ impl Driver {
         self.extras.is_none() && extras::are_needed_for(message)
     }
 
+    /// The answer to such a message if they cannot be loaded.
+    pub fn lacks_extras() -> FromWorker {
+        FromWorker::Refused(text!("said.refused.no_extras").to_string())
+    }
+
     pub fn session(&self) -> Option<&Session> {
         self.session.as_ref()
     }
 
     /// What the run replays, the name of its file, and how its times were scaled; none where traffic is generated.
     pub fn recording(&self) -> Option<(&Recording, &str, f64)> {
-        let (file_name, time_scale) = &self.recorded_in;
+        let RecordedIn { file_name, time_scale, .. } = &self.recorded_in;
         self.recording.as_deref().map(|recording| (recording, file_name.as_str(), *time_scale))
     }
 
@@ -225,14 +251,10 @@ impl Driver {
                 self.speed_meter =
                     SpeedMeter { since_ms: clock(), since: session.now(), reached: self.speed };
             }
-            ToWorker::Pause => {
-                self.playing = false;
-                self.errand = None;
-            }
+            ToWorker::Pause => self.pause(),
             ToWorker::StepEvent => {
-                self.playing = false;
-                self.errand = None;
                 session.step();
+                self.pause();
             }
             ToWorker::Seek { time_ns } => {
                 let time = SimTime(time_ns).min(session.end());
@@ -244,6 +266,7 @@ impl Driver {
             ToWorker::RunToEnd => {
                 let pause_at = self.pause_at.filter(|pause_at| *pause_at > session.now());
                 self.errand = Some(pause_at.map_or(Errand::Finish, Errand::Seek));
+                self.quiet_until_ms = clock() + HURRIED_FRAME_MS;
             }
             ToWorker::Act(command) => {
                 // A seek that is under way is finished first: the command is meant for where it leads.
@@ -309,10 +332,21 @@ impl Driver {
         Ok(Vec::new())
     }
 
+    pub(super) fn pause(&mut self) {
+        self.playing = false;
+        self.errand = None;
+    }
+
+    /// Whether it goes as fast as it can.
+    pub(super) fn is_hurried(&self) -> bool {
+        self.errand.is_some()
+    }
+
     /// Opens a run of another scenario.
     fn open_new(&mut self, session: Session, play: bool) -> Vec<FromWorker> {
         self.as_opened = Some(session.scenario().clone());
         self.recording = None;
+        self.recorded_in = RecordedIn::default();
         self.open(session, play)
     }
 
@@ -363,7 +397,8 @@ impl Driver {
         let session = Session::open(scenario, Some(seed), Vec::new(), recording.clone())
             .map_err(|error| error.to_string())?;
         self.recording = recording;
-        self.recorded_in = (file_name.to_string(), time_scale);
+        self.recorded_in =
+            RecordedIn { file_name: file_name.to_string(), text: text.to_string(), time_scale, key };
         let mut answers = self.open(session, true);
         answers.push(said);
         Ok(answers)
@@ -374,11 +409,16 @@ impl Driver {
         let began = clock();
         if let Some(session) = &mut self.session {
             if let Some(errand) = self.errand {
-                if run_errand(session, errand, began + SLICE_MS, clock) {
+                if run_errand(session, errand, self.horizon, began + SLICE_MS, clock) {
                     self.errand = None;
                     self.playing &= !session.is_over();
+                    // The result does not wait for the page to ask.
+                    self.drawn |= errand == Errand::Finish;
                 }
-                self.dirty = true;
+                if self.errand.is_none() || began >= self.quiet_until_ms {
+                    self.dirty = true;
+                    self.quiet_until_ms = began + HURRIED_FRAME_MS;
+                }
                 self.last_slice_ms = None;
             } else if self.playing {
                 self.play(began, clock);
@@ -396,8 +436,9 @@ impl Driver {
         self.last_slice_ms = Some(began);
         self.owed_ns += passed_ms * 1e6 * self.speed;
         let before = session.now();
+        session.head_for(before + SimDuration((AHEAD_NS * self.speed) as u64));
         let pause_at = self.pause_at.filter(|pause_at| *pause_at > before).unwrap_or(SimTime::MAX);
-        let target = (before + SimDuration(self.owed_ns as u64)).min(pause_at);
+        let target = (before + SimDuration(self.owed_ns as u64)).min(pause_at).min(self.horizon);
         let deadline = began + SLICE_MS;
         while session.now() < target && !session.is_over() {
             let stride = target.min(session.now() + STRIDE_MAX);
@@ -408,7 +449,7 @@ impl Driver {
         }
         let went = session.now().since(before).0 as f64;
         // What could not be done in time is not owed for ever: the run is slower than asked.
-        self.owed_ns = (self.owed_ns - went).clamp(0.0, 20e6 * self.speed);
+        self.owed_ns = (self.owed_ns - went).clamp(0.0, 40e6 * self.speed);
         self.dirty |= went > 0.0;
         self.speed_meter.measure(began, session.now(), self.speed);
         if session.is_over() || session.now() == pause_at {
@@ -505,12 +546,13 @@ fn leads_to(errand: Option<Errand>, session: &Session) -> SimTime {
 }
 
 /// Goes on until the errand is done (true) or the time is up.
-fn run_errand(session: &mut Session, errand: Errand, deadline: f64, clock: Clock) -> bool {
+fn run_errand(session: &mut Session, errand: Errand, horizon: SimTime, deadline: f64, clock: Clock) -> bool {
     let target = leads_to(Some(errand), session);
+    session.head_for(target);
     while session.now() < target {
         let stride = target.min(session.now() + STRIDE_MAX);
         session.run_until(stride);
-        if clock() >= deadline {
+        if session.now() >= horizon || clock() >= deadline {
             return session.now() >= target;
         }
     }

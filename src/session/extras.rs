@@ -64,6 +64,7 @@ pub fn are_needed_for(message: &ToWorker) -> bool {
         ToWorker::Inspect { .. }
             | ToWorker::Bill { cluster: Some(_) }
             | ToWorker::Describe
+            | ToWorker::Follow(_)
             | ToWorker::Redraw { .. }
             | ToWorker::Share
             | ToWorker::OpenLink { .. }

@@ -130,7 +130,7 @@ pub struct Frame {
 }
 
 /// One cluster at one moment.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ClusterFrame {
     pub figures: Figures,
     pub nodes: Vec<NodeFrame>,

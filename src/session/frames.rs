@@ -44,6 +44,9 @@ pub fn cluster_frame(
     series_from: usize,
     labelled: Option<u32>,
 ) -> ClusterFrame {
+    if !run.is_here() {
+        return ClusterFrame::default();
+    }
     let world = run.world();
     let (messages, under_way) = messages(run);
     let now = session.now();

@@ -22,7 +22,7 @@ const BELIEFS_MAX: usize = 64;
 
 /// The facts about one node; none if there is no such node.
 pub fn inspect(session: &Session, cluster: u8, node: u16) -> Option<Inspector> {
-    let run = session.clusters().get(usize::from(cluster))?;
+    let run = session.clusters().get(usize::from(cluster)).filter(|run| run.is_here())?;
     if usize::from(node) >= run.world().node_count() {
         return None;
     }

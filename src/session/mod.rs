@@ -6,7 +6,7 @@
 //! [`inspector`]) and speaks the [`protocol`], in which later parts of it ask [`question`]s. [`link`] is a run as text,
 //! [`measured`] what came of one in a few figures, and [`ending`] in a few words;
 //! [`behaviour`] says which simulator it was made with; [`lookback`] goes through a stretch of it once more;
-//! [`extras`] is what a page may do without at first.
+//! [`extras`] is what a page may do without at first; [`lanes`] spreads a run over several workers.
 
 pub mod active;
 pub mod behaviour;
@@ -21,6 +21,7 @@ pub mod frame;
 pub mod frames;
 mod front_words;
 pub mod inspector;
+pub mod lanes;
 pub mod layout;
 pub mod link;
 pub mod lookback;

@@ -110,6 +110,8 @@ pub enum ToWorker {
     File {
         name: String,
     },
+    /// An order to a [lane](super::lanes), from the worker that leads it.
+    Follow(Vec<u8>),
 }
 
 /// From the worker to the page.
@@ -161,6 +163,8 @@ pub enum FromWorker {
         name: String,
         text: String,
     },
+    /// A lane's answer to [`Follow`](ToWorker::Follow); empty if it could not.
+    Followed(Vec<u8>),
 }
 
 /// What came of a run so far, and what it takes to have the very same run again.
@@ -181,7 +185,7 @@ pub struct Standing {
 
 /// Commands travel as JSON: the code that writes and reads them so is there for
 /// share links, and another copy for postcard would be downloaded too.
-mod as_json {
+pub(super) mod as_json {
     use crate::scenario::document;
     use serde::de::{Deserialize, DeserializeOwned, Deserializer, Error};
     use serde::ser::{Error as _, Serialize, Serializer};

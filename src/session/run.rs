@@ -4,6 +4,8 @@
 //! nearest checkpoint and replay. A command given in the past starts another
 //! future; the one that was there stays, and can be returned to.
 
+pub(super) mod following;
+
 use super::checkpoints::Checkpoints;
 use super::command::{COMMANDS_MAX, Command, LoggedCommand};
 use super::frame::Line;
@@ -29,6 +31,8 @@ pub const FUTURES_MAX: usize = 16;
 pub const BUCKETS_MAX: u64 = 400;
 /// Checkpoints are this part of a run apart, before they are thinned.
 const CHECKPOINTS_PER_RUN: u64 = 120;
+/// Far from where a run is heading, checkpoints are up to this many times as far apart.
+const SPARSER_MAX: u64 = 16;
 
 /// Why a command was not carried out. Nothing changed.
 #[derive(Debug, Error)]
@@ -69,6 +73,8 @@ pub struct Session {
     end: SimTime,
     bucket: SimDuration,
     checkpoint_every: SimDuration,
+    /// Where the run is being taken, in however many steps.
+    heads_for: SimTime,
     state: State,
     futures: Vec<Future>,
     current: usize,
@@ -116,8 +122,7 @@ impl Session {
             state.clusters.iter_mut().for_each(ClusterRun::keep_history);
         }
         let script = Script::new(&scenario.faults, &commands);
-        let mut checkpoints = Checkpoints::default();
-        checkpoints.push(state.clone());
+        let checkpoints = Checkpoints::new(state.clone());
         let first = Future {
             id: 0,
             parent: None,
@@ -139,6 +144,7 @@ impl Session {
             prices,
             recorded,
             leaps: 0,
+            heads_for: SimTime::ZERO,
         })
     }
 
@@ -154,9 +160,7 @@ impl Session {
     pub fn keep_only(&mut self, cluster: usize) {
         assert_eq!(self.state.now, SimTime::ZERO, "clusters are left out before the run begins");
         self.state = State::new(vec![self.state.clusters.swap_remove(cluster)]);
-        let mut checkpoints = Checkpoints::default();
-        checkpoints.push(self.state.clone());
-        self.futures[self.current].checkpoints = checkpoints;
+        self.futures[self.current].checkpoints = Checkpoints::new(self.state.clone());
     }
 
     /// Keeps every operation, for a history file. Before it has run.
@@ -164,9 +168,7 @@ impl Session {
         for cluster in &mut self.state.clusters {
             cluster.keep_history();
         }
-        let mut checkpoints = Checkpoints::default();
-        checkpoints.push(self.state.clone());
-        self.futures[self.current].checkpoints = checkpoints;
+        self.futures[self.current].checkpoints = Checkpoints::new(self.state.clone());
     }
 
     /// Goes on with a scenario that [runs alike](crate::scenario::alike::run_alike), and is only drawn otherwise.
@@ -179,7 +181,7 @@ impl Session {
 
     /// Checkpoints that the current future keeps.
     pub fn checkpoint_count(&self) -> usize {
-        self.futures[self.current].checkpoints.len()
+        self.futures[self.current].checkpoints.count()
     }
 
     /// Keeps no checkpoints but the first: for runs that are never gone back in.
@@ -270,19 +272,46 @@ impl Session {
         self.leaps
     }
 
+    /// Says where the next steps lead. Checkpoints far before that would be thinned out soon, so they are not made.
+    pub fn head_for(&mut self, time: SimTime) {
+        self.heads_for = time;
+    }
+
     /// Runs on to `until`, at most to the end.
     pub fn run_until(&mut self, until: SimTime) {
         let until = until.min(self.end);
         while self.state.now < until {
             let future = &mut self.futures[self.current];
-            let newest = future.checkpoints.newest().unwrap_or(SimTime::ZERO);
-            let next_checkpoint = newest + self.checkpoint_every;
+            let (last, every) = (future.checkpoints.before(self.state.now).now, self.checkpoint_every.0);
+            let halfway = self.heads_for.max(until).since(last).0 / 2;
+            let next_checkpoint = last + SimDuration(halfway.clamp(every, every.saturating_mul(SPARSER_MAX)));
             if self.state.now >= next_checkpoint {
-                future.checkpoints.push(self.state.clone());
+                self.keep_checkpoint();
                 continue;
             }
             self.state.run_until(until.min(next_checkpoint), &future.script);
             future.frontier = future.frontier.max(self.state.now);
+        }
+    }
+
+    fn keep_checkpoint(&mut self) {
+        if self.futures[self.current].checkpoints.lacks_room() {
+            for (at, future) in self.futures.iter_mut().enumerate() {
+                if at == self.current {
+                    future.checkpoints.make_room();
+                } else {
+                    future.checkpoints.keep_only_first();
+                }
+            }
+        }
+        self.futures[self.current].checkpoints.keep(self.state.clone());
+    }
+
+    /// Makes a future the current one.
+    fn enter(&mut self, future: usize) {
+        if future != self.current {
+            self.futures[self.current].checkpoints.put_aside();
+            self.current = future;
         }
     }
 
@@ -309,9 +338,8 @@ impl Session {
 
     /// Goes back to the nearest checkpoint that is not later than `time`; replay is the caller's.
     pub fn rewind(&mut self, time: SimTime) {
-        let checkpoints = &self.futures[self.current].checkpoints;
-        let state = checkpoints.before(time).expect("the first checkpoint is at time zero");
-        let mut state = State::clone(state);
+        let mut state = self.futures[self.current].checkpoints.before(time).clone();
+        self.head_for(time);
         // What clusters are called may have changed since it was kept.
         for (run, now) in state.clusters.iter_mut().zip(&self.state.clusters) {
             run.rename(now.name());
@@ -323,7 +351,7 @@ impl Session {
     /// A copy of the nearest state that is kept of the current future and not later than `time`.
     pub fn state_before(&self, time: SimTime) -> State {
         let nearest = self.futures[self.current].checkpoints.before(time);
-        let nearest = nearest.expect("the first checkpoint is at time zero");
+
         if self.state.now <= time && self.state.now > nearest.now {
             self.state.clone()
         } else {
@@ -385,7 +413,7 @@ impl Session {
             commands,
         };
         self.futures.push(child);
-        self.current = self.futures.len() - 1;
+        self.enter(self.futures.len() - 1);
         Ok(())
     }
 
@@ -394,7 +422,7 @@ impl Session {
         let at =
             self.futures.iter().position(|future| future.id == id).ok_or(CommandError::NoSuchFuture(id))?;
         let time = self.state.now.min(self.futures[at].frontier);
-        self.current = at;
+        self.enter(at);
         self.rewind(time);
         self.run_until(time);
         Ok(())

@@ -27,11 +27,18 @@ impl WorkerLink {
         on_message: Callback<FromWorker>,
         on_failure: Callback<String>,
     ) -> Result<WorkerLink, String> {
+        // The page's own module is downloaded and compiled already; so is the fast one, if fast.js has put it there.
+        let mut module = wasm_bindgen::module();
         let worker = match begun() {
             Some(worker) => worker,
             None => {
                 let options = WorkerOptions::new();
                 options.set_type(WorkerType::Module);
+                let fast = Reflect::get(&js_sys::global(), &"faultline_fast".into()).unwrap_or_default();
+                if !fast.is_undefined() {
+                    options.set_name("faultline-fast");
+                    module = fast;
+                }
                 Worker::new_with_options(&super::site::address(FILE), &options)
                     .map_err(|error| format!("{error:?}"))?
             }
@@ -55,12 +62,10 @@ impl WorkerLink {
             let why = event.dyn_ref::<ErrorEvent>().map(ErrorEvent::message);
             on_failure.emit(why.unwrap_or_else(|| text!("page.file-failed", name = FILE)));
         });
-        link.worker.set_onmessage(Some(hear.as_ref().unchecked_ref()));
-        link.worker.set_onerror(Some(fail.as_ref().unchecked_ref()));
-        hear.forget();
-        fail.forget();
-        // The worker runs the page's own module: it is downloaded and compiled once.
-        link.worker.post_message(&wasm_bindgen::module()).map_err(|error| format!("{error:?}"))?;
+        // The browser frees them once the worker is stopped.
+        link.worker.set_onmessage(Some(hear.into_js_value().unchecked_ref()));
+        link.worker.set_onerror(Some(fail.into_js_value().unchecked_ref()));
+        link.worker.post_message(&module).map_err(|error| format!("{error:?}"))?;
         if let Some(texts) = super::language::translation() {
             link.send(ToWorker::Speak { texts });
         }
@@ -81,6 +86,8 @@ impl WorkerLink {
 
     /// Ends it at once, whatever it is doing.
     pub fn stop(&self) {
+        self.worker.set_onmessage(None);
+        self.worker.set_onerror(None);
         self.worker.terminate();
     }
 
@@ -90,6 +97,12 @@ impl WorkerLink {
             self.send(message);
         }
     }
+}
+
+/// Workers for a search: every core but the one that keeps the page answering, and `most` at most.
+pub fn pool_size(most: usize) -> usize {
+    let cores = web_sys::window().map_or(1.0, |window| window.navigator().hardware_concurrency());
+    ((cores - 1.0) as usize).clamp(1, most)
 }
 
 /// The worker that boot.js has begun while the page was on its way; the first who asks has it.

@@ -43,6 +43,9 @@ const CHROMIUM_FLAGS = [
   "--disable-sync",
 ];
 
+/** What the page loads behind its start, at a moment of its own. A test that leaves the page just then cancels it. */
+const BEHIND = /\/(fast\.js|faultline-fast|worker-boot|web-assembly|split_lanes|chunk_|small\.)/;
+
 /** A page that is open, and what was noticed about it. */
 export class OpenPage {
   /** Playwright's page. */
@@ -73,6 +76,7 @@ export class OpenPage {
     this.page.on("pageerror", (error) => notice(`uncaught: ${error.stack ?? error}`));
     this.page.on("crash", () => notice("the page crashed"));
     this.#context.on("requestfailed", (request) => {
+      if (BEHIND.test(request.url()) && request.failure()?.errorText === "net::ERR_ABORTED") return;
       notice(`request failed: ${request.url()} (${request.failure()?.errorText})`);
     });
     this.#context.on("response", (response) => {
@@ -207,6 +211,13 @@ export async function openPage(browser, options = {}) {
   await opened.page.goto(url, { waitUntil: "load" });
   return opened;
 }
+
+/** For `answers`: what the page fetches behind its start never comes. It has to play without. */
+export const NOTHING_BEHIND = { "fast.js": () => {} };
+
+/** For `prepare`: the page believes that it has this many cores. */
+export const withCores = (cores) => (page) =>
+  page.addInitScript((value) => Object.defineProperty(navigator, "hardwareConcurrency", { value }), cores);
 
 /** Runs all of a run without regard to the clock, and waits until it stands at its end. */
 export async function runToTheEnd({ page }, timeout = 120_000) {

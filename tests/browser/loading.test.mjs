@@ -6,7 +6,7 @@ import { after, before, test } from "node:test";
 
 import xz from "xz-decompress";
 
-import { launchBrowser, openPage, settings } from "./harness.mjs";
+import { NOTHING_BEHIND, launchBrowser, openPage, settings } from "./harness.mjs";
 
 const MODULE = "faultline-ui_bg.wasm.xz";
 const LATER = "split_panels.wasm.xz";
@@ -41,7 +41,7 @@ async function failure(answer) {
 }
 
 test("the page starts from the compressed file alone; what is opened by a press is loaded then, and once", async () => {
-  const opened = await openPage(browser, { url: settings.deepUrl });
+  const opened = await openPage(browser, { url: settings.deepUrl, answers: NOTHING_BEHIND });
   await runs(opened);
   assert.deepEqual(await modules(opened), [MODULE]);
   await opened.page.keyboard.press("?");

@@ -4,13 +4,13 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 
-import { launchBrowser, openPage, runCommandLine, runToTheEnd, screens, settings } from "./harness.mjs";
+import { NOTHING_BEHIND, launchBrowser, openPage, runCommandLine, runToTheEnd, screens, settings } from "./harness.mjs";
 
 /**
  * Transfer of the default page at most, compressed. What it does not need is loaded later (`src/ui/later.rs`), such as what
  * services do (`src/cluster/further.rs`).
  */
-const TRANSFER_BYTES_MAX = 600_000;
+const TRANSFER_BYTES_MAX = 570_000;
 
 let browser;
 before(async () => (browser = await launchBrowser()));
@@ -122,7 +122,10 @@ test("a shared link opens the same run", async () => {
   await opened.close();
 
   const again = await openPage(browser, { url: link });
-  await button(again, "Run to the end").waitFor();
+  await button(again, "Pause").waitFor();
+  await again.page.goto(`${link}@16000`);
+  await again.page.locator('[role=slider][aria-valuenow="16000"]').waitFor();
+  await button(again, "Play").waitFor();
   await runToTheEnd(again);
   assert.equal(await traceHash(again), hash);
   again.assertNoProblems();
@@ -261,7 +264,7 @@ test("Back works", async () => {
 });
 
 test("the default page is a small download", async () => {
-  const opened = await openPlayground();
+  const opened = await openPlayground({ answers: NOTHING_BEHIND });
   const transfers = await opened.transfers();
   const total = transfers.reduce((sum, { gzipBytes }) => sum + gzipBytes, 0);
   console.log(`default page: ${total} bytes, gzip`);

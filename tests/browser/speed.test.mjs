@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
-import { launchBrowser, openPage, runCommandLine, runToTheEnd, settings } from "./harness.mjs";
+import { launchBrowser, openPage, runToTheEnd, settings } from "./harness.mjs";
 
 const LONG_TASK_WATCH_MS = 10_000;
 
@@ -39,18 +39,6 @@ test("no task of the main thread is long while the default scenario plays at 1×
   }
   assert.deepEqual(each.at(-1), [], JSON.stringify(each));
   opened.assertNoProblems();
-  await opened.close();
-});
-
-test("a measurement: events per second in Chromium against the command line as tests build it", async (context) => {
-  const native = JSON.parse(await runCommandLine("run", "video-views", "--json"));
-  const opened = await open("video-views");
-  const perSecond = native.events / (await secondsToTheEnd(opened));
-  // Not a gate: a shared machine is no stopwatch. What can fail here is the run.
-  context.diagnostic(
-    `events per second: command line ${Math.round(native.events_per_second)}, ` +
-      `Chromium ${Math.round(perSecond)} (${Math.round((100 * perSecond) / native.events_per_second)} %)`,
-  );
   await opened.close();
 });
 

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
 
-import { launchBrowser, openPage, runCommandLine, screens } from "./harness.mjs";
+import { NOTHING_BEHIND, launchBrowser, openPage, runCommandLine, screens } from "./harness.mjs";
 
 /** Small enough that a search is over in seconds. */
 const small = {
@@ -34,7 +34,7 @@ const rows = (opened) => opened.page.locator(".sizing-table tbody tr");
 /** Opens a scenario as the site's first one, and goes from one of its clusters to the search. */
 async function openSizing(scenario, cluster, options = {}) {
   const answer = (route) => route.fulfill({ contentType: "application/json", body: JSON.stringify(scenario) });
-  const opened = await openPage(browser, { answers: { "video-views.json": answer }, ...options });
+  const opened = await openPage(browser, { ...options, answers: { "video-views.json": answer, ...options.answers } });
   await button(opened, `Right-size ${cluster}`).click();
   await opened.page.getByRole("heading", { name: `Right-size: ${scenario.title}` }).waitFor();
   return opened;
@@ -87,7 +87,8 @@ test("a search finds the same as the command line, and its points open their run
 
 test("cancelling ends a search at once, and it can be started again", async () => {
   const long = { ...small, duration_ms: 600_000 };
-  const opened = await openSizing(long, "Sharded SQL");
+  // Workers are counted below, so the run gets no more of them.
+  const opened = await openSizing(long, "Sharded SQL", { answers: NOTHING_BEHIND });
   await button(opened, "Start").click();
   await button(opened, "Cancel").waitFor();
   assert.ok(await field(opened, "Runs at most").isDisabled());

@@ -42,6 +42,7 @@ mod json_schema;
 mod kafka;
 mod known_designs;
 mod labelled_histories;
+mod lanes;
 mod layers;
 mod lesson_format;
 mod lesson_review;

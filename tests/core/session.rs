@@ -845,3 +845,23 @@ fn a_ring_of_a_thousand_keeps_few_checkpoints_and_still_goes_back_to_the_same() 
     session.run_until(session.end());
     assert_eq!(session.trace_hash(), hash);
 }
+
+#[test]
+fn a_run_in_a_hurry_and_a_future_that_was_left_keep_few_checkpoints_and_lead_to_the_same() {
+    let mut session = open(&short("video-views", 1_200.0), &[]);
+    session.run_until(session.end());
+    let hash = session.trace_hash();
+    assert!((8..16).contains(&session.checkpoint_count()), "{}", session.checkpoint_count());
+    session.seek(ms(100));
+    session.act(crash("ring-2")).expect("it is there");
+    (10..=120).for_each(|step| session.run_until(ms(step * 10)));
+    assert_eq!(session.checkpoint_count(), 32);
+    let crashed = session.trace_hash();
+    for (future, hash) in [(0, hash), (1, crashed)] {
+        session.switch(future).expect("it is there");
+        assert_eq!((session.trace_hash(), session.checkpoint_count()), (hash, 2));
+        session.seek(ms(600));
+        session.run_until(session.end());
+        assert_eq!(session.trace_hash(), hash);
+    }
+}

@@ -24,6 +24,7 @@ Usage: cargo xtask COMMAND
                               --to-install as `cargo install` does: without Node.js
   package                     write the program with the site inside, and the site alone,
                               as two zips into target/package/
+  bench                       measure the page's speed against the command line's (docs/speed.md)
   swarm --runs N [--seed S]   run N random simulations, the first from seed S (default 1)
   help                        print this
 
@@ -32,6 +33,7 @@ Whatever a command needs and the machine lacks is set up first, which takes minu
 Environment:
   FAULTLINE_TOOLS             where the tools that were set up are kept
                               (default: faultline-tools in the user's cache folder)
+  FAULTLINE_KEEP_NAMES        if set, build keeps the names of the fast module's functions, for a profiler
   FAULTLINE_CHROMIUM          the Chromium or Chrome that the browser's tests run in";
 
 /// One understood command line.
@@ -42,6 +44,7 @@ pub enum Command {
     Test { browser: bool, long: bool },
     Build(For),
     Package,
+    Bench,
     Swarm { runs: u64, seed: u64 },
 }
 
@@ -69,6 +72,7 @@ pub fn parse(mut parser: lexopt::Parser) -> Result<Command, NotUnderstood> {
     };
     match name.as_str() {
         "help" => without_options(parser, &name, Command::Help),
+        "bench" => without_options(parser, &name, Command::Bench),
         "package" => without_options(parser, &name, Command::Package),
         "build" => Ok(match flags(parser, &name, ["quick", "to-install"])? {
             Some([_, true]) => Command::Build(For::Installing),
@@ -83,7 +87,7 @@ pub fn parse(mut parser: lexopt::Parser) -> Result<Command, NotUnderstood> {
         }),
         "swarm" => parse_swarm(parser),
         _ => Err(NotUnderstood(format!(
-            "there is no command `{name}`; there are play, test, build, swarm, package and help"
+            "there is no command `{name}`; there are play, test, build, swarm, bench, package and help"
         ))),
     }
 }

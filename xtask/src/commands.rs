@@ -3,7 +3,7 @@
 use std::env;
 use std::ffi::OsString;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::Command as Program;
 
 use anyhow::{Context, Result, bail};
@@ -33,6 +33,7 @@ pub fn run(command: Command) -> Result<()> {
             site::build(&Compiling::set_up(For::Hosts)?)?;
             package::write("release", &checkout::target().join("package"))?;
         }
+        Command::Bench => bench()?,
         Command::Play { open, port } => play(open, port)?,
         Command::Swarm { runs, seed } => swarm(runs, seed)?,
         Command::Test { browser, long } => {
@@ -66,6 +67,14 @@ fn say_how_long() {
     }
 }
 
+fn bench() -> Result<()> {
+    site::build(&Compiling::set_up(For::Hosts)?)?;
+    process::run(&mut cargo(&["build", "--release"]))?;
+    let mut node = Program::new("node");
+    node.arg(checkout::browser_tests().join("bench.mjs"));
+    in_browser(node, &chromium::set_up()?, "release")
+}
+
 fn swarm(runs: u64, seed: u64) -> Result<()> {
     let mut cargo =
         cargo(&["test", "--release", "--test", "core", "--", "--ignored", "--nocapture", "swarm_many"]);
@@ -83,17 +92,8 @@ fn test(browser: bool, long: bool, steps: &mut Steps) -> Result<()> {
     run_component(steps, "lint", "clippy", &lint)?;
     // The page is compiled for the browser alone.
     if compiling.is_by_our_rust() {
-        let lint = [
-            "clippy",
-            "--features=page",
-            "--target",
-            compile::TARGET,
-            "--bin",
-            compile::PROGRAM,
-            "--",
-            "-D",
-            "warnings",
-        ];
+        let lint =
+            ["clippy", "--all-features", "--bins", "--target", compile::TARGET, "--", "-D", "warnings"];
         run_component(steps, "lint of the page", "clippy", &lint)?;
     } else {
         steps.skip("lint of the page", "the Rust that compiles for the browser has no linter");
@@ -137,13 +137,18 @@ fn run_component(steps: &mut Steps, name: &'static str, component: &str, argumen
 }
 
 fn browser_tests(mut node: Program, chromium: &Path) -> Result<()> {
-    let screenshots = checkout::target().join("screenshots");
-    fs::create_dir_all(&screenshots)?;
     // It serves the site to them, too.
     node.arg(checkout::browser_tests().join("run.mjs")).args(test_files()?);
     node.current_dir(checkout::root());
+    in_browser(node, chromium, CHECKED)
+}
+
+/// Runs a script that holds the page against the command line, which has been built with `profile`.
+fn in_browser(mut node: Program, chromium: &Path, profile: &str) -> Result<()> {
+    let screenshots = checkout::target().join("screenshots");
+    fs::create_dir_all(&screenshots)?;
     node.env("FAULTLINE_CHROMIUM", chromium).env("FAULTLINE_SCREENSHOTS", screenshots);
-    node.env("FAULTLINE_BIN", command_line_program());
+    node.env("FAULTLINE_BIN", checkout::target().join(profile).join(package::program()));
     process::run(&mut node)
 }
 
@@ -162,9 +167,4 @@ fn test_files() -> Result<Vec<OsString>> {
     }
     files.sort();
     Ok(files)
-}
-
-/// The browser's tests compare the page's trace hashes with this program's. The core tests have built it.
-fn command_line_program() -> PathBuf {
-    checkout::target().join(CHECKED).join(package::program())
 }

@@ -10,6 +10,12 @@ use crate::{checkout, process};
 
 /// The program that is the page and its worker.
 pub const PROGRAM: &str = "faultline-ui";
+/// The worker alone, compiled for speed.
+pub const FAST: &str = "faultline-fast";
+/// Vector instructions copy 16 bytes at once. Without the higher limits, moving a message would be `memory.copy`, for which
+/// browsers leave WebAssembly.
+const FAST_FLAGS: &str = "-Ctarget-feature=+simd128 -Cllvm-args=-max-store-memcpy=32 -Cllvm-args=-max-store-memmove=16 \
+                          -Cllvm-args=-max-store-memset=32";
 pub const TARGET: &str = "wasm32-unknown-unknown";
 /// In `Cargo.toml`.
 const PROFILE: &str = "site";
@@ -85,19 +91,26 @@ impl Compiling {
 
     /// Compiles the page: see [`module`].
     pub fn run(&self) -> Result<()> {
+        process::run(&mut self.cargo(PROGRAM, "page")?).context("the site could not be built")
+    }
+
+    /// Compiles [`FAST`], and returns its module.
+    pub fn run_fast(&self) -> Result<PathBuf> {
+        let mut cargo = self.cargo(FAST, "fast")?;
+        // Under the page's profile, so that macros and build scripts are compiled once for both.
+        cargo
+            .env("CARGO_PROFILE_SITE_OPT_LEVEL", "3")
+            .env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS", FAST_FLAGS);
+        process::run(&mut cargo).context("the fast simulation could not be built")?;
+        Ok(module().with_file_name(format!("{FAST}.wasm")))
+    }
+
+    fn cargo(&self, program: &str, feature: &str) -> Result<Command> {
         let mut cargo = Command::new(self.rust.cargo());
         self.configure(&mut cargo, &[])?;
-        cargo.current_dir(checkout::root()).args([
-            "build",
-            "--features=page",
-            "--bin",
-            PROGRAM,
-            "--target",
-            TARGET,
-            "--profile",
-            PROFILE,
-        ]);
-        process::run(&mut cargo).context("the site could not be built")
+        cargo.current_dir(checkout::root()).args(["build", "--bin", program, "--features", feature]);
+        cargo.args(["--target", TARGET, "--profile", PROFILE]);
+        Ok(cargo)
     }
 }
 

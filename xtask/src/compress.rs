@@ -1,4 +1,4 @@
-//! Compressing the site's WebAssembly with xz, which `static/boot.js` undoes while the file arrives.
+//! Compressing the site's WebAssembly with xz, which `static/web-assembly.js` undoes while the file arrives.
 //!
 //! Hosts of static files compress with gzip at best, and many not at all: gzip makes the module a fifth
 //! larger than xz does, and leaving it as it is makes it three times as large.
@@ -6,10 +6,13 @@
 use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 
 use anyhow::{Context, Result};
 use flate2::{Compression, write::GzEncoder};
 use lzma_rust2::{CheckType, XzOptions, XzWriter};
+
+use crate::{checkout, process};
 
 /// How far back a repetition is looked for. The page has to hold as much while it decompresses, and a module
 /// is not larger than this.
@@ -18,6 +21,17 @@ const DICTIONARY_BYTES: u32 = 2 << 20;
 /// Of xz's levels, the one that takes least time and the one that gives least bytes.
 const FASTEST: u32 = 0;
 const SMALLEST: u32 = 9;
+
+/// Sorts the bytes of `modules` in place, by the script that undoes it in the page: `static/streams.js`.
+pub fn sort_into_streams(modules: &[PathBuf]) -> Result<()> {
+    const EACH: &str = "import fs from 'node:fs'; for (const file of process.argv.slice(1)) { \
+        const module = fs.readFileSync(file), sorted = split(module); \
+        if (!module.equals(join(sorted.buffer))) throw new Error(`${file} does not come back the same`); \
+        fs.writeFileSync(file, sorted); }";
+    let script = fs::read_to_string(checkout::root().join("static/streams.js"))? + EACH;
+    process::run(Command::new("node").args(["--input-type=module", "-e", &script]).args(modules))
+        .context("sorting WebAssembly into streams")
+}
 
 /// Replaces `file` by its compressed self, which has `.xz` behind its name.
 pub fn run(file: &Path, as_small_as_it_gets: bool) -> Result<()> {
@@ -58,6 +72,9 @@ fn compressed(bytes: &[u8], level: u32) -> std::io::Result<Vec<u8>> {
     // of WebAssembly are not aligned.
     options.lzma_options.lc = 4;
     options.lzma_options.pb = 0;
+    if level == SMALLEST {
+        options.lzma_options.nice_len = 273;
+    }
     let mut writer = XzWriter::new(Vec::new(), options)?;
     writer.write_all(bytes)?;
     writer.finish()

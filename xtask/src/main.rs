@@ -19,6 +19,7 @@
 //! | [`chromium`] | the browser that the browser's tests run in |
 //! | [`site`] | the static site in `dist/` |
 //! | [`parts`] | what of the site's WebAssembly is loaded at first, and what later |
+//! | [`fast`] | the simulation once more, compiled for speed |
 //! | [`wasm_opt`], [`import_names`], [`compress`], [`bundle`], [`content_version`] | the finishing steps of the site |
 //! | [`pages`], [`offline`] | what is written into its pages, and what is kept of it without a network |
 //! | [`package`], [`installing`] | the program with the site inside, and installing it as users do |
@@ -37,6 +38,7 @@ mod compile;
 mod compress;
 mod content_version;
 mod debian;
+mod fast;
 mod fingerprint;
 mod import_names;
 mod installing;

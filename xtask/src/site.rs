@@ -13,8 +13,8 @@ use anyhow::{Context, Result};
 
 use crate::compile::{Compiling, For};
 use crate::{
-    bundle, checkout, compress, content_version, import_names, model_cards, node, offline, pages, parts,
-    trunk, wasm_opt,
+    bundle, checkout, compress, content_version, fast, import_names, model_cards, node, offline, pages,
+    parts, trunk, wasm_opt,
 };
 
 /// Builds the site.
@@ -29,10 +29,21 @@ pub fn build(compiling: &Compiling) -> Result<()> {
     let small = parts::cut(&site)?;
     let is_for_hosts = compiling.page_is_for == For::Hosts;
     if is_for_hosts {
-        wasm_opt::run(&files_of(&["wasm"])?)?;
+        // Each takes minutes of one core.
+        let modules = files_of(&["wasm"])?;
+        std::thread::scope(|scope| {
+            let optimising = scope.spawn(|| wasm_opt::run(&modules));
+            fast::add(compiling, &site)?;
+            optimising.join().expect("it reports its failures")
+        })?;
         import_names::shorten(&site.join("faultline-ui_bg.wasm"), &site.join("faultline-ui.js"))?;
+    } else {
+        fast::leave_out(&site)?;
     }
     parts::pack(&small, &site)?;
+    if is_for_hosts {
+        compress::sort_into_streams(&files_of(&["wasm"])?)?;
+    }
     if has_node {
         for module in files_of(&["wasm"])? {
             compress::run(&module, is_for_hosts)?;

@@ -4,7 +4,7 @@ use super::serving::Serving;
 use super::{Append, Replica, ReplicaMessage, Role, Stored};
 use crate::engine::{Context, SimTime};
 use crate::event_log::batch::Batch;
-use crate::event_log::entries::{Entry, nothing};
+use crate::event_log::entries::{Appended, Entry, nothing};
 use crate::event_log::message::{LogEvent, LogHost};
 use std::rc::Rc;
 
@@ -55,7 +55,8 @@ impl Replica {
         ctx: &mut Context<P>,
     ) -> u64 {
         let (number, base) = (self.entries.end(), self.entries.end_offset());
-        let entry = Entry { term: self.term, at: ctx.monotonic(), stored: Stored { base, batch } };
+        let entry =
+            Entry::new(Appended { term: self.term, at: ctx.monotonic(), stored: Stored { base, batch } });
         self.serving.producers.note(number, &entry);
         self.append(number, entry, ctx);
         self.send_entries(ctx);

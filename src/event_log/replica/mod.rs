@@ -122,7 +122,9 @@ pub enum ReplicaMessage {
 impl ReplicaMessage {
     pub fn bytes(&self) -> u32 {
         match self {
-            ReplicaMessage::Append(append) => 48 + append.entries.iter().map(Entry::bytes).sum::<u32>(),
+            ReplicaMessage::Append(append) => {
+                48 + append.entries.iter().map(|entry| entry.bytes()).sum::<u32>()
+            }
             _ => 24,
         }
     }
@@ -130,7 +132,7 @@ impl ReplicaMessage {
     /// Events that a follower has to take in.
     pub fn events(&self) -> u64 {
         match self {
-            ReplicaMessage::Append(append) => append.entries.iter().map(Entry::events).sum(),
+            ReplicaMessage::Append(append) => append.entries.iter().map(|entry| entry.events()).sum(),
             _ => 0,
         }
     }

@@ -15,6 +15,7 @@ impl App {
         match said {
             // The one worker that plays a run measures none, and reports on no other.
             FromWorker::Ready
+            | FromWorker::Followed(_)
             | FromWorker::Measured(_)
             | FromWorker::Reported(_)
             | FromWorker::Standing(_) => false,

@@ -374,7 +374,7 @@ impl Component for App {
             Message::Share => self.share(),
             Message::CopyTrace => self.copy_trace(),
             Message::CopyEmbedCode => self.copy_embed_code(),
-            Message::SaveFile(name) => self.tell(ToWorker::File { name }),
+            Message::SaveFile(name) => self.ask_for_file(name),
             Message::SavePicture => self.save_picture(),
             Message::Copied { what, refused } => self.copied(what, refused),
 

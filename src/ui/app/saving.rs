@@ -11,10 +11,19 @@ const PICTURE: Script = Script { name: "picture.js", event: "faultline-picture",
 impl App {
     /// The worker has made a file: it goes where the browser puts downloads.
     pub(super) fn save_file(&mut self, name: &str, text: &str) -> bool {
+        self.notice = None;
         let Some(run) = &self.player.run else { return false };
         if download(&format!("{}-{name}", run.layout.scenario_name), text).is_none() {
             self.say(text!("files.not-saved"), true);
         }
+        true
+    }
+
+    /// The first file of a run that is spread over several workers takes seconds.
+    pub(super) fn ask_for_file(&mut self, name: String) -> bool {
+        self.tell(crate::session::protocol::ToWorker::File { name });
+        self.say(text!("files.preparing"), false);
+        self.notice_ends = None;
         true
     }
 

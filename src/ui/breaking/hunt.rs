@@ -6,12 +6,12 @@ use crate::search::rig::{Done, Job};
 use crate::search::{Finding, Quest, Search};
 use crate::session::protocol::{FromWorker, ToWorker};
 use crate::session::question::{Answer, Question};
-use crate::ui::worker_link::WorkerLink;
+use crate::ui::worker_link::{WorkerLink, pool_size};
 use std::cell::Cell;
 use yew::Callback;
 
 /// Workers at most: each holds a world with its checkpoints.
-const WORKERS_MAX: f64 = 16.0;
+const WORKERS_MAX: usize = 32;
 
 thread_local! {
     /// Workers that were started by any hunt. A stopped worker's last words must not be taken for another's.
@@ -79,8 +79,7 @@ impl Hunt {
         self.stop();
         self.failure = None;
         self.finding.take_if(|_| !self.search.is_over());
-        let cores = web_sys::window().map_or(1.0, |window| window.navigator().hardware_concurrency());
-        for _ in 0..(cores - 1.0).clamp(1.0, WORKERS_MAX) as usize {
+        for _ in 0..pool_size(WORKERS_MAX) {
             let number = STARTED.replace(STARTED.get() + 1);
             let hears = heard.reform(move |said| Heard(number, Ok(said)));
             match WorkerLink::start(hears, heard.reform(move |why| Heard(number, Err(why)))) {

@@ -353,6 +353,7 @@ impl LiveFigure {
             }
             // It asks for none of these.
             FromWorker::Ready
+            | FromWorker::Followed(_)
             | FromWorker::Redrawn(_)
             | FromWorker::Measured(_)
             | FromWorker::Recorded { .. }

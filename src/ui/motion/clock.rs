@@ -20,7 +20,7 @@ impl Clock {
         let time_ns = frame.time_ns as f64;
         let since_ms = (now_ms - self.heard_ms).clamp(8.0, 400.0);
         self.heard_ms = now_ms;
-        if frame.reset || !frame.playing || time_ns < self.shown_ns {
+        if frame.reset || !frame.playing || frame.leads_to_ns.is_some() || time_ns < self.shown_ns {
             self.shown_ns = time_ns;
             self.target_ns = time_ns;
             self.rate = 0.0;

@@ -103,6 +103,7 @@ impl FastLayer {
     pub fn set_colours(&self, colours: Colours) {
         let mut inner = self.0.borrow_mut();
         inner.colours = colours;
+        inner.stages.iter_mut().for_each(Stage::touch);
         inner.schedule();
     }
 

@@ -39,6 +39,7 @@ pub struct Stage {
     /// Bands hide single messages: they live too short.
     too_fast: bool,
     drawn_ms: f64,
+    drawn_ns: f64,
     is_stale: bool,
 }
 
@@ -100,6 +101,11 @@ impl Stage {
         self.is_stale = true;
     }
 
+    /// Has it drawn again, though nothing has moved.
+    pub fn touch(&mut self) {
+        self.is_stale = true;
+    }
+
     pub fn shows_bands(&self) -> bool {
         self.bands_wanted && self.too_fast
     }
@@ -115,7 +121,8 @@ impl Stage {
             if little_motion { wanted } else { self.bands + (wanted - self.bands).clamp(-step, step) };
         let is_fading = (self.bands - wanted).abs() > 0.001;
         let has_dots = !(self.bands_wanted && self.too_fast);
-        if !self.is_stale && !is_fading && !has_dots && self.stops.is_empty() {
+        let dots_move = std::mem::replace(&mut self.drawn_ns, time_ns) != time_ns && has_dots;
+        if !self.is_stale && !is_fading && !dots_move && self.stops.is_empty() {
             return false;
         }
 

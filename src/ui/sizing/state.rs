@@ -17,12 +17,12 @@ use crate::ui::number::{count, dollars};
 use crate::ui::route;
 use crate::ui::shared::Shared;
 use crate::ui::view::draw;
-use crate::ui::worker_link::WorkerLink;
+use crate::ui::worker_link::{WorkerLink, pool_size};
 use serde_json::Value;
 use yew::{Callback, Html};
 
-/// Workers at most; a round of a search has no more runs.
-const WORKERS_MAX: f64 = 8.0;
+/// Workers at most: each holds a world.
+const WORKERS_MAX: usize = 32;
 /// Runs of a search, unless another number is asked for.
 const RUNS: f64 = 60.0;
 pub const RUNS_MAX: f64 = 1_000.0;
@@ -205,9 +205,9 @@ impl Sizing {
         };
         self.work = Some(work);
         self.links.clear();
-        let cores = web_sys::window().map_or(1.0, |window| window.navigator().hardware_concurrency());
+
         let start = self.start;
-        for worker in 0..cores.clamp(1.0, WORKERS_MAX) as usize {
+        for worker in 0..pool_size(WORKERS_MAX) {
             let hears = self.send.reform(move |said| Act::Heard(start, worker, said));
             let fails = self.send.reform(move |why| Act::Failed(start, why));
             let link = WorkerLink::start(hears, fails)?;

@@ -2,12 +2,12 @@
 
 use super::state::Message;
 use crate::session::protocol::{FromWorker, ToWorker};
-use crate::ui::worker_link::WorkerLink;
+use crate::ui::worker_link::{WorkerLink, pool_size};
 use std::collections::VecDeque;
 use yew::Callback;
 
 /// Workers at most: a phone has memory for few runs at once.
-const WORKERS_MAX: f64 = 4.0;
+const WORKERS_MAX: usize = 4;
 
 /// A run for an experiment.
 #[derive(Clone, PartialEq)]
@@ -89,10 +89,9 @@ impl Pool {
     }
 
     fn feed(&mut self) {
-        let cores = web_sys::window().map_or(1.0, |window| window.navigator().hardware_concurrency());
         while !self.waiting.is_empty() {
             let free = self.places.iter().position(|place| place.job.is_none());
-            if free.is_none() && self.places.len() >= cores.clamp(1.0, WORKERS_MAX) as usize {
+            if free.is_none() && self.places.len() >= pool_size(WORKERS_MAX) {
                 return;
             }
             let Some(job) = self.waiting.pop_front() else { return };

@@ -1,0 +1,162 @@
+//! The workers that the playground's worker starts as its lanes. What is said to them is the [`Leader`]'s to decide.
+
+use super::{Worker, clock, post, resume};
+use faultline::session::driver::Driver;
+use faultline::session::lanes::{Leader, Post};
+use faultline::session::protocol::{FromWorker, ToWorker};
+use js_sys::{Array, Uint8Array};
+use std::cell::RefCell;
+use std::rc::{Rc, Weak};
+use wasm_bindgen::closure::Closure;
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::{DedicatedWorkerGlobalScope, Event, MessageEvent, WorkerOptions, WorkerType};
+
+/// A crew, as the first page knows it: without its code.
+pub trait AnyCrew {
+    fn is_waiting(&self) -> bool;
+    fn hear_page(&mut self, driver: &mut Driver, message: ToWorker) -> Option<ToWorker>;
+    /// False if a lane could not be started.
+    fn hear_driver(&mut self, driver: &mut Driver, answers: Vec<FromWorker>) -> bool;
+    /// False if the lane has failed.
+    fn hear_lane(&mut self, driver: &mut Driver, lane: usize, event: &Event) -> bool;
+    fn give_up(self: Box<Self>, driver: &mut Driver);
+}
+
+struct Crew {
+    leader: Leader,
+    lanes: Vec<Lane>,
+    /// The compiled module that lanes run, and the name of its program.
+    module: JsValue,
+    program: String,
+    /// The message that makes a lane speak the page's language.
+    language: Option<Vec<u8>>,
+    scope: DedicatedWorkerGlobalScope,
+    owner: Weak<RefCell<Worker>>,
+    /// The page's last message asks for another scenario.
+    opens_another: bool,
+    /// The number of messages that lanes have yet to answer.
+    owed: usize,
+}
+
+struct Lane {
+    worker: web_sys::Worker,
+    /// Messages that wait until it can hear.
+    unsent: Option<Vec<Vec<u8>>>,
+    _listener: Closure<dyn FnMut(Event)>,
+}
+
+/// Takes what `static/fast.js` offers: a module, its program's name, and the number of cores.
+pub fn hire(owner: &Rc<RefCell<Worker>>, offer: &Array) {
+    let mut worker = owner.borrow_mut();
+    worker.crew = Some(Box::new(Crew {
+        leader: Leader::new(offer.get(2).as_f64().unwrap_or(1.0) as usize),
+        lanes: Vec::new(),
+        module: offer.get(0),
+        program: offer.get(1).as_string().unwrap_or_default(),
+        language: worker.language.take(),
+        scope: worker.scope.clone(),
+        owner: Rc::downgrade(owner),
+        opens_another: false,
+        owed: 0,
+    }));
+    worker.answer(Vec::new());
+}
+
+impl AnyCrew for Crew {
+    fn is_waiting(&self) -> bool {
+        self.leader.is_waiting()
+    }
+
+    fn hear_page(&mut self, driver: &mut Driver, message: ToWorker) -> Option<ToWorker> {
+        self.opens_another = matches!(message, ToWorker::Open { .. } | ToWorker::OpenLink { .. });
+        self.leader.hear_page(driver, message, &mut clock(&self.scope))
+    }
+
+    fn hear_driver(&mut self, driver: &mut Driver, answers: Vec<FromWorker>) -> bool {
+        // Only a worker that ends gives its memory back, so another scenario gets new ones.
+        if self.opens_another && self.owed == 0 && matches!(answers.first(), Some(FromWorker::Opened(_))) {
+            self.lanes.clear();
+        }
+        if let Some(lanes) = self.leader.lanes().filter(|_| self.owed == 0) {
+            self.lanes.truncate(lanes);
+        }
+        self.leader.hear_driver(driver, answers, &mut clock(&self.scope));
+        let mut is_well = true;
+        for next in self.leader.take_posts() {
+            match next {
+                Post::Page(answer) => post(&self.scope, &answer),
+                Post::Lane(lane, message) => is_well &= self.send(lane, &message).is_some(),
+            }
+        }
+
+        is_well
+    }
+
+    fn hear_lane(&mut self, driver: &mut Driver, lane: usize, event: &Event) -> bool {
+        // An error of a lane is none of the page's.
+        event.prevent_default();
+        let bytes = event.dyn_ref::<MessageEvent>().map(|event| Uint8Array::new(&event.data()).to_vec());
+        match postcard::from_bytes(&bytes.unwrap_or_default()) {
+            Ok(FromWorker::Ready) => {
+                let lane = &mut self.lanes[lane];
+                lane.unsent.take().into_iter().flatten().all(|bytes| lane.send(bytes).is_some())
+            }
+            Ok(said) => {
+                self.owed = self.owed.saturating_sub(1);
+                self.leader.hear_lane(driver, lane, said, &mut clock(&self.scope))
+            }
+            Err(_) => false,
+        }
+    }
+
+    fn give_up(self: Box<Self>, driver: &mut Driver) {
+        web_sys::console::warn_1(&"A worker has failed. The run goes on in one worker, more slowly.".into());
+        self.leader.give_up(driver);
+    }
+}
+
+impl Crew {
+    fn send(&mut self, lane: usize, message: &ToWorker) -> Option<()> {
+        if lane == self.lanes.len() {
+            self.lanes.push(self.start(lane)?);
+        }
+        self.owed += 1;
+        self.lanes.get_mut(lane)?.send(postcard::to_allocvec(message).ok()?)
+    }
+
+    fn start(&self, lane: usize) -> Option<Lane> {
+        let options = WorkerOptions::new();
+        options.set_type(WorkerType::Module);
+        options.set_name(&self.program);
+        let worker = web_sys::Worker::new_with_options(&self.scope.location().href(), &options).ok()?;
+        worker.post_message(&self.module).ok()?;
+        let owner = self.owner.clone();
+        let listener = Closure::<dyn FnMut(Event)>::new(move |event: Event| {
+            let Some(owner) = owner.upgrade() else { return };
+            owner.borrow_mut().with_crew(|crew, driver| crew.hear_lane(driver, lane, &event));
+            owner.borrow_mut().answer(Vec::new());
+            resume(&owner);
+        });
+        worker.set_onmessage(Some(listener.as_ref().unchecked_ref()));
+        worker.set_onerror(Some(listener.as_ref().unchecked_ref()));
+        Some(Lane { worker, unsent: Some(self.language.iter().cloned().collect()), _listener: listener })
+    }
+}
+
+impl Lane {
+    fn send(&mut self, bytes: Vec<u8>) -> Option<()> {
+        match &mut self.unsent {
+            Some(unsent) => unsent.push(bytes),
+            None => self.worker.post_message(&Uint8Array::from(bytes.as_slice())).ok()?,
+        }
+        Some(())
+    }
+}
+
+impl Drop for Lane {
+    fn drop(&mut self) {
+        self.worker.set_onmessage(None);
+        self.worker.set_onerror(None);
+        self.worker.terminate();
+    }
+}
