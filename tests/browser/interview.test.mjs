@@ -34,6 +34,8 @@ test("a mock interview shows no judgement until its verdict, and goes on after r
   await page.getByLabel("Storage for all links").fill("1,5 TB");
   await press("Go on to the board");
 
+  // The board comes a moment later, and its first drawing clears any objection.
+  await page.locator(".board-start").waitFor();
   await press("Hand in the design");
   await page.getByText("A design needs users").waitFor();
   for (const part of ["Users", "Service", "Database"]) await page.locator(".board-palette").getByRole("button", { name: part, exact: true }).click();
