@@ -32,9 +32,9 @@ test("a mock interview shows no judgement until its verdict, and goes on after r
   assert.match(await page.getByRole("timer").innerText(), /^1:/);
   await press("Go on to the estimates");
   await page.getByLabel("Storage for all links").fill("1,5 TB");
-  await press("Go on to the board");
 
-  // The board comes a moment later, and its first drawing clears any objection.
+  // A second press, before the board is there, hands nothing in.
+  await page.getByRole("button", { name: "Go on to the board" }).evaluate((button) => (button.click(), button.click()));
   await page.locator(".board-start").waitFor();
   await press("Hand in the design");
   await page.getByText("A design needs users").waitFor();

@@ -247,6 +247,8 @@ impl Room {
                 sitting.predict(&key, std::mem::take(&mut self.chosen).into_values().collect())
             }
             (Act::Check, _) => self.is_checking = true,
+            // The board is still on its way: a double click must not hand in an empty design.
+            (Act::GoOn, Some(sitting)) if sitting.phase.is_at_board() && props.board.is_none() => {}
             (Act::GoOn, _) => {
                 self.refusal = self.objection(props);
                 self.sitting.iter_mut().filter(|_| self.refusal.is_none()).for_each(Sitting::go_on);
