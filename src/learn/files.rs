@@ -63,3 +63,11 @@ impl Image {
         Err(Problem::Fields(format!("the image `{}` {problem}", super::unread::excerpt(address))))
     }
 }
+
+/// The name of a lesson, of that of its file: lower-case letters, digits, hyphens.
+pub fn name_of(file: &str) -> String {
+    let stem = file.rsplit_once('.').map_or(file, |(stem, _)| stem).to_ascii_lowercase();
+    let letters = stem.chars().map(|letter| if letter.is_ascii_alphanumeric() { letter } else { ' ' });
+    let words: Vec<String> = letters.collect::<String>().split_whitespace().map(str::to_string).collect();
+    if words.is_empty() { "lesson".to_string() } else { words.join("-") }
+}

@@ -3,6 +3,7 @@
 use super::input::{self, Unusable};
 use super::{lesson, output, site};
 use clap::Args;
+use faultline::learn::files::name_of;
 use faultline::learn::lesson::{LESSON_BYTES_MAX, Lesson};
 use faultline::learn::scorm::{self, Files, PACKAGE_BYTES_MAX};
 use faultline::scenario::presets;
@@ -34,7 +35,7 @@ pub struct PackOptions {
 
 pub fn pack(options: &PackOptions) -> Result<(), Unusable> {
     let path = options.lesson.as_path();
-    let name = name_of(path);
+    let name = name_of(&path.file_name().unwrap_or_default().to_string_lossy());
     let out = options.out.clone().unwrap_or_else(|| scorm::file_name(&name).into());
     output::check_out(Some(&out), options.json)?;
     if output::is_standard(&out) && io::stdout().is_terminal() {
@@ -71,14 +72,6 @@ pub fn pack(options: &PackOptions) -> Result<(), Unusable> {
         Some(&out),
         &format!("{file}: {megabytes:.1} MB. Upload it to your course as a SCORM package.\n"),
     )
-}
-
-/// The name that the page gives to the lesson of a file: `Week 3.md` is `week-3`.
-fn name_of(path: &Path) -> String {
-    let stem = path.file_stem().unwrap_or_default().to_string_lossy().to_ascii_lowercase();
-    let words = stem.split(|letter: char| !letter.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
-    let words: Vec<&str> = words.collect();
-    if words.is_empty() { "lesson".to_string() } else { words.join("-") }
 }
 
 /// The scenarios and images of a lesson's file, found as `lesson check` finds them, by their paths in a site.

@@ -29,6 +29,7 @@ use super::view::draw;
 use crate::file_kind::{Kind, Opened, Other, recognise};
 use crate::interview::guided;
 use crate::interview::question::{Question, is_guided};
+use crate::learn::files::name_of;
 use crate::scenario::{self, Scenario, document};
 use crate::session::link::ShareLink;
 use crate::texts::text;
@@ -223,14 +224,6 @@ async fn first_run() -> Result<String, String> {
 
 fn keep(name: &str, file: &str, text: &str) -> Result<(), String> {
     site::bring(name, text).ok_or_else(|| text!("open.not-kept", file))
-}
-
-/// The name of a lesson, of that of its file: lower-case letters, digits, hyphens.
-pub fn name_of(file: &str) -> String {
-    let stem = file.rsplit_once('.').map_or(file, |(stem, _)| stem).to_ascii_lowercase();
-    let letters = stem.chars().map(|letter| if letter.is_ascii_alphanumeric() { letter } else { ' ' });
-    let words: Vec<String> = letters.collect::<String>().split_whitespace().map(str::to_string).collect();
-    if words.is_empty() { "lesson".to_string() } else { words.join("-") }
 }
 
 /// The name itself, or another one if the site has a file of this name: that stays where it is.

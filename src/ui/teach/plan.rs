@@ -1,12 +1,13 @@
 //! The lessons that the pile needs, each with its scenarios: those that were given, and those of the site that hand-ins name.
 
 use super::pile::{Given, PILE};
+use crate::learn::files::name_of;
 use crate::learn::grades::shelf::Source;
 use crate::learn::hand_in::field_in;
 use crate::learn::lesson::Lesson;
 use crate::learn::scorm::{self, Files};
 use crate::ui::learn::{Entry, read_entries};
-use crate::ui::opening::{LESSONS, name_of};
+use crate::ui::opening::LESSONS;
 use crate::ui::{gallery, site};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use std::collections::{BTreeMap, BTreeSet};
