@@ -1,5 +1,6 @@
 //! What a producer sends, and a log keeps.
 
+use super::events::Events;
 use super::metadata::Metadata;
 use crate::workload::operation::Request;
 use std::rc::Rc;
@@ -14,7 +15,7 @@ pub struct Batch {
     pub producer: u64,
     /// Of the producer's batches to this partition, from 1.
     pub sequence: u32,
-    pub events: Rc<[Request]>,
+    pub events: Events,
     /// In place of events: what consumers are done with, up to this offset.
     pub done: Option<u64>,
     /// In place of events, in the controller's own log: what it has decided.
@@ -23,22 +24,19 @@ pub struct Batch {
 }
 
 impl Batch {
-    pub fn new(producer: u64, sequence: u32, events: Rc<[Request]>) -> Batch {
-        let bytes = HEAD_BYTES + events.iter().map(|event| event.bytes).sum::<u32>();
+    pub fn new(producer: u64, sequence: u32, events: impl IntoIterator<Item = Request>) -> Batch {
+        let mut bytes = HEAD_BYTES;
+        let events = events.into_iter().inspect(|event| bytes += event.bytes).collect();
         Batch { producer, sequence, events, done: None, metadata: None, bytes }
     }
 
     /// Consumers are done with all before this offset.
     pub fn done(offset: u64) -> Batch {
-        Batch { done: Some(offset), ..Batch::new(0, 0, Rc::from([])) }
+        Batch { done: Some(offset), ..Batch::new(0, 0, []) }
     }
 
     pub fn of_metadata(metadata: Rc<Metadata>) -> Batch {
-        Batch {
-            bytes: HEAD_BYTES + metadata.bytes(),
-            metadata: Some(metadata),
-            ..Batch::new(0, 0, Rc::from([]))
-        }
+        Batch { bytes: HEAD_BYTES + metadata.bytes(), metadata: Some(metadata), ..Batch::new(0, 0, []) }
     }
 
     /// Whether it changes nothing in a log.

@@ -173,5 +173,5 @@ impl Entries {
 
 /// What a leader begins with.
 pub fn nothing() -> Rc<Batch> {
-    Rc::new(Batch::new(0, 0, Rc::from([])))
+    Rc::new(Batch::new(0, 0, []))
 }

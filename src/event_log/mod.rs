@@ -28,6 +28,7 @@ pub mod batch;
 pub mod broker;
 pub mod controller;
 pub mod entries;
+pub mod events;
 pub mod group;
 pub mod member;
 pub mod message;

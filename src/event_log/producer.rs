@@ -244,7 +244,7 @@ impl Producer {
         let count = lane.waiting.len().min(events_max);
         let taken: Vec<Waiting> = lane.waiting.drain(..count).collect();
         lane.sequence += 1;
-        let events = taken.iter().map(|waiting| waiting.event).collect();
+        let events = taken.iter().map(|waiting| waiting.event);
         let batch = Rc::new(Batch::new(lane.producer, lane.sequence, events));
         if acks == Acks::None {
             self.held -= count;
@@ -311,7 +311,7 @@ impl Producer {
                     for ((event, caller), offset) in
                         sent.batch.events.iter().zip(sent.callers.iter()).zip(base..)
                     {
-                        told(event, *caller, Fate::Written(offset), ctx);
+                        told(&event, *caller, Fate::Written(offset), ctx);
                     }
                 }
             }
@@ -386,7 +386,7 @@ impl Producer {
         self.held -= sent.callers.len();
         sent.ticket.map(|ticket| self.requests.remove(ticket));
         for (event, caller) in sent.batch.events.iter().zip(sent.callers.iter()) {
-            told(event, *caller, Fate::Unknown, ctx);
+            told(&event, *caller, Fate::Unknown, ctx);
         }
         if !sent.callers.is_empty() {
             ctx.output(LogEvent::BatchLost { node: ctx.id(), events: sent.callers.len() as u32 });
@@ -450,7 +450,7 @@ impl Producer {
         for lane in self.lanes.iter_mut().filter(|lane| lane.under_way.is_empty()) {
             lane.sequence += 1;
             lane.under_way.push_back(Sent {
-                batch: Rc::new(Batch::new(0, lane.sequence, Rc::from([]))),
+                batch: Rc::new(Batch::new(0, lane.sequence, [])),
                 callers: Rc::from([]),
                 since: ctx.monotonic(),
                 ticket: None,

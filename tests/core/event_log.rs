@@ -1230,3 +1230,17 @@ fn a_view_costs_few_events() {
     println!("{events} events for {views} views");
     assert!(events < 14 * views, "{events} events for {views} views");
 }
+
+proptest::proptest! {
+    #[test]
+    fn events_come_out_of_a_batch_as_they_went_in(drawn in proptest::prelude::any::<Vec<([u64; 3], [u32; 3], u16, bool)>>()) {
+        let event = |([id, after, value], [key, end, bytes], rows, adds): ([u64; 3], [u32; 3], u16, bool)| {
+            let kind = if adds { OperationKind::Add } else { OperationKind::Select };
+            Request { id: OperationId(id), kind, key, end, rows, bytes, after, value }
+        };
+        let events: Vec<Request> = drawn.into_iter().map(event).collect();
+        let packed: faultline::event_log::events::Events = events.iter().copied().collect();
+        assert_eq!(packed.len(), events.len());
+        assert_eq!(packed.iter().collect::<Vec<Request>>(), events);
+    }
+}

@@ -367,7 +367,7 @@ impl Worker {
 
     pub(super) fn send_dead_letters<P: ServiceHost>(&mut self, dead: DeadLetters, ctx: &mut Context<P>) {
         let brokers = &self.settings.log.brokers;
-        let events = dead.letters.iter().map(|(view, _)| view.event()).collect();
+        let events = dead.letters.iter().map(|(view, _)| view.event());
         let batch = Rc::new(Batch::new(0, 0, events));
         let to = brokers[dead.broker];
         let dead = DeadLetters { broker: (dead.broker + 1) % brokers.len(), ..dead };
@@ -409,7 +409,7 @@ fn views_from(batches: &[StoredBatch], from: u64) -> Vec<View> {
     let mut views = Vec::with_capacity(batches.iter().map(|stored| stored.batch.events.len()).sum());
     for stored in batches {
         let known = from.saturating_sub(stored.base) as usize;
-        views.extend(stored.batch.events.iter().skip(known).map(View::logged));
+        views.extend(stored.batch.events.iter().skip(known).map(|event| View::logged(&event)));
     }
     views
 }
