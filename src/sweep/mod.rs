@@ -4,8 +4,9 @@
 //! line of a table; [`pool`] runs many at once and hands over their results in order.
 //!
 //! [`right_size`] searches a [`space`] of configurations for the cheapest that keeps a [`target`],
-//! and finds the [`frontier`] on its way.
+//! and finds the [`frontier`] on its way; [`ahead`] gives work to more cores than one of its rounds has runs.
 
+pub mod ahead;
 pub mod frontier;
 pub mod limits;
 pub mod path;

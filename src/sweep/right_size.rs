@@ -34,7 +34,7 @@ use crate::scenario::Scenario;
 use crate::session::measured::{Measured, MeasuredViews};
 
 /// Runs of a round, at most: as many can be under way at once.
-const ROUND_RUNS: usize = 8;
+pub const ROUND_RUNS: usize = 8;
 /// Seeds that a configuration is tried with.
 pub const SEEDS: u64 = 2;
 /// Runs of a search, unless another number is asked for, and the largest.
@@ -149,6 +149,20 @@ impl Search {
         let mut jobs = std::mem::take(&mut self.to_hand_out);
         jobs.reverse();
         jobs
+    }
+
+    /// Configurations and seeds that the next rounds will probably run, the likeliest first: what is being tried, with
+    /// its other seeds, then `most` of those that wait.
+    pub(super) fn likely_next(&self, most: usize) -> Vec<(Configuration, u64)> {
+        let waiting = self
+            .choose(most.min(self.runs_left))
+            .into_iter()
+            .map(|place| (&self.waiting[place].configuration, 0));
+        let undecided = self.points.iter().filter(|point| point.misses.is_empty());
+        let again = undecided
+            .flat_map(|point| (point.runs.len() as u64..SEEDS).map(|run| (&point.configuration, run)));
+        let likely = again.chain(waiting).take(self.runs_left);
+        likely.map(|(configuration, run)| (configuration.clone(), self.first_seed + run)).collect()
     }
 
     /// Runs that are begun or may begin, over the whole search so far.

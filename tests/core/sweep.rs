@@ -8,6 +8,7 @@ use faultline::scenario::{Scenario, parse};
 use faultline::session::driver::Driver;
 use faultline::session::measured::{Measured, measure};
 use faultline::session::protocol::{FromWorker, ToWorker};
+use faultline::sweep::ahead::Ahead;
 use faultline::sweep::plan::{Plan, PlanError, Seeds, Slice};
 use faultline::sweep::pool;
 use faultline::sweep::right_size::{Job, SEEDS, Search};
@@ -451,6 +452,33 @@ fn the_search_finds_the_cheapest_of_a_small_space_in_fewer_runs() {
         found.windows(2).any(|pair| pair[0] != pair[1]),
         "the limits ask for different things: {found:?}"
     );
+}
+
+#[test]
+fn more_workers_than_a_round_has_runs_find_the_same_in_fewer_turns() {
+    let target = Target { read_ms_p99_max: Some(7.0), success_share_min: Some(0.99), ..Target::default() };
+    // Every free worker takes a run, and `finishing` of those under way end before the next turn.
+    let searched = |workers: usize, finishing: usize| {
+        let (mut ahead, mut turns, mut busiest) = (Ahead::new(search(target, 25), workers), 0, 0);
+        let mut under_way = Vec::new();
+        while !ahead.search.is_over() {
+            under_way.extend(std::iter::from_fn(|| ahead.take()).take(workers - under_way.len()));
+            (turns, busiest) = (turns + 1, busiest.max(under_way.len()));
+            assert!(ahead.search.is_over() || !under_way.is_empty(), "the search waits for nobody");
+            for (task, scenario, seed) in under_way.split_off(under_way.len().saturating_sub(finishing)) {
+                ahead.hear(task, measure(scenario, seed, 1).expect("it is valid"));
+            }
+        }
+        let points: Vec<_> =
+            ahead.search.points.iter().map(|point| (&point.configuration, &point.runs)).collect();
+        (format!("{points:?} {:?}", ahead.search.best()), turns, busiest)
+    };
+    let (found, turns, _) = searched(8, 8);
+    let (found_by_more, turns_of_more, busiest) = searched(23, 23);
+    assert_eq!(found_by_more, found);
+    assert_eq!(busiest, 23, "workers were idle");
+    assert!(turns_of_more < turns, "{turns_of_more} turns, and {turns} without guesses");
+    assert_eq!(searched(11, 2).0, found, "where guesses are still under way when they are asked for");
 }
 
 #[test]

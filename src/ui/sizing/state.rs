@@ -8,8 +8,9 @@ use crate::scenario::Scenario;
 use crate::scenario::design::Design;
 use crate::scenario::parse::from_tree;
 use crate::session::protocol::{FromWorker, ToWorker};
+use crate::sweep::ahead::{Ahead, Task};
 use crate::sweep::plan::{Plan, Seeds};
-use crate::sweep::right_size::{Job, Search};
+use crate::sweep::right_size::Search;
 use crate::sweep::space::{KNOBS, Space};
 use crate::sweep::target::Target;
 use crate::texts::text;
@@ -95,7 +96,7 @@ pub struct Now {
 
 struct PoolWorker {
     link: WorkerLink,
-    job: Option<Job>,
+    task: Option<Task>,
 }
 
 /// A search or a sweep of one scenario.
@@ -201,7 +202,10 @@ impl Sizing {
             let runs = form.runs.number().filter(|runs| (1.0..=RUNS_MAX).contains(runs));
             self.runs_max = runs.ok_or_else(|| text!("sizing.no-runs", most = RUNS_MAX))? as usize;
             let space = Space::new(&self.scenario, usize::from(form.cluster), KNOBS);
-            Work::Search(Box::new(Search::new(space, target, self.seed, self.runs_max)))
+            Work::Search(Box::new(Ahead::new(
+                Search::new(space, target, self.seed, self.runs_max),
+                pool_size(WORKERS_MAX),
+            )))
         };
         self.work = Some(work);
         self.links.clear();
@@ -214,7 +218,7 @@ impl Sizing {
             if let Some((text, key)) = &self.traffic {
                 link.send(ToWorker::MeasureUnder { text: text.to_string(), key: *key });
             }
-            self.workers.push(PoolWorker { link, job: None });
+            self.workers.push(PoolWorker { link, task: None });
         }
         self.feed();
         Ok(())
@@ -224,11 +228,12 @@ impl Sizing {
     fn feed(&mut self) {
         let Some(work) = &mut self.work else { return };
         let cluster = self.now.form.cluster;
-        for worker in self.workers.iter_mut().filter(|worker| worker.job.is_none()) {
-            let Some((job, scenario)) = work.take() else { return };
-            worker.job = Some(job);
-            worker.link.send(ToWorker::Measure { scenario, seed: job.seed, cluster });
+        for worker in self.workers.iter_mut().filter(|worker| worker.task.is_none()) {
+            let Some((task, scenario, seed)) = work.take() else { break };
+            worker.task = Some(task);
+            worker.link.send(ToWorker::Measure { scenario, seed, cluster });
         }
+        work.add_links(&mut self.links, self.seed);
     }
 
     fn stop(&mut self) {
@@ -262,18 +267,15 @@ impl AnySizing for Sizing {
             }
             Act::Heard(start, worker, said) if start == self.start => match said {
                 FromWorker::Measured(measured) => {
-                    let (Some(work), Some(job)) = (&mut self.work, self.workers[worker].job.take()) else {
+                    let (Some(work), Some(task)) = (&mut self.work, self.workers[worker].task.take()) else {
                         return false;
                     };
-                    if self.links.len() <= job.point {
-                        self.links.resize(job.point + 1, None);
+                    work.hear(task, measured);
+                    self.feed();
+                    now.is_running = self.work.as_ref().is_some_and(|work| !work.is_over());
+                    if !now.is_running {
+                        self.stop();
                     }
-                    if self.links[job.point].is_none() {
-                        self.links[job.point] = work.link(job);
-                    }
-                    work.hear(job, measured);
-                    now.is_running = !work.is_over();
-                    if now.is_running { self.feed() } else { self.stop() }
                 }
                 FromWorker::Refused(why) => self.broke(why, &mut now),
                 _ => return false,
@@ -285,7 +287,8 @@ impl AnySizing for Sizing {
             (now.done, now.runs) = work.progress(self.runs_max);
             now.rows = work.rows(&self.links);
             now.status = status(work, &now);
-            now.range = if let Work::Search(search) = work { Some(search.space().range()) } else { None };
+            now.range =
+                if let Work::Search(ahead) = work { Some(ahead.search.space().range()) } else { None };
         }
         self.now = Shared::new(now);
         true
@@ -334,7 +337,7 @@ fn target(form: &Form, shown: usize) -> Result<Target, String> {
 }
 
 fn status(work: &Work, now: &Now) -> String {
-    let Work::Search(search) = work else {
+    let Work::Search(ahead) = work else {
         let ended = if now.is_running { text!("sizing.sweeps") } else { text!("sizing.swept") };
         return match work {
             Work::Sweep { plan, .. } if plan.unusable_runs() > 0 => {
@@ -343,6 +346,7 @@ fn status(work: &Work, now: &Now) -> String {
             _ => ended.to_string(),
         };
     };
+    let search = &ahead.search;
     let ended = match (now.is_running, search.is_exhausted()) {
         (true, _) => text!("sizing.searches"),
         (false, true) => text!("sizing.exhausted"),

@@ -4,6 +4,7 @@ use crate::engine::order::{key_of, places_by};
 use crate::scenario::Scenario;
 use crate::session::link::ShareLink;
 use crate::session::measured::Measured;
+use crate::sweep::ahead::{Ahead, Task};
 use crate::sweep::frontier::{figures_of, frontier};
 use crate::sweep::plan::Plan;
 use crate::sweep::right_size::{Job, Search};
@@ -14,7 +15,7 @@ use crate::texts::text;
 pub const SWEEP_RUNS_MAX: u64 = 400;
 
 pub enum Work {
-    Search(Box<Search>),
+    Search(Box<Ahead>),
     Sweep { plan: Box<Plan>, target: Target, next: u64, results: Vec<Option<Measured>> },
 }
 
@@ -34,13 +35,10 @@ pub struct Row {
 }
 
 impl Work {
-    /// The next run that may begin, with its scenario as JSON.
-    pub fn take(&mut self) -> Option<(Job, String)> {
-        let (job, scenario) = match self {
-            Work::Search(search) => {
-                let job = search.take()?;
-                (job, as_json(&search.points[job.point].scenario))
-            }
+    /// The next run that may begin, with its scenario as JSON and its seed.
+    pub fn take(&mut self) -> Option<(Task, String, u64)> {
+        let (task, scenario, seed) = match self {
+            Work::Search(ahead) => ahead.take()?,
             Work::Sweep { plan, next, .. } => loop {
                 if *next >= plan.runs() {
                     return None;
@@ -49,24 +47,26 @@ impl Work {
                 *next += 1;
                 // What can't be run stays without a result.
                 if let Ok(scenario) = plan.scenario_of(run) {
-                    break (Job { point: run as usize, seed: plan.seed(run) }, as_json(&scenario));
+                    let seed = plan.seed(run);
+                    break (Task::Job(Job { point: run as usize, seed }), scenario, seed);
                 }
             },
         };
-        Some((job, scenario))
+        Some((task, as_json(&scenario), seed))
     }
 
-    pub fn hear(&mut self, job: Job, measured: Measured) {
-        match self {
-            Work::Search(search) => search.hear(job, measured),
-            Work::Sweep { results, .. } => results[job.point] = Some(measured),
+    pub fn hear(&mut self, task: Task, measured: Measured) {
+        match (self, task) {
+            (Work::Search(ahead), task) => ahead.hear(task, measured),
+            (Work::Sweep { results, .. }, Task::Job(job)) => results[job.point] = Some(measured),
+            (Work::Sweep { .. }, Task::Guess(_)) => unreachable!("a sweep knows all its runs"),
         }
     }
 
     /// Runs that are over, and how many there are to be, at most.
     pub fn progress(&self, runs_max: usize) -> (usize, usize) {
         match self {
-            Work::Search(search) => (search.runs_done(), runs_max),
+            Work::Search(ahead) => (ahead.search.runs_done(), runs_max),
             Work::Sweep { plan, results, .. } => {
                 (results.iter().flatten().count(), (plan.runs() - plan.unusable_runs()) as usize)
             }
@@ -75,7 +75,7 @@ impl Work {
 
     pub fn is_over(&self) -> bool {
         match self {
-            Work::Search(search) => search.is_over(),
+            Work::Search(ahead) => ahead.search.is_over(),
             Work::Sweep { .. } => {
                 let (done, all) = self.progress(0);
                 done == all
@@ -83,20 +83,28 @@ impl Work {
         }
     }
 
-    /// The scenario and the seed that a row's link opens.
-    pub fn link(&self, job: Job) -> Option<String> {
-        let scenario = match self {
-            Work::Search(search) => search.points[job.point].scenario.clone(),
-            Work::Sweep { plan, .. } => plan.scenario_of(job.point as u64).ok()?,
+    /// Adds the links of the rows that have been begun since. A search began with `seed`.
+    pub fn add_links(&self, links: &mut Vec<Option<String>>, seed: u64) {
+        let begun = match self {
+            Work::Search(ahead) => ahead.search.points.len(),
+            Work::Sweep { next, .. } => *next as usize,
         };
-        let link = ShareLink { scenario, seed: job.seed, commands: Vec::new(), trace_hash: None, at: None };
+        links.extend((links.len()..begun).map(|row| self.link(row, seed)));
+    }
+
+    fn link(&self, row: usize, seed: u64) -> Option<String> {
+        let (scenario, seed) = match self {
+            Work::Search(ahead) => (ahead.search.points[row].scenario.clone(), seed),
+            Work::Sweep { plan, .. } => (plan.scenario_of(row as u64).ok()?, plan.seed(row as u64)),
+        };
+        let link = ShareLink { scenario, seed, commands: Vec::new(), trace_hash: None, at: None };
         link.encode().ok()
     }
 
     /// A line for everything that was run, by cost.
     pub fn rows(&self, links: &[Option<String>]) -> Vec<Row> {
         let mut rows = match self {
-            Work::Search(search) => rows_of_search(search, links),
+            Work::Search(ahead) => rows_of_search(&ahead.search, links),
             Work::Sweep { plan, target, results, .. } => rows_of_sweep(plan, target, results, links),
         };
         let by_cost = places_by(rows.len(), |place| key_of(rows[place].measured.usd_per_month));
