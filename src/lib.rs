@@ -4,6 +4,7 @@ pub mod call;
 pub mod challenge;
 pub mod check;
 pub mod cluster;
+pub mod cold;
 pub mod engine;
 pub mod event_log;
 pub mod file_kind;

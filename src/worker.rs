@@ -4,7 +4,7 @@
 //! compiled once: `main` asks where it is. Here is only glue. What is asked comes in as postcard bytes, what is answered goes
 //! out in the same way; everything in between is [`Driver`](faultline::session::driver::Driver)'s,
 //! which is tested natively. What few ask of a driver is loaded when it is first asked for, and so is what nodes do that the
-//! first page has none of.
+//! first page has none of, and all other [cold](faultline::cold) code.
 
 mod crew;
 
@@ -12,6 +12,7 @@ use crew::AnyCrew;
 use faultline::challenge::attempt::{Attempt, design_in};
 use faultline::challenge::file::Challenge;
 use faultline::cluster::further::{self, FURTHER, Further, has_further_nodes};
+use faultline::cold;
 use faultline::on_call::night;
 use faultline::report::for_page;
 use faultline::report::outcome::outcome;
@@ -44,8 +45,8 @@ struct Worker {
     on_slice: Function,
     /// A message to itself is under way, or a rest.
     slice_is_due: bool,
-    /// The first waits for what is being loaded, the others for their turn.
-    waiting: VecDeque<ToWorker>,
+    /// Messages as they came. The first waits for what is being loaded, the others for their turn.
+    waiting: VecDeque<Vec<u8>>,
     /// What all kinds of nodes do is there.
     has_nodes: bool,
     /// Answers what asks for a report; none until it is loaded.
@@ -63,6 +64,8 @@ struct Worker {
 /// What has to be loaded for a message.
 #[derive(Clone, Copy)]
 enum Lacking {
+    /// All that the first page does without.
+    ColdCode,
     /// What some nodes of its run do.
     Nodes,
     Extras,
@@ -284,26 +287,31 @@ async fn hire(worker: Rc<RefCell<Worker>>, offer: js_sys::Array) {
 async fn load(worker: Rc<RefCell<Worker>>, mut lacking: Lacking) {
     loop {
         let is_there = match lacking {
-            Lacking::Nodes => load_nodes().await.map(|nodes| {
-                further::add(nodes);
-                worker.borrow_mut().has_nodes = true;
-            }),
-            Lacking::Extras => load_extras().await.map(|(extras, reports)| {
-                let mut worker = worker.borrow_mut();
-                worker.reports = Some(reports);
-                let answers = worker.driver.add(extras).into_iter().collect();
-                worker.answer(answers);
-            }),
+            Lacking::ColdCode => cold::load().await,
+            Lacking::Nodes => load_nodes()
+                .await
+                .map(|nodes| {
+                    further::add(nodes);
+                    worker.borrow_mut().has_nodes = true;
+                })
+                .is_ok(),
+            Lacking::Extras => load_extras()
+                .await
+                .map(|(extras, reports)| {
+                    let mut worker = worker.borrow_mut();
+                    worker.reports = Some(reports);
+                    let answers = worker.driver.add(extras).into_iter().collect();
+                    worker.answer(answers);
+                })
+                .is_ok(),
         };
         let mut worker = worker.borrow_mut();
-        if is_there.is_err()
-            && let Some(message) = worker.waiting.pop_front()
-        {
+        if !is_there && let Some(message) = worker.waiting.pop_front() {
             match lacking {
-                _ if matches!(message, ToWorker::Follow(_)) => {
+                _ if matches!(postcard::from_bytes(&message), Ok(ToWorker::Follow(_))) => {
                     worker.answer(vec![FromWorker::Followed(Vec::new())])
                 }
-                Lacking::Nodes => worker.answer(vec![FromWorker::Refused(
+                Lacking::ColdCode | Lacking::Nodes => worker.answer(vec![FromWorker::Refused(
                     "A part of the simulation could not be loaded. Is there a connection?".to_string(),
                 )]),
                 Lacking::Extras => worker.answer(vec![Driver::lacks_extras()]),
@@ -319,17 +327,7 @@ async fn load(worker: Rc<RefCell<Worker>>, mut lacking: Lacking) {
 impl Worker {
     /// Lets a message wait for its turn.
     fn hear(&mut self, data: &JsValue) {
-        let bytes = js_sys::Uint8Array::new(data).to_vec();
-        let Ok(message) = postcard::from_bytes::<ToWorker>(&bytes) else {
-            self.answer(vec![FromWorker::Refused(
-                "The page and its simulation are of different versions. Reload the page.".to_string(),
-            )]);
-            return;
-        };
-        if matches!(message, ToWorker::Speak { .. }) {
-            self.language = Some(bytes);
-        }
-        self.waiting.push_back(message);
+        self.waiting.push_back(js_sys::Uint8Array::new(data).to_vec());
     }
 
     fn waits_for_lanes(&self) -> bool {
@@ -347,19 +345,33 @@ impl Worker {
     fn go_on(&mut self) -> Option<Lacking> {
         self.is_loading = false;
         while !self.waits_for_lanes()
-            && let Some(message) = self.waiting.pop_front()
+            && let Some(bytes) = self.waiting.pop_front()
         {
-            if let Some(lacking) = self.lacks_for(&message) {
-                self.waiting.push_front(message);
+            let message = postcard::from_bytes::<ToWorker>(&bytes).ok();
+            if let Some(lacking) = self.lacks_for(message.as_ref()) {
+                self.waiting.push_front(bytes);
                 self.is_loading = true;
                 return Some(lacking);
             }
-            self.handle(message);
+            if matches!(message, Some(ToWorker::Speak { .. })) {
+                self.language = Some(bytes);
+            }
+            match message {
+                Some(message) => self.handle(message),
+                None => self.answer(vec![FromWorker::Refused(
+                    "The page and its simulation are of different versions. Reload the page.".to_string(),
+                )]),
+            }
         }
         None
     }
 
-    fn lacks_for(&self, message: &ToWorker) -> Option<Lacking> {
+    /// A message that could not be read may name a fault, which only cold code can read.
+    fn lacks_for(&self, message: Option<&ToWorker>) -> Option<Lacking> {
+        if !cold::is_there() {
+            return message.is_none_or(ToWorker::needs_cold_code).then_some(Lacking::ColdCode);
+        }
+        let message = message?;
         let lacks_reports = self.reports.is_none() && needs_report(message);
         match () {
             () if !self.has_nodes && needs_nodes(message) => Some(Lacking::Nodes),

@@ -58,14 +58,15 @@ async function start() {
       playing = beginWorker();
       askForFirstScenario().catch(() => {});
     }
-    const { compile } = await import(siteUrl("web-assembly.js"));
+    const { compile, prepare } = await import(siteUrl("web-assembly.js"));
+    partsNeededAtOnce().forEach(prepare);
     const webAssembly = await compile("faultline-ui_bg.wasm.xz", "The simulation");
-    const { default: startPage } = await page;
+    const { default: startPage, loadColdCode } = await page;
     // In a course, the student's earlier work has to be there first: see scorm.js.
     await globalThis.faultline_ready;
     await startPage({ module_or_path: webAssembly });
     // The page works without it.
-    playing?.then(async (worker) => (await import(siteUrl("fast.js"))).speedUp(worker, webAssembly)).catch(() => {});
+    playing?.then(async (worker) => (await import(siteUrl("fast.js"))).speedUp(worker, webAssembly, loadColdCode)).catch(() => {});
   } catch (error) {
     if (error.name === "CannotLoad") {
       fail(error.message, String(error.cause));
@@ -85,6 +86,22 @@ function beginWorker() {
   worker.onerror = () => delete globalThis.faultline_worker;
   globalThis.faultline_worker = worker;
   return new Promise((resolve) => worker.addEventListener("message", () => setTimeout(resolve, 1_000, worker), { once: true }));
+}
+
+/** The files that this address needs besides the first module: they come beside it, and not after it. See xtask/src/parts.rs. */
+function partsNeededAtOnce() {
+  const isStart = location.hash.length <= 1;
+  if (isStart ? isNewHere() : location.hash === "#/first") return ["early.wasm.xz"];
+  return isStart ? [] : ["early.wasm.xz", "cold.wasm.xz"];
+}
+
+/** Whether the first minute will be shown: see src/ui/app/from_outside.rs. */
+function isNewHere() {
+  try {
+    return localStorage.getItem("faultline-visited") === null;
+  } catch {
+    return false;
+  }
 }
 
 /** Asks for what the page will read first, by name: see src/ui/site.rs, which asks again where this fails. */

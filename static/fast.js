@@ -7,7 +7,9 @@
 const PROGRAM = "faultline-fast";
 
 /** `playing` is the playground's worker, and `small` the module that the page began with. */
-export async function speedUp(playing, small) {
+export async function speedUp(playing, small, loadColdCode) {
+  // The first press needs this, and must not wait behind a download that is ten times as large.
+  await loadColdCode();
   // Without the fast module, designs still run side by side. A browser that lacks vector instructions ends up here, too.
   const fast = PROGRAM && !navigator.connection?.saveData && (await fetchInWorker());
   if (fast) globalThis.faultline_fast = fast;

@@ -9,15 +9,15 @@ const loaded = new Map();
 
 /**
  * A function that loads `files`, for WebAssembly to call: then `whenDone`, a place in the table of functions, is
- * called with `data` and whether all are there.
+ * called with `data` and whether all are there. A part that `needsCold` may call cold code (src/cold), and waits for that too.
  */
-function loader(files) {
+function loader(files, needsCold) {
   return async (whenDone, data) => {
     // It was initialised long ago, and is only given back.
     const first = initSync();
     let isThere = true;
     try {
-      await Promise.all(files.map((file) => load(file, first)));
+      [isThere] = await Promise.all([!needsCold || loadColdCode(), ...files.map((file) => load(file, first))]);
     } catch (error) {
       console.error(error);
       isThere = false;
@@ -39,7 +39,7 @@ function load(file, first) {
 async function instantiate(file, first) {
   const { compile } = await import(new URL("web-assembly.js" + new URL(import.meta.url).search, import.meta.url));
   const module = await compile(file, "A part of the page");
-  // One file carries all small modules.
-  const modules = [module, ...WebAssembly.Module.customSections(module, "small")];
+  // A file may carry many modules, as sections without a name.
+  const modules = [module, ...WebAssembly.Module.customSections(module, "")];
   return Promise.all(modules.map((module) => WebAssembly.instantiate(module, { __wasm_split: first })));
 }

@@ -65,10 +65,17 @@ function walk(length, move) {
     end = length;
   };
 
-  bytes(REST, 8);
-  while (at < length) {
-    const [section, size] = [byte(REST), number(REST)];
-    if (section !== CODE_SECTION) bytes(REST, size);
-    else for (let count = number(REST); count > 0 && at < length; count--) body();
-  }
+  const module = (last) => {
+    bytes(REST, 8);
+    while (at < last) {
+      const [section, size] = [byte(REST), number(REST)];
+      const next = Math.min(at + size, last);
+      if (section === CODE_SECTION) for (let count = number(REST); count > 0 && at < next; count--) body();
+      // A custom section without a name is a module that travels in this one (xtask/src/parts.rs).
+      else if (section === 0 && byte(REST) === 0) module(next);
+      else bytes(REST, next - at);
+    }
+  };
+
+  module(length);
 }

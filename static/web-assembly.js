@@ -20,8 +20,19 @@ class CannotLoad extends Error {
   name = "CannotLoad";
 }
 
+/** What was begun before anybody asked for it, by name. */
+const prepared = new Map();
+
+/** Begins to fetch and compile a later part that is known to be needed. Whoever asks for it first hears how that went. */
+export function prepare(name) {
+  prepared.set(name, compile(name, "A part of the page"));
+  prepared.get(name).catch(() => {});
+}
+
 /** The compiled module of a compressed file of the site. `what` it is begins the sentence that says why not. */
 export async function compile(name, what) {
+  const begun = prepared.get(name);
+  if (prepared.delete(name)) return begun;
   // In the site's own version, which stands in this file's URL.
   const url = new URL(name + new URL(import.meta.url).search, import.meta.url);
   const where = url.origin + url.pathname;

@@ -8,7 +8,7 @@ pub fn derive(input: &DeriveInput) -> Result<TokenStream> {
     let Data::Struct(section) = &input.data else {
         return Err(Error::new_spanned(input, "a section has fields"));
     };
-    let (mut names, mut arms) = (Vec::new(), Vec::new());
+    let (mut names, mut arms, mut first_arms) = (Vec::new(), Vec::new(), Vec::new());
     for field in &section.fields {
         let ident = field.ident.as_ref().ok_or_else(|| Error::new_spanned(field, "a field has a name"))?;
         let first = names.len();
@@ -37,8 +37,11 @@ pub fn derive(input: &DeriveInput) -> Result<TokenStream> {
                 Ok(())
             })?;
         }
-        let places = first..names.len();
+        let (places, name) = (first..names.len(), &names[first]);
         arms.push(quote!(#(#places)|* => #read));
+        first_arms.push(
+            quote!(if const { crate::cold::is_named_first(#name) } && place == #first { return #read; }),
+        );
     }
     let ident = &input.ident;
     let name = ident.to_string();
@@ -48,10 +51,11 @@ pub fn derive(input: &DeriveInput) -> Result<TokenStream> {
             const FIELDS: &'static [&'static str] = &[#(#names),*];
 
             fn read_field<'de, A: serde::de::MapAccess<'de>>(&mut self, place: usize, map: &mut A) -> Result<(), A::Error> {
-                match place {
+                #(#first_arms)*
+                crate::cold::cold(|| match place {
                     #(#arms,)*
                     _ => Ok(()),
-                }
+                })
             }
         }
 

@@ -8,6 +8,7 @@ use super::ring_settings::ring_settings;
 use super::role::Role;
 use super::sql_settings::sql_settings;
 use super::ways::client_settings;
+use crate::cold::{cold, if_there};
 use crate::engine::machine::CORES_UNLIMITED;
 use crate::engine::{
     DiskSpeed, Distribution, NetworkSpec, NodeId, NodeSpec, Purpose, SimDuration, Stream, World,
@@ -47,7 +48,7 @@ use std::rc::Rc;
 pub fn traffic(scenario: &Scenario, recording: Option<Rc<Recording>>) -> Rc<Traffic> {
     let workload = &scenario.workload;
     let (keys, source) = match recording {
-        Some(recording) => (KeySpace::recorded(recording.keys.clone()), Source::Recorded(recording)),
+        Some(recording) => (cold(|| KeySpace::recorded(recording.keys.clone())), Source::Recorded(recording)),
         None => {
             let payload_bytes = match workload.payload_bytes {
                 PayloadBytes::Constant(bytes) => [bytes, bytes],
@@ -142,16 +143,16 @@ pub fn build(scenario: &Scenario, design: &Design, traffic: &Rc<Traffic>, seed: 
         let name = design.node_name(*seat);
         let offset =
             clocks(design, usize::from(seat.part)).map_or(0, |clocks| clock_offset_ns(clocks, seed, &name));
-        (
-            node_spec(scenario, design, *seat, offset),
-            role(&plan, (NodeId(node as u16), *seat), &setups[usize::from(seat.part)]),
-        )
+        let make = || role(&plan, (NodeId(node as u16), *seat), &setups[usize::from(seat.part)]);
+        let process = make();
+        let pristine = if_there(|| process.clone()).unwrap_or_else(make);
+        (node_spec(scenario, design, *seat, offset), [process, pristine])
     });
     let network = match design.ring() {
         Some(ring) => with_legs(network(scenario), &ring.legs),
         None => network(scenario),
     };
-    let world = World::new(seed, network, nodes.collect());
+    let world = World::of_pairs(seed, network, nodes.collect());
     let setup = |part: Option<usize>| part.map(|part| &setups[part]);
     let ring = match setup(design.main_ring()) {
         Some(Setup::Ring(settings)) => Some(settings),
@@ -244,7 +245,7 @@ fn sql_role(post: Post, settings: Rc<SqlSettings>) -> Role {
         Post::Mysql { shard, .. } => Role::MySql(Box::new(MySql::new(settings, shard as usize - 1))),
         Post::BackupStore => {
             let backups = settings.backups.expect("only with backups is there a store");
-            Role::BackupStore(Box::new(BackupStore::new(settings, backups)))
+            cold(|| Role::BackupStore(Box::new(BackupStore::new(settings, backups))))
         }
         _ => unreachable!("{post:?} is no post of a database"),
     }

@@ -6,6 +6,7 @@ use super::role::Role;
 use super::run::ClusterRun;
 use super::watcher::Notable;
 use crate::check::violation::{Broken, Violation};
+use crate::cold::cold;
 use crate::engine::{NodeId, SimDuration, SimTime, World};
 use crate::ring::row::Row;
 use crate::workload::operation::KeyId;
@@ -63,7 +64,7 @@ impl ClusterRun {
         let (acknowledged, lost) = unseen.counts();
         if lost > 0 && lost >= 2 * self.losses.told {
             self.losses.told = lost;
-            let violation = unseen.violation(|lost, example| recorder.lost_update(lost, example));
+            let violation = cold(|| unseen.violation(|lost, example| recorder.lost_update(lost, example)));
             self.watcher.tell(now, Notable::UpdatesLost { lost, acknowledged });
             violation.into_iter().for_each(|violation| self.watcher.tell(now, Notable::Violated(violation)));
         }
@@ -80,13 +81,14 @@ impl ClusterRun {
         self.losses.is_due = false;
         if now.since(self.losses.audited) >= AUDIT_EVERY {
             self.losses.audited = now;
-            let lost = updates.lost(|key| left_of(world, &members, key));
+            let lost = cold(|| updates.lost(|key| left_of(world, &members, key)));
             let acknowledged = updates.count();
             self.losses.found = lost;
             if lost >= 2 * self.losses.told.max(1) {
                 self.losses.told = lost;
-                let example = updates.example(|key| left_of(world, &members, key));
-                let violation = example.and_then(|example| self.watcher.recorder.lost_update(lost, example));
+                let example = cold(|| updates.example(|key| left_of(world, &members, key)));
+                let violation =
+                    example.and_then(|example| cold(|| self.watcher.recorder.lost_update(lost, example)));
                 self.watcher.tell(now, Notable::UpdatesLost { lost, acknowledged });
                 violation
                     .into_iter()

@@ -1,5 +1,6 @@
 //! The one enum of messages, and the other sums over all parts of a cluster.
 
+use crate::cold::cold;
 use crate::engine::{
     DiskImage, Message as EngineMessage, NodeId, Output as EngineOutput, SimDuration, Transport,
 };
@@ -221,7 +222,7 @@ impl DiskImage for Image {
                     *self = Image::Backup(BackupDisk::default());
                 }
                 if let Image::Backup(disk) = self {
-                    disk.apply(&record);
+                    cold(|| disk.apply(&record));
                 }
             }
             Record::Log(record) => {
@@ -229,7 +230,7 @@ impl DiskImage for Image {
                     *self = Image::Log(LogDisk::default());
                 }
                 if let Image::Log(disk) = self {
-                    disk.apply(record);
+                    cold(|| disk.apply(record));
                 }
             }
             Record::Ring(record) => {

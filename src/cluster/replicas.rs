@@ -3,6 +3,7 @@
 use super::blueprint::Blueprint;
 use super::run::ClusterRun;
 use crate::check::convergence::Convergence;
+use crate::cold::cold;
 use crate::engine::NodeId;
 use crate::engine::process::LOCAL_EPOCH_NS;
 use crate::sql::shard_map::ShardEntry;
@@ -11,7 +12,7 @@ impl ClusterRun {
     /// Looks whether replicas agree again since a fault was lifted.
     pub(super) fn look_at_replicas(&mut self) {
         let mut convergence = std::mem::take(&mut self.convergence);
-        convergence.look(self.world.now(), |goal| self.is_reached(goal));
+        convergence.look(self.world.now(), |goal| cold(|| self.is_reached(goal)));
         self.convergence = convergence;
     }
 

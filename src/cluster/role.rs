@@ -5,6 +5,7 @@
 
 use super::further::further;
 use super::message::{Control, Image, Message, Output, Timer, Token};
+use crate::cold::cold;
 use crate::engine::{Context, Message as EngineMessage, NodeId, Process, SimDuration, Stream};
 use crate::event_log::broker::Broker;
 use crate::front::application::Application;
@@ -170,8 +171,8 @@ impl Process for Role {
                 _ => server.on_start(&MySqlDisk::default(), ctx),
             },
             Role::BackupStore(store) => match disk {
-                Image::Backup(disk) => store.on_start(disk, ctx),
-                _ => store.on_start(&BackupDisk::default(), ctx),
+                Image::Backup(disk) => cold(|| store.on_start(disk, ctx)),
+                _ => cold(|| store.on_start(&BackupDisk::default(), ctx)),
             },
             Role::Ring(node) => match disk {
                 Image::Ring(disk) => node.on_start(disk, ctx),
@@ -193,7 +194,7 @@ impl Process for Role {
             (Role::Ring(node), Message::Ring(message)) => on_ring_message(node, from, message, ctx),
             (Role::Ring(node), Message::Request(request)) => node.on_request(from, request, ctx),
             (Role::Ring(node), Message::Put(put)) => {
-                node.on_update(from, put.request, Some(put.context), ctx)
+                cold(|| node.on_update(from, put.request, Some(put.context), ctx))
             }
             (Role::MySql(server), Message::Sql(message)) => on_mysql_message(server, from, message, ctx),
             (Role::MySql(server), Message::Request(request)) => server.on_request(from, request, ctx),
@@ -203,14 +204,16 @@ impl Process for Role {
                 ctx.send(from, SqlMessage::Login { ticket });
             }
             (Role::Client(client), Message::Response(response)) => client.on_response(response, ctx),
-            (Role::Client(client), Message::Got(got)) => client.on_got(&got, ctx),
-            (Role::Client(client), Message::Stepped(stepped)) => client.on_stepped(&stepped, ctx),
+            (Role::Client(client), Message::Got(got)) => cold(|| client.on_got(&got, ctx)),
+            (Role::Client(client), Message::Stepped(stepped)) => cold(|| client.on_stepped(&stepped, ctx)),
             (Role::Client(client), Message::Topology(topology)) => client.on_topology(topology),
             (Role::QueryProxy(proxy), Message::Request(request)) => proxy.on_request(from, request, ctx),
             (Role::QueryProxy(proxy), Message::Sql(message)) => match message {
                 SqlMessage::QueryReply { ticket, response }
                 | SqlMessage::ExecuteReply { ticket, response, .. } => proxy.on_reply(ticket, response, ctx),
-                SqlMessage::Rows { ticket, response, rows } => proxy.on_rows(ticket, response, &rows, ctx),
+                SqlMessage::Rows { ticket, response, rows } => {
+                    cold(|| proxy.on_rows(ticket, response, &rows, ctx))
+                }
                 SqlMessage::Map(map) => proxy.on_map(map, ctx),
                 _ => {}
             },
@@ -221,14 +224,16 @@ impl Process for Role {
                 SqlMessage::ExecuteReply { ticket, response, executed } => {
                     proxy.on_reply(ticket, response, executed, ctx);
                 }
-                SqlMessage::Rows { ticket, response, rows } => proxy.on_rows(ticket, response, rows, ctx),
+                SqlMessage::Rows { ticket, response, rows } => {
+                    cold(|| proxy.on_rows(ticket, response, rows, ctx))
+                }
                 SqlMessage::Lag { executed, lag } => proxy.on_lag(from, executed, lag),
                 SqlMessage::Map(map) => proxy.on_map(map),
                 _ => {}
             },
             (Role::Config(config), Message::Sql(message)) => config.on_message(from, message, ctx),
             (Role::BackupStore(store), Message::Sql(message)) => {
-                on_backup_message(store, from, message, ctx);
+                cold(|| on_backup_message(store, from, message, ctx));
             }
             (role, message) if role.is_further() => (further().on_message)(role, from, message, ctx),
             _ => {}
@@ -242,7 +247,7 @@ impl Process for Role {
             (Role::ShardProxy(proxy), Timer::Sql(timer)) => proxy.on_timer(timer, ctx),
             (Role::Config(config), Timer::Sql(timer)) => config.on_timer(timer, ctx),
             (Role::MySql(server), Timer::Sql(timer)) => server.on_timer(timer, ctx),
-            (Role::BackupStore(store), Timer::Sql(_)) => store.on_timer(ctx),
+            (Role::BackupStore(store), Timer::Sql(_)) => cold(|| store.on_timer(ctx)),
             (Role::Ring(node), Timer::Ring(timer)) => node.on_timer(timer, ctx),
             (role, timer) if role.is_further() => (further().on_timer)(role, timer, ctx),
             _ => {}
@@ -372,10 +377,10 @@ fn on_ring_message(node: &mut RingNode, from: NodeId, message: RingMessage, ctx:
         RingMessage::Write { ticket, key, row, owner, view } => {
             node.on_write(from, ticket, (key, &row), (owner, view), ctx);
         }
-        RingMessage::Refused { ticket, places } => node.on_refused(from, ticket, &places, ctx),
-        RingMessage::StreamPull(pull) => node.on_stream_pull(pull, ctx),
+        RingMessage::Refused { ticket, places } => cold(|| node.on_refused(from, ticket, &places, ctx)),
+        RingMessage::StreamPull(pull) => cold(|| node.on_stream_pull(pull, ctx)),
         RingMessage::StreamChunk { pull, rows, next } => {
-            node.on_stream_chunk(from, pull, &rows, next, ctx);
+            cold(|| node.on_stream_chunk(from, pull, &rows, next, ctx));
         }
         RingMessage::WriteAcknowledged { ticket } => node.on_write_acknowledged(from, ticket, ctx),
         RingMessage::Read { ticket, key, is_digest } => node.on_read(from, ticket, key, is_digest, ctx),
@@ -384,26 +389,30 @@ fn on_ring_message(node: &mut RingNode, from: NodeId, message: RingMessage, ctx:
         }
         RingMessage::Repair { key, row, ticket } => node.on_repair(from, (key, &row), ticket, ctx),
         RingMessage::ReadSlice { ticket, slice, is_digest } => {
-            node.on_read_slice(from, ticket, slice, is_digest, ctx);
+            cold(|| node.on_read_slice(from, ticket, slice, is_digest, ctx));
         }
-        RingMessage::Slice { ticket, rows, stamp } => node.on_slice(from, ticket, rows, stamp, ctx),
-        RingMessage::RepairSlice { rows, ticket } => node.on_repair_slice(from, &rows, ticket, ctx),
+        RingMessage::Slice { ticket, rows, stamp } => cold(|| node.on_slice(from, ticket, rows, stamp, ctx)),
+        RingMessage::RepairSlice { rows, ticket } => cold(|| node.on_repair_slice(from, &rows, ticket, ctx)),
         RingMessage::RepairAcknowledged { ticket } => node.on_repaired(from, ticket, ctx),
-        RingMessage::Hint { key, row } => node.on_hint(from, key, &row, ctx),
-        RingMessage::HintStored { key, stamp } => node.on_hint_stored(from, key, stamp, ctx),
-        RingMessage::TreeRequest { segment } => node.on_tree_request(from, segment, ctx),
-        RingMessage::Tree { segment, leaves } => node.on_tree(from, segment, leaves, ctx),
-        RingMessage::Sync { segment, leaves, rows } => node.on_sync(from, segment, leaves, &rows, ctx),
+        RingMessage::Hint { key, row } => cold(|| node.on_hint(from, key, &row, ctx)),
+        RingMessage::HintStored { key, stamp } => cold(|| node.on_hint_stored(from, key, stamp, ctx)),
+        RingMessage::TreeRequest { segment } => cold(|| node.on_tree_request(from, segment, ctx)),
+        RingMessage::Tree { segment, leaves } => cold(|| node.on_tree(from, segment, leaves, ctx)),
+        RingMessage::Sync { segment, leaves, rows } => {
+            cold(|| node.on_sync(from, segment, leaves, &rows, ctx))
+        }
         RingMessage::Forward { client, request, context } => node.serve(client, request, context, ctx),
-        RingMessage::Prepare { ticket, key, ballot } => node.on_prepare(from, ticket, key, ballot, ctx),
+        RingMessage::Prepare { ticket, key, ballot } => {
+            cold(|| node.on_prepare(from, ticket, key, ballot, ctx))
+        }
         RingMessage::Promise { ticket, ballot, promised, row, is_committed } => {
-            node.on_promise(from, ticket, (ballot, promised), (&row, is_committed), ctx);
+            cold(|| node.on_promise(from, ticket, (ballot, promised), (&row, is_committed), ctx));
         }
         RingMessage::Propose { ticket, key, ballot, row } => {
-            node.on_propose(from, ticket, (key, ballot), row, ctx);
+            cold(|| node.on_propose(from, ticket, (key, ballot), row, ctx));
         }
         RingMessage::Accepted { ticket, ballot, promised } => {
-            node.on_accepted(from, ticket, (ballot, promised), ctx);
+            cold(|| node.on_accepted(from, ticket, (ballot, promised), ctx));
         }
         RingMessage::Gossip { message, places, .. } => {
             node.on_gossip(from, &message, places.as_ref(), ctx);
@@ -419,14 +428,14 @@ fn on_mysql_message(server: &mut MySql, from: NodeId, message: SqlMessage, ctx: 
         }
         SqlMessage::LagProbe => server.on_lag_probe(from, ctx),
         SqlMessage::Lag { lag, .. } => server.on_lag(from, lag),
-        SqlMessage::Alter { number } => server.on_alter(from, number, ctx),
-        SqlMessage::BackupPull { after } => server.on_backup_pull(from, after, ctx),
-        SqlMessage::Restore { number, epoch, to } => server.on_restore(from, number, epoch, to, ctx),
+        SqlMessage::Alter { number } => cold(|| server.on_alter(from, number, ctx)),
+        SqlMessage::BackupPull { after } => cold(|| server.on_backup_pull(from, after, ctx)),
+        SqlMessage::Restore { number, epoch, to } => cold(|| server.on_restore(from, number, epoch, to, ctx)),
         SqlMessage::BackupLog { after, entries, is_last } => {
-            server.on_backup_log(after, entries, is_last, ctx);
+            cold(|| server.on_backup_log(after, entries, is_last, ctx));
         }
-        SqlMessage::NoBackup => server.on_no_backup(ctx),
-        SqlMessage::GiveUpAlter { number } => server.on_give_up_alter(number, ctx),
+        SqlMessage::NoBackup => cold(|| server.on_no_backup(ctx)),
+        SqlMessage::GiveUpAlter { number } => cold(|| server.on_give_up_alter(number, ctx)),
         SqlMessage::Replicate { epoch, entry, source_sequence } => {
             server.on_replicate(from, epoch, &[entry], source_sequence, ctx);
         }
@@ -439,32 +448,40 @@ fn on_mysql_message(server: &mut MySql, from: NodeId, message: SqlMessage, ctx: 
         }
         SqlMessage::Pull { position } => server.on_pull(from, position, ctx),
         SqlMessage::SnapshotOffer { position, taken, epochs, outline } => {
-            server.on_snapshot_offer(from, (position, taken), epochs, outline, ctx);
+            cold(|| server.on_snapshot_offer(from, (position, taken), epochs, outline, ctx));
         }
-        SqlMessage::SnapshotPull { page } => server.on_snapshot_pull(from, page, ctx),
-        SqlMessage::SnapshotPage { page, rows } => server.on_snapshot_page(from, page, rows, ctx),
+        SqlMessage::SnapshotPull { page } => cold(|| server.on_snapshot_pull(from, page, ctx)),
+        SqlMessage::SnapshotPage { page, rows } => cold(|| server.on_snapshot_page(from, page, rows, ctx)),
         SqlMessage::Ping { round } => {
             if let Some(pong) = server.pong(round) {
                 ctx.send(from, SqlMessage::Pong(pong));
             }
         }
-        SqlMessage::Hold { epoch, is_planned } => server.on_hold(from, epoch, is_planned, ctx),
-        SqlMessage::Promote { epoch, at_least } => server.on_promote(from, epoch, at_least, ctx),
-        SqlMessage::Shard { version, entry } => server.on_shard(version, &entry, ctx),
+        SqlMessage::Hold { epoch, is_planned } => cold(|| server.on_hold(from, epoch, is_planned, ctx)),
+        SqlMessage::Promote { epoch, at_least } => cold(|| server.on_promote(from, epoch, at_least, ctx)),
+        SqlMessage::Shard { version, entry } => cold(|| server.on_shard(version, &entry, ctx)),
         SqlMessage::LeaseGranted { epoch, asked, length } => server.on_lease_granted(epoch, asked, length),
         SqlMessage::Import { id, source, range, upto } => {
-            server.on_import(from, id, source, range, upto, ctx)
+            cold(|| server.on_import(from, id, source, range, upto, ctx))
         }
-        SqlMessage::Freeze { id, attempt, range } => server.on_freeze(from, id, attempt, range, ctx),
-        SqlMessage::Thaw { id, attempt } => server.on_thaw(id, attempt),
-        SqlMessage::Forget { id } => server.on_forget(id, ctx),
-        SqlMessage::CopyPull { id, range, from: place } => server.on_copy_pull(from, id, range, place, ctx),
+        SqlMessage::Freeze { id, attempt, range } => cold(|| server.on_freeze(from, id, attempt, range, ctx)),
+        SqlMessage::Thaw { id, attempt } => cold(|| server.on_thaw(id, attempt)),
+        SqlMessage::Forget { id } => cold(|| server.on_forget(id, ctx)),
+        SqlMessage::CopyPull { id, range, from: place } => {
+            cold(|| server.on_copy_pull(from, id, range, place, ctx))
+        }
         SqlMessage::CopyRows { id, from: place, rows, next, sequence } => {
-            server.on_copy_rows(from, id, CopiedRows { from: place, rows: &rows, next, sequence }, ctx);
+            cold(|| {
+                server.on_copy_rows(from, id, CopiedRows { from: place, rows: &rows, next, sequence }, ctx)
+            });
         }
-        SqlMessage::ReplayPull { id, range, after } => server.on_replay_pull(from, id, range, after, ctx),
+        SqlMessage::ReplayPull { id, range, after } => {
+            cold(|| server.on_replay_pull(from, id, range, after, ctx))
+        }
         SqlMessage::Replay { id, after, entries, upto, end } => {
-            server.on_replay(from, id, Replayed { after, entries: entries.as_deref(), upto, end }, ctx);
+            cold(|| {
+                server.on_replay(from, id, Replayed { after, entries: entries.as_deref(), upto, end }, ctx)
+            });
         }
         _ => {}
     }

@@ -14,6 +14,7 @@ use super::unattended::Unattended;
 use super::watcher::{Notable, Watcher};
 use crate::check::convergence::Convergence;
 use crate::check::history::Operation;
+use crate::cold::cold;
 use crate::engine::{FaultId, FaultKind, NodeId, PagedVec, SimDuration, SimTime, Touched, World};
 use crate::measure::cost::PaidUse;
 use crate::measure::effort::{Incident, Incidents};
@@ -122,7 +123,7 @@ impl ClusterRun {
             tariff,
         };
         let mut recorder = match &blueprint.service {
-            Some(service) => Recorder::of_service(service),
+            Some(service) => cold(|| Recorder::of_service(service)),
             None => {
                 let later = blueprint.records.written_later(traffic.keys.len());
                 Recorder::new(traffic.keys.len(), rows(&blueprint), later)
@@ -302,7 +303,7 @@ impl ClusterRun {
             match tap {
                 None => world.run_until(upto, &mut |now, node, output| watcher.output(now, node, output)),
                 Some(tap) => {
-                    tap.run_until(world, upto, |now, node, output| watcher.output(now, node, output))
+                    cold(|| tap.run_until(world, upto, |now, node, output| watcher.output(now, node, output)))
                 }
             }
             if upto < bucket_ends {
@@ -340,9 +341,9 @@ impl ClusterRun {
         self.tell_unseen();
         if self.losses.is_due && self.watcher.blueprint.service.is_none() {
             if self.watcher.recorder.has_behind() {
-                self.audit_behind();
+                cold(|| self.audit_behind());
             }
-            self.audit_ring();
+            cold(|| self.audit_ring());
         }
         self.compare_views();
         self.look_at_replicas();

@@ -5,6 +5,7 @@ use super::blueprint::Blueprint;
 use super::incidents::IncidentWatch;
 use super::message::Output;
 use crate::check::violation::Violation;
+use crate::cold::cold;
 use crate::engine::{NodeId, SimDuration, SimTime};
 use crate::front::message::FrontEvent;
 use crate::measure::effort::Incident;
@@ -196,10 +197,10 @@ impl Watcher {
                     self.tell(now, Notable::Sql(event));
                 }
             }
-            Output::Front(FrontEvent::Taken { key, content }) => self.recorder.taken(key, content),
-            Output::Front(FrontEvent::Logged { key, content }) => self.recorder.logged(key, content),
+            Output::Front(FrontEvent::Taken { key, content }) => cold(|| self.recorder.taken(key, content)),
+            Output::Front(FrontEvent::Logged { key, content }) => cold(|| self.recorder.logged(key, content)),
             Output::Front(FrontEvent::BuildsUpon { id, key, seen }) => {
-                self.recorder.builds_upon(id, key, seen)
+                cold(|| self.recorder.builds_upon(id, key, seen))
             }
             Output::Front(event) => self.tell(now, Notable::Front(event)),
             Output::Client(ClientEvent::Invoked { kind, key, .. }) => self.recorder.invoked(kind, key, now),
@@ -210,19 +211,19 @@ impl Watcher {
             }
             Output::Service(event) => {
                 if let Some(service) = &mut self.recorder.service {
-                    service.event(&event, now);
+                    cold(|| service.event(&event, now));
                 }
-                self.incidents.hear_service(&event, now);
+                cold(|| self.incidents.hear_service(&event, now));
                 if event.is_worth_telling() {
                     self.tell(now, Notable::Service(event));
                 }
             }
             Output::Client(ClientEvent::Basis { id, key, value, is_first }) => {
-                self.recorder.basis(key, id.0, value, is_first);
+                cold(|| self.recorder.basis(key, id.0, value, is_first));
             }
             Output::Client(ClientEvent::Saw { value, .. }) => self.recorder.saw(value),
             Output::Client(ClientEvent::Completed(done)) => self.ended(now, done, Recorder::completed),
-            Output::Client(ClientEvent::Step(done)) => self.ended(now, done, Recorder::stepped),
+            Output::Client(ClientEvent::Step(done)) => cold(|| self.ended(now, done, Recorder::stepped)),
             Output::Sql(event) => {
                 if let SqlEvent::SnapshotBegins { errant, .. } | SqlEvent::Diverged { errant, .. } = event
                     && !self.incidents.knows_diverged(node)
@@ -242,7 +243,7 @@ impl Watcher {
                 match event {
                     SqlEvent::Promoted { shard, epoch, base, .. } => {
                         self.promotions.push((counted(shard), epoch, now));
-                        let (lost, violation) = self.recorder.promoted(counted(shard), epoch, base);
+                        let (lost, violation) = cold(|| self.recorder.promoted(counted(shard), epoch, base));
                         if lost > 0 {
                             self.incidents.count(Incident::LostWrites);
                         }
@@ -254,23 +255,25 @@ impl Watcher {
                             .into_iter()
                             .for_each(|violation| self.tell(now, Notable::Violated(violation)));
                     }
-                    SqlEvent::RestoreBegins { shard, .. } => self.recorder.restores.begins(counted(shard)),
+                    SqlEvent::RestoreBegins { shard, .. } => {
+                        cold(|| self.recorder.restores.begins(counted(shard)))
+                    }
                     SqlEvent::PointReached { shard, reached, .. } => {
-                        self.recorder.restores.reached(counted(shard), reached);
+                        cold(|| self.recorder.restores.reached(counted(shard), reached));
                     }
                     SqlEvent::ShardRestored { shard, asked, .. } => {
-                        let restore = self.recorder.restores.done(counted(shard), asked, now);
+                        let restore = cold(|| self.recorder.restores.done(counted(shard), asked, now));
                         self.tell(now, Notable::Restored { shard, restore });
                     }
                     SqlEvent::RangeMoved { source, range, .. } => {
                         if let Some(map) = &self.blueprint.maps[self.part_of(node)] {
                             let keys = &self.blueprint.traffic.keys;
                             let moves = |key| range.contains(map.sharding.point(keys, key));
-                            self.recorder.moved(counted(source), moves);
+                            cold(|| self.recorder.moved(counted(source), moves));
                         }
                     }
                     SqlEvent::Errant { shard, node, version, key } => {
-                        self.recorder.errant(node, shard, version, key);
+                        cold(|| self.recorder.errant(node, shard, version, key));
                     }
                     _ => {}
                 }

@@ -13,6 +13,7 @@ use super::process::{Message, Output, Process, Transport};
 use super::queue::EventQueue;
 use super::time::{SimDuration, SimTime};
 use super::trace::{Trace, TraceKind};
+use crate::cold::cold;
 
 /// What faults on its link make of a message.
 enum Passage {
@@ -45,7 +46,7 @@ impl<P: Process> Kernel<P> {
         if self.links_faulty
             && let Some(fault) = self.cut_between(from, to)
         {
-            self.stop(link, Stalled { sent: self.now, message, fault: Some(fault), caught: false });
+            cold(|| self.stop(link, Stalled { sent: self.now, message, fault: Some(fault), caught: false }));
             return;
         }
         if !self.queue.has_room() {
@@ -59,7 +60,7 @@ impl<P: Process> Kernel<P> {
                 Passage::Arrives(later) => arrives = later,
                 Passage::Dies => return,
                 Passage::Stalls(fault) => {
-                    self.stop(link, Stalled { sent: self.now, message, fault, caught: false });
+                    cold(|| self.stop(link, Stalled { sent: self.now, message, fault, caught: false }));
                     return;
                 }
             }
@@ -123,7 +124,8 @@ impl<P: Process> Kernel<P> {
                     self.trace.fold(self.now, TraceKind::Duplicated, to.0.into(), class.into());
                     if transport == Transport::Datagram && self.queue.has_room() {
                         let second = arrives + late + self.network.duplicate_delay(link);
-                        let copy = Event::Arrive { from, to, sent: self.now, message: message.clone() };
+                        let copy =
+                            Event::Arrive { from, to, sent: self.now, message: cold(|| message.clone()) };
                         self.queue.push(second, copy);
                     }
                 }

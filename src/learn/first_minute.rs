@@ -5,16 +5,17 @@
 
 use crate::report::sentence::say;
 use crate::scenario::ScenarioError;
-use crate::scenario::document::parse_tree;
+use crate::scenario::document::{parse_tree, read};
 use crate::scenario::fault::FaultSpec;
 use crate::scenario::parse::read_file;
 use serde::Deserialize;
+use serde::de::IgnoredAny;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct FirstMinute {
+pub struct FirstMinute<Fault = Blow> {
     pub version: u32,
     /// By name.
     pub scenario: String,
@@ -26,7 +27,7 @@ pub struct FirstMinute {
     pub ask: String,
     /// What the button says that breaks it.
     pub press: String,
-    pub faults: Vec<Blow>,
+    pub faults: Vec<Fault>,
     /// From the first fault until it is told what came of it, in simulated time.
     pub watch_ms: f64,
     pub steps: Vec<Step>,
@@ -71,6 +72,16 @@ pub struct Reason {
 impl FirstMinute {
     pub fn parse(text: &str) -> Result<FirstMinute, ScenarioError> {
         read_file(text, |_| Vec::new())
+    }
+}
+
+/// All but what the press does: reading faults takes [cold](crate::cold) code, for which the first picture does not wait.
+pub type Words = FirstMinute<IgnoredAny>;
+
+impl Words {
+    /// None if something is wrong with the file: [`FirstMinute::parse`] says what.
+    pub fn read(text: &str) -> Option<Words> {
+        read(&parse_tree(text.trim_start_matches('\u{feff}')).ok()?).ok()
     }
 }
 

@@ -13,6 +13,7 @@ use crate::check::unseen::Unseen;
 use crate::check::updates::UpdateLedger;
 use crate::check::violation::{Broken, Violation, Witness};
 use crate::check::writes_behind::WritesBehind;
+use crate::cold::cold;
 use crate::engine::order::ascending;
 use crate::engine::{NodeId, PagedVec, SimDuration, SimTime};
 use crate::service::settings::ServiceSettings;
@@ -297,7 +298,7 @@ impl Recorder {
     /// Takes in a step of a request that is not all of it: it is judged, and not counted.
     pub fn stepped(&mut self, done: &Completed, now: SimTime) -> Option<Finding> {
         self.overtaken_by = None;
-        let ordered = self.is_behind(done.key).then(|| self.ordered(done));
+        let ordered = self.is_behind(done.key).then(|| cold(|| self.ordered(done)));
         let done = ordered.as_ref().unwrap_or(done);
         self.sessions.invoked(done.kind);
         self.remember(done, now);
@@ -326,7 +327,7 @@ impl Recorder {
         let done = ordered.as_ref().unwrap_or(done);
         self.remember(done, now);
         if let Some(service) = self.service.as_mut().filter(|_| done.kind.is_write()) {
-            service.ended(done);
+            cold(|| service.ended(done));
         }
         match done.outcome {
             Outcome::Ok => self.counts.ok += 1,
@@ -380,7 +381,7 @@ impl Recorder {
         };
         // Who writes it says how many of all operations it holds.
         if history.len() < HISTORY_MAX {
-            history.push(operation(done, Some(now)));
+            cold(|| history.push(operation(done, Some(now))));
         }
     }
 
@@ -389,7 +390,7 @@ impl Recorder {
             return None;
         }
         if let Some(probe) = &read.probe {
-            self.visibility.followed(probe, &read.result);
+            cold(|| self.visibility.followed(probe, &read.result));
         }
         let siblings = std::mem::take(&mut self.siblings);
         let stale = self.acknowledged.read(read, &siblings);
@@ -431,14 +432,14 @@ impl Recorder {
             _ => shadowed.is_some() && self.updates.is_none(),
         };
         if let Some(updates) = &mut self.updates {
-            updates.acknowledged(write);
+            cold(|| updates.acknowledged(write));
         }
         if let Some(unseen) = &mut self.unseen {
             let promotions = &self.promotions;
             let is_gone = |shard: u16, version| {
                 promotions.as_ref().is_some_and(|promotions| promotions.is_lost(usize::from(shard), version))
             };
-            let overwritten = unseen.acknowledged(write, lost, is_gone);
+            let overwritten = cold(|| unseen.acknowledged(write, lost, is_gone));
             self.lost_at_birth.last_write_wins += overwritten;
             self.counts.lost_writes += overwritten;
         }

@@ -14,6 +14,7 @@ use super::moved::to_present;
 use super::schema::{SCENARIO_VERSION, Scenario};
 use super::simplest::written_out;
 use super::validate::validate;
+use crate::cold::{cold, if_there};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
@@ -23,7 +24,7 @@ pub fn parse(json: &str) -> Result<Scenario, ScenarioError> {
         return Err(ScenarioError::TooLarge { bytes: json.len() });
     }
     let json = json.trim_start_matches('\u{feff}');
-    let tree = parse_tree(json).map_err(|error| unreadable(error, json))?;
+    let tree = parse_tree(json).map_err(|error| cold(|| unreadable(error, json)))?;
     from_tree(&tree, Some(json))
 }
 
@@ -36,12 +37,12 @@ pub fn from_tree(tree: &Value, json: Option<&str>) -> Result<Scenario, ScenarioE
         // `1 => return from_tree(&to_version_2(tree)?, None)`.
         other => return Err(ScenarioError::Version(format!("version is {other}"))),
     }
-    if let Some(present) = to_present(tree) {
+    if let Some(present) = if_there(|| to_present(tree)).flatten() {
         return from_tree(&present, None);
     }
     let written_out = written_out(tree);
     let tree = written_out.as_ref().unwrap_or(tree);
-    let scenario = read_closed(tree).map_err(|error| reworded(&error, json, tree))?;
+    let scenario = read_closed(tree).map_err(|error| cold(|| reworded(&error, json, tree)))?;
     validate(&scenario)?;
     Ok(scenario)
 }

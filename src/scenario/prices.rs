@@ -21,17 +21,21 @@
 
 use super::document::{parse_tree, read};
 use super::schema::{PriceOverride, Scenario};
+use crate::cold::cold;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::sync::OnceLock;
 use thiserror::Error;
 
 /// Name and text of every sheet that comes with the program.
-const BUNDLED: [(&str, &str); 3] = [
-    ("aws-us-east-1-on-demand", include_str!("../../static/prices/aws-us-east-1-on-demand.json")),
-    ("aws-us-east-1-three-years", include_str!("../../static/prices/aws-us-east-1-three-years.json")),
-    ("own-hardware", include_str!("../../static/prices/own-hardware.json")),
+const BUNDLED: [(&str, Text); 3] = [
+    ("aws-us-east-1-on-demand", || include_str!("../../static/prices/aws-us-east-1-on-demand.json")),
+    ("aws-us-east-1-three-years", || {
+        cold(|| include_str!("../../static/prices/aws-us-east-1-three-years.json"))
+    }),
+    ("own-hardware", || cold(|| include_str!("../../static/prices/own-hardware.json"))),
 ];
+type Text = fn() -> &'static str;
 
 /// Items that one sheet may have.
 const ITEMS_MAX: usize = 10_000;
@@ -228,7 +232,7 @@ impl PriceSheet {
         static READ: [OnceLock<PriceSheet>; BUNDLED.len()] = [const { OnceLock::new() }; BUNDLED.len()];
         let number = BUNDLED.iter().position(|(bundled, _)| *bundled == name)?;
         let read = || {
-            let sheet = parse_tree(BUNDLED[number].1).ok().and_then(|tree| known(&tree));
+            let sheet = parse_tree(BUNDLED[number].1()).ok().and_then(|tree| known(&tree));
             let mut sheet: PriceSheet = sheet.expect("what is bundled can be read");
             sheet.compute();
             sheet

@@ -80,7 +80,7 @@ pub struct Scenario {
     pub clusters: Vec<ClusterSection>,
     /// What is broken, and when. Every cluster gets all of them.
     #[setting(range = entries(0, 200, "faults"))]
-    #[serde(default)]
+    #[serde(default, deserialize_with = "crate::cold::read")]
     pub faults: Vec<ScheduledFault>,
     /// What the command line judges a run by.
     #[serde(default)]

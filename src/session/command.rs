@@ -15,7 +15,11 @@ pub const COMMANDS_MAX: usize = 1_000;
 #[allow(clippy::large_enum_variant, reason = "commands are few, and most of them begin a fault")]
 pub enum Command {
     /// Begins a fault now, until it is lifted or `for_ms` have passed.
-    Begin { fault: FaultSpec, for_ms: Option<f64> },
+    Begin {
+        #[serde(deserialize_with = "crate::cold::read", serialize_with = "crate::cold::write")]
+        fault: FaultSpec,
+        for_ms: Option<f64>,
+    },
     /// Lifts the fault with this number now.
     Lift { fault: u32 },
 }

@@ -13,6 +13,7 @@ use super::layout::layout;
 
 use super::protocol::{FromWorker, ToWorker};
 use super::run::Session;
+use crate::cold::cold;
 use crate::engine::{SimDuration, SimTime};
 use crate::scenario::{self, Scenario, ScenarioError, document, parse};
 use crate::texts::{text, translate};
@@ -72,6 +73,8 @@ pub struct Driver {
     /// Wall time before which an errand sends no frame.
     quiet_until_ms: f64,
     playing: bool,
+    /// See [`ToWorker::Rest`].
+    pub(super) rests: bool,
     speed: f64,
     /// Where playing pauses by itself.
     pause_at: Option<SimTime>,
@@ -131,6 +134,7 @@ impl Driver {
             horizon: SimTime::MAX,
             quiet_until_ms: 0.0,
             playing: false,
+            rests: false,
             speed: 1.0,
             pause_at: None,
             errand: None,
@@ -161,8 +165,9 @@ impl Driver {
         FromWorker::Refused(text!("said.refused.no_extras").to_string())
     }
 
+    /// The run that is open, unless it [rests](ToWorker::Rest).
     pub fn session(&self) -> Option<&Session> {
-        self.session.as_ref()
+        self.session.as_ref().filter(|_| !self.rests)
     }
 
     /// What the run replays, the name of its file, and how its times were scaled; none where traffic is generated.
@@ -173,7 +178,11 @@ impl Driver {
 
     /// Whether [`slice`](Self::slice) has something to do.
     pub fn wants_slice(&self) -> bool {
-        self.session.is_some() && (self.playing || self.errand.is_some() || (self.dirty && self.drawn))
+        self.session.is_some() && (self.playing || self.errand.is_some() || self.wants_frame())
+    }
+
+    fn wants_frame(&self) -> bool {
+        self.dirty && self.drawn && !self.rests
     }
 
     /// How long the next slice can wait, in ms. Without that, a run that keeps up would keep a core busy all the same.
@@ -213,7 +222,7 @@ impl Driver {
                 return Ok(answers);
             }
             ToWorker::Record { file_name, text, time_scale, key } => {
-                return self.record(extras?, &file_name, &text, time_scale, key);
+                return cold(|| self.record(extras?, &file_name, &text, time_scale, key));
             }
             ToWorker::MeasureUnder { text, key } => {
                 self.recording = Some(Rc::new((extras?.read_traffic)(&text, 1.0, key)?));
@@ -244,7 +253,10 @@ impl Driver {
         }
         let session = self.session.as_mut().ok_or_else(|| text!("said.refused.no_run"))?;
         self.dirty = true;
+        self.rests |= matches!(message, ToWorker::Rest);
         match message {
+            ToWorker::Share | ToWorker::Describe => return cold(|| self.handle_run(message)),
+            _ if self.rests => self.pause(),
             ToWorker::Play => {
                 self.playing = !session.is_over();
                 self.last_slice_ms = None;
@@ -252,6 +264,21 @@ impl Driver {
                     SpeedMeter { since_ms: clock(), since: session.now(), reached: self.speed };
             }
             ToWorker::Pause => self.pause(),
+            ToWorker::RunToEnd => {
+                let pause_at = self.pause_at.filter(|pause_at| *pause_at > session.now());
+                self.errand = Some(pause_at.map_or(Errand::Finish, Errand::Seek));
+                self.quiet_until_ms = clock() + HURRIED_FRAME_MS;
+            }
+            message => return cold(|| self.handle_run(message)),
+        }
+        Ok(Vec::new())
+    }
+
+    /// Carries out what goes beyond playing the open run.
+    fn handle_run(&mut self, message: ToWorker) -> Result<Vec<FromWorker>, String> {
+        let extras = self.extras.ok_or_else(|| text!("said.refused.no_extras"));
+        let session = self.session.as_mut().ok_or_else(|| text!("said.refused.no_run"))?;
+        match message {
             ToWorker::StepEvent => {
                 session.step();
                 self.pause();
@@ -262,11 +289,6 @@ impl Driver {
                     session.rewind(time);
                 }
                 self.errand = Some(Errand::Seek(time));
-            }
-            ToWorker::RunToEnd => {
-                let pause_at = self.pause_at.filter(|pause_at| *pause_at > session.now());
-                self.errand = Some(pause_at.map_or(Errand::Finish, Errand::Seek));
-                self.quiet_until_ms = clock() + HURRIED_FRAME_MS;
             }
             ToWorker::Act(command) => {
                 // A seek that is under way is finished first: the command is meant for where it leads.
@@ -326,7 +348,7 @@ impl Driver {
                 extras?;
             }
             ToWorker::Share => return Ok(vec![FromWorker::Link((extras?.share)(session)?)]),
-            // Handled above.
+            // Carried out by the caller.
             _ => {}
         }
         Ok(Vec::new())
@@ -354,6 +376,7 @@ impl Driver {
         let layout = layout(&session);
         self.session = Some(session);
         self.playing = play;
+        self.rests = false;
         self.errand = None;
         self.inspected = None;
         self.dirty = true;
@@ -459,7 +482,7 @@ impl Driver {
     }
 
     fn frame_if_wanted(&mut self) -> Option<FromWorker> {
-        if !(self.dirty && self.drawn) {
+        if !self.wants_frame() {
             return None;
         }
         let frame = self.frame()?;

@@ -11,6 +11,7 @@ use crate::cluster::counted::PartitionNow;
 use crate::cluster::message::{CLASS_REQUEST, CLASS_RESPONSE};
 use crate::cluster::role::Role;
 use crate::cluster::run::{Bucket, ClusterRun};
+use crate::cold::cold;
 use crate::engine::random::mix;
 use crate::engine::world::InFlight;
 use crate::engine::{NodeId, SimDuration};
@@ -287,9 +288,9 @@ fn state_words(run: &ClusterRun, node: NodeId) -> String {
         Role::ShardProxy(proxy) => shard_proxy_words(proxy),
         Role::BackupStore(_) | Role::Client(_) => String::new(),
         role @ (Role::LoadBalancer(_) | Role::Service(_) | Role::Cache(_) | Role::Consumer(_)) => {
-            super::front_words::state_words(role, run.world().now())
+            cold(|| super::front_words::state_words(role, run.world().now()))
         }
-        _ => super::service_words::state_words(run, node),
+        _ => cold(|| super::service_words::state_words(run, node)),
     }
 }
 
@@ -436,30 +437,32 @@ pub fn fault_frames(session: &Session) -> Vec<FaultFrame> {
         .faults()
         .iter()
         .map(|fault| {
-            let begun = begun(fault.number);
-            let nothing = || vec![FaultTouch::default(); clusters.len()];
-            let directories = || clusters.iter().map(|run| &run.blueprint().directory);
-            FaultFrame {
-                number: fault.number,
-                name: fault.fault.name().to_string(),
-                label: fault.fault.describe(),
-                begin_ns: fault.begin.0,
-                end_ns: begun.and_then(|begun| begun.ended).or(fault.end).map(|end| end.0),
-                active: begun.is_some_and(|begun| begun.ended.is_none()),
-                touched: begun.map_or_else(nothing, |begun| begun.touched(clusters)),
-                nodes: directories().map(|directory| directory.acts_on(&fault.fault)).collect(),
-                groups: match &fault.fault {
-                    FaultSpec::Partition { groups } => {
-                        directories().map(|directory| directory.groups(groups)).collect()
-                    }
-                    FaultSpec::OneWayCut { from, to } => {
-                        let groups = [from.clone(), to.clone()];
-                        directories().map(|directory| directory.groups(&groups)).collect()
-                    }
-                    _ => Vec::new(),
-                },
-                one_way: matches!(fault.fault, FaultSpec::OneWayCut { .. }),
-            }
+            cold(|| {
+                let begun = begun(fault.number);
+                let nothing = || vec![FaultTouch::default(); clusters.len()];
+                let directories = || clusters.iter().map(|run| &run.blueprint().directory);
+                FaultFrame {
+                    number: fault.number,
+                    name: fault.fault.name().to_string(),
+                    label: fault.fault.describe(),
+                    begin_ns: fault.begin.0,
+                    end_ns: begun.and_then(|begun| begun.ended).or(fault.end).map(|end| end.0),
+                    active: begun.is_some_and(|begun| begun.ended.is_none()),
+                    touched: begun.map_or_else(nothing, |begun| begun.touched(clusters)),
+                    nodes: directories().map(|directory| directory.acts_on(&fault.fault)).collect(),
+                    groups: match &fault.fault {
+                        FaultSpec::Partition { groups } => {
+                            directories().map(|directory| directory.groups(groups)).collect()
+                        }
+                        FaultSpec::OneWayCut { from, to } => {
+                            let groups = [from.clone(), to.clone()];
+                            directories().map(|directory| directory.groups(&groups)).collect()
+                        }
+                        _ => Vec::new(),
+                    },
+                    one_way: matches!(fault.fault, FaultSpec::OneWayCut { .. }),
+                }
+            })
         })
         .collect()
 }
@@ -474,9 +477,9 @@ fn branch_frame(session: &Session, future: &Future, current: u32) -> BranchFrame
     let own = future.commands.iter().find(|logged| future.parent.is_none() || logged.at >= future.forked_at);
     let label = match own.map(|logged| &logged.command) {
         None => text!("said.future.as_it_was").to_string(),
-        Some(super::command::Command::Begin { fault, .. }) => fault.describe(),
+        Some(super::command::Command::Begin { fault, .. }) => cold(|| fault.describe()),
         Some(super::command::Command::Lift { fault }) => {
-            let lifted = session.script().fault(*fault).map(|fault| fault.fault.describe());
+            let lifted = session.script().fault(*fault).map(|fault| cold(|| fault.fault.describe()));
             let fault = lifted.unwrap_or_else(|| text!("said.fault.numbered", number = fault));
             text!("said.future.lifted", fault)
         }

@@ -10,6 +10,7 @@ use super::{causes, front_words, sql_words};
 use crate::check::staleness::Stale;
 use crate::cluster::run::ClusterRun;
 use crate::cluster::watcher::{Findings, Notable};
+use crate::cold::cold;
 use crate::engine::{NodeId, SimDuration, SimTime};
 use crate::measure::recorder::Finding;
 use crate::measure::written::whole;
@@ -116,10 +117,10 @@ impl Narrator {
                 ),
             ),
             Notable::OperationOver { .. } | Notable::Violated(_) => return None,
-            Notable::Ring(event) => return self.tell_ring(run, event),
-            Notable::Service(event) => tell_service(run, event)?,
-            Notable::Front(event) => front_words::tell(run, event)?,
-            Notable::Overlay { parts, part_of } => tell_overlay(run, *parts, part_of),
+            Notable::Ring(event) => return cold(|| self.tell_ring(run, event)),
+            Notable::Service(event) => cold(|| tell_service(run, event))?,
+            Notable::Front(event) => cold(|| front_words::tell(run, event))?,
+            Notable::Overlay { parts, part_of } => cold(|| tell_overlay(run, *parts, part_of)),
             Notable::UpdatesLost { lost, acknowledged } => {
                 let text = text!("said.updates_lost", lost, acknowledged);
                 return Some((Some(Topic::UpdatesLost), Severity::Violation, text));

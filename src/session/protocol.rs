@@ -3,6 +3,7 @@
 use super::command::{Command, LoggedCommand};
 use super::frame::{Frame, Layout};
 use super::measured::Measured;
+use crate::cold::is_first_scenario;
 use crate::workload::recorded::KeyParts;
 use serde::{Deserialize, Serialize};
 
@@ -112,6 +113,29 @@ pub enum ToWorker {
     },
     /// An order to a [lane](super::lanes), from the worker that leads it.
     Follow(Vec<u8>),
+    /// Ends a run that the page will not show again, so that its lanes give their memory back. It can still be shared and
+    /// described; nothing else is heard until another one is opened.
+    Rest,
+}
+
+impl ToWorker {
+    /// Whether it may lead to [cold](crate::cold) code: all does but playing one of the first page's scenarios as it is.
+    pub fn needs_cold_code(&self) -> bool {
+        match self {
+            ToWorker::Open { scenario, seed: None, commands, .. } => {
+                !commands.is_empty() || !is_first_scenario(scenario)
+            }
+            ToWorker::Speak { .. }
+            | ToWorker::Play
+            | ToWorker::Pause
+            | ToWorker::Rest
+            | ToWorker::Speed(_)
+            | ToWorker::RunToEnd
+            | ToWorker::PauseAt { .. }
+            | ToWorker::Drawn => false,
+            _ => true,
+        }
+    }
 }
 
 /// From the worker to the page.

@@ -13,6 +13,7 @@ use super::script::Script;
 use super::state::State;
 use crate::cluster::build::traffic;
 use crate::cluster::run::ClusterRun;
+use crate::cold::{cold, if_there, is_there};
 use crate::engine::fault::ACTIVE_FAULTS_MAX;
 use crate::engine::{SimDuration, SimTime};
 use crate::scenario::error::ScenarioError;
@@ -112,17 +113,17 @@ impl Session {
         let bucket = bucket_for(end);
         let recorded = recording.is_some();
         let traffic = traffic(&scenario, recording);
-        let clusters = scenario
-            .clusters
-            .iter()
-            .map(|section| ClusterRun::new(&scenario, section, &traffic, &prices, seed, bucket))
-            .collect();
-        let mut state = State::new(clusters);
-        if scenario.checks.promised().any(|promise| promise == Promise::Linearizable) {
-            state.clusters.iter_mut().for_each(ClusterRun::keep_history);
-        }
+        let begin = || {
+            let cluster = |section| ClusterRun::new(&scenario, section, &traffic, &prices, seed, bucket);
+            let mut state = State::new(scenario.clusters.iter().map(cluster).collect());
+            if scenario.checks.promised().any(|promise| promise == Promise::Linearizable) {
+                state.clusters.iter_mut().for_each(ClusterRun::keep_history);
+            }
+            state
+        };
+        let state = begin();
         let script = Script::new(&scenario.faults, &commands);
-        let checkpoints = Checkpoints::new(state.clone());
+        let checkpoints = Checkpoints::new(if_there(|| state.clone()).unwrap_or_else(begin));
         let first = Future {
             id: 0,
             parent: None,
@@ -285,8 +286,10 @@ impl Session {
             let (last, every) = (future.checkpoints.before(self.state.now).now, self.checkpoint_every.0);
             let halfway = self.heads_for.max(until).since(last).0 / 2;
             let next_checkpoint = last + SimDuration(halfway.clamp(every, every.saturating_mul(SPARSER_MAX)));
+            // The first page keeps none until that code is there.
+            let next_checkpoint = if is_there() { next_checkpoint } else { SimTime::MAX };
             if self.state.now >= next_checkpoint {
-                self.keep_checkpoint();
+                cold(|| self.keep_checkpoint());
                 continue;
             }
             self.state.run_until(until.min(next_checkpoint), &future.script);

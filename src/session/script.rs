@@ -1,6 +1,7 @@
 //! The script of one future: the scenario's faults and the user's commands, in order.
 
 use super::command::{Command, LoggedCommand};
+use crate::cold::cold;
 use crate::engine::{SimDuration, SimTime};
 use crate::scenario::fault::{FaultSpec, ScheduledFault};
 
@@ -34,10 +35,10 @@ impl Script {
         let mut script = Script::default();
         for scheduled in schedule {
             let begin = SimTime(SimDuration::from_ms_f64(scheduled.at_ms).0);
-            script.add(begin, scheduled.fault.clone(), scheduled.for_ms);
+            cold(|| script.add(begin, scheduled.fault.clone(), scheduled.for_ms));
         }
         for logged in commands {
-            script.command(logged);
+            cold(|| script.command(logged));
         }
         script
     }

@@ -8,6 +8,7 @@ use super::story::{Story, Told};
 use crate::check::violation::Violation;
 use crate::cluster::run::ClusterRun;
 use crate::cluster::watcher::Notable;
+use crate::cold::cold;
 use crate::engine::SimTime;
 use crate::engine::fault::ACTIVE_FAULTS_MAX;
 use crate::scenario::fault::{FaultSpec, Selector};
@@ -66,7 +67,7 @@ impl State {
             self.now = self.now.max(upto);
             self.tell_notable();
             match act {
-                Some((_, act)) => self.do_act(act, script),
+                Some((_, act)) => cold(|| self.do_act(act, script)),
                 None => return,
             }
         }

@@ -2,6 +2,7 @@
 //!
 //! `#[derive(Section)]` stands in the place of `Deserialize` with `deny_unknown_fields, default`. serde's own code keeps an option
 //! for every field, and frees all of them wherever one can fail. For fifty sections that was a large part of the first download.
+//! What reads a field that the first page's scenarios do not name is [cold](crate::cold) code.
 
 use serde::de::{Deserialize, Deserializer, Error, MapAccess, Visitor};
 use std::fmt;

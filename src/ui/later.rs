@@ -48,7 +48,7 @@ pub fn draw_later(part: &'static str, name: &'static str, load: fn() -> Loading,
 
 /// Parts with a style sheet of their own, `static/<part>.css`.
 const STYLED: &[&str] =
-    &["board", "breaking", "finder", "guided", "interview", "learn", "on_call", "print", "teach"];
+    &["board", "breaking", "finder", "first", "guided", "interview", "learn", "on_call", "print", "teach"];
 
 /// Asks for the style sheet of a part, if it has one that was not asked for yet. What it returns ends when that is there, or could
 /// not be loaded.

@@ -1,9 +1,11 @@
 //! The way to the worker that runs the session, and back.
 
+use crate::cold;
 use crate::session::protocol::{FromWorker, ToWorker};
 use crate::texts::text;
 use js_sys::Reflect;
 use std::cell::RefCell;
+use std::collections::VecDeque;
 use std::rc::Rc;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
@@ -17,8 +19,18 @@ const FILE: &str = "worker-boot.js";
 #[derive(Clone)]
 pub struct WorkerLink {
     worker: Worker,
-    /// What was said before the worker could hear.
-    waiting: Rc<RefCell<Option<Vec<ToWorker>>>>,
+    waiting: Rc<RefCell<Waiting>>,
+    on_message: Callback<FromWorker>,
+}
+
+/// What was said and is not sent yet.
+#[derive(Default)]
+struct Waiting {
+    messages: VecDeque<ToWorker>,
+    /// The worker can hear.
+    is_ready: bool,
+    /// The first message waits for cold code, without which the page could not show what comes of it.
+    is_loading: bool,
 }
 
 impl WorkerLink {
@@ -43,7 +55,7 @@ impl WorkerLink {
                     .map_err(|error| format!("{error:?}"))?
             }
         };
-        let link = WorkerLink { worker, waiting: Rc::new(RefCell::new(Some(Vec::new()))) };
+        let link = WorkerLink { worker, waiting: Rc::default(), on_message };
 
         let hear = {
             let link = link.clone();
@@ -51,8 +63,11 @@ impl WorkerLink {
             Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
                 let bytes = js_sys::Uint8Array::new(&event.data()).to_vec();
                 match postcard::from_bytes::<FromWorker>(&bytes) {
-                    Ok(FromWorker::Ready) => link.send_what_waits(),
-                    Ok(message) => on_message.emit(message),
+                    Ok(FromWorker::Ready) => {
+                        link.waiting.borrow_mut().is_ready = true;
+                        link.send_what_waits();
+                    }
+                    Ok(message) => link.on_message.emit(message),
                     Err(error) => on_failure.emit(format!("an answer could not be decoded: {error}")),
                 }
             })
@@ -73,11 +88,12 @@ impl WorkerLink {
     }
 
     pub fn send(&self, message: ToWorker) {
-        if let Some(waiting) = self.waiting.borrow_mut().as_mut() {
-            waiting.push(message);
-            return;
-        }
-        let bytes = postcard::to_allocvec(&message).expect("every message can be encoded");
+        self.waiting.borrow_mut().messages.push_back(message);
+        self.send_what_waits();
+    }
+
+    fn post(&self, message: &ToWorker) {
+        let bytes = postcard::to_allocvec(message).expect("every message can be encoded");
         let array = js_sys::Uint8Array::from(bytes.as_slice());
         let transfer = js_sys::Array::of1(&array.buffer());
         // Fails only where the worker is gone, which it has said.
@@ -86,15 +102,39 @@ impl WorkerLink {
 
     /// Ends it at once, whatever it is doing.
     pub fn stop(&self) {
+        self.waiting.take();
         self.worker.set_onmessage(None);
         self.worker.set_onerror(None);
         self.worker.terminate();
     }
 
     fn send_what_waits(&self) {
-        let waiting = self.waiting.borrow_mut().take();
-        for message in waiting.into_iter().flatten() {
-            self.send(message);
+        let mut waiting = self.waiting.borrow_mut();
+        while waiting.is_ready
+            && !waiting.is_loading
+            && let Some(message) = waiting.messages.pop_front()
+        {
+            if cold::is_there() || !message.needs_cold_code() {
+                self.post(&message);
+            } else {
+                waiting.is_loading = true;
+                yew::platform::spawn_local(self.clone().post_with_cold_code(message));
+            }
+        }
+    }
+
+    async fn post_with_cold_code(self, message: ToWorker) {
+        let is_there = cold::load().await;
+        // It may have been stopped meanwhile.
+        if !std::mem::take(&mut self.waiting.borrow_mut().is_loading) {
+            return;
+        }
+        if is_there {
+            self.post(&message);
+        }
+        self.send_what_waits();
+        if !is_there {
+            self.on_message.emit(FromWorker::Refused(text!("page.part-failed").to_string()));
         }
     }
 }

@@ -77,10 +77,10 @@ impl AnyCrew for Crew {
         if self.opens_another && self.owed == 0 && matches!(answers.first(), Some(FromWorker::Opened(_))) {
             self.lanes.clear();
         }
+        self.leader.hear_driver(driver, answers, &mut clock(&self.scope));
         if let Some(lanes) = self.leader.lanes().filter(|_| self.owed == 0) {
             self.lanes.truncate(lanes);
         }
-        self.leader.hear_driver(driver, answers, &mut clock(&self.scope));
         let mut is_well = true;
         for next in self.leader.take_posts() {
             match next {

@@ -80,22 +80,27 @@ async function compare(scenario) {
   for (const page of pages) await page.context().close();
 }
 
-/** The time from the press that starts a search until its first worker is ready, and so takes its first run. */
+/** The time from the press that starts a search until its first worker is ready, and until its first run is over. */
 async function searches() {
+  const rows = {};
   for (const [opens, starts] of [["Can it be broken?", "Try to break it"], ["Right-size Gossip ring", "Start"]]) {
-    const page = await open("video-views", WAYS.at(-1));
-    await press(page, opens);
-    const ms = await page.getByRole("button", { name: starts, exact: true }).evaluate((button) => new Promise((resolve) => {
-      const began = performance.now();
-      globalThis.Worker = class extends Worker {
-        constructor(...given) {
-          super(...given);
-          this.addEventListener("message", () => resolve(performance.now() - began));
-        }
-      };
-      button.click();
-    }));
-    console.log(`${opens}: the first run begins after ${Math.round(ms)} ms`);
-    await page.context().close();
+    for (const engine of ["small", "fast"]) {
+      const page = await open("video-views", { url: site.url, cores, engine });
+      await press(page, opens);
+      const [ready, over] = await page.getByRole("button", { name: starts, exact: true }).evaluate((button) => new Promise((resolve) => {
+        const began = performance.now();
+        globalThis.Worker = class extends Worker {
+          constructor(...given) {
+            super(...given);
+            const heard = [];
+            this.addEventListener("message", () => heard.push(Math.round(performance.now() - began)) === 2 && resolve(heard));
+          }
+        };
+        button.click();
+      }));
+      rows[`${opens}, ${engine} module`] = { "ms until a worker is ready": ready, "ms until its first run is over": over };
+      await page.context().close();
+    }
   }
+  console.table(rows);
 }

@@ -44,7 +44,7 @@ const CHROMIUM_FLAGS = [
 ];
 
 /** What the page loads behind its start, at a moment of its own. A test that leaves the page just then cancels it. */
-const BEHIND = /\/(fast\.js|faultline-fast|worker-boot|web-assembly|split_lanes|chunk_|small\.)/;
+const BEHIND = /\/(fast\.js|faultline-fast|worker-boot|web-assembly|split_lanes|chunk_|small\.|cold\.|early\.)/;
 
 /** A page that is open, and what was noticed about it. */
 export class OpenPage {
@@ -212,7 +212,7 @@ export async function openPage(browser, options = {}) {
   return opened;
 }
 
-/** For `answers`: what the page fetches behind its start never comes. It has to play without. */
+/** For `answers`: the page fetches nothing behind its start, unless a press needs it. It has to play without. */
 export const NOTHING_BEHIND = { "fast.js": () => {} };
 
 /** For `prepare`: the page believes that it has this many cores. */

@@ -52,6 +52,21 @@ test("two fast workers take over a run that was broken before they came", async 
   opened.assertNoProblems();
 });
 
+test("lanes end when the playground is left, and the next run gets new ones", async () => {
+  const { opened, lanes } = await crashAndHandOver((route) => route.continue());
+  const ended = Promise.all(lanes.map((lane) => new Promise((resolve) => lane.once("close", resolve))));
+  await opened.page.getByRole("link", { name: "Scenarios", exact: true }).click();
+  await ended;
+  await opened.page.goBack();
+  await press(opened.page, "Pause");
+  await runToTheEnd(opened);
+  assert.equal(opened.page.workers().filter((worker) => worker.url().includes("worker-boot.js")).length, 3);
+  await press(opened.page, "Restart");
+  await opened.page.locator('[role=slider][aria-valuetext^="0."]').waitFor();
+  await assertSameAsNative(opened);
+  opened.assertNoProblems();
+});
+
 test("without the fast module designs still get a worker each, and the run outlives one that fails", async () => {
   const { opened, lanes, programs } = await crashAndHandOver((route) => route.abort("connectionfailed"));
   assert.deepEqual(programs, ["", ""]);

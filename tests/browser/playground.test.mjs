@@ -6,11 +6,8 @@ import { after, before, test } from "node:test";
 
 import { NOTHING_BEHIND, launchBrowser, openPage, runCommandLine, runToTheEnd, screens, settings } from "./harness.mjs";
 
-/**
- * Transfer of the default page at most, compressed. What it does not need is loaded later (`src/ui/later.rs`), such as what
- * services do (`src/cluster/further.rs`).
- */
-const TRANSFER_BYTES_MAX = 570_000;
+/** Transfer of a first page at most, compressed. What it does not need is loaded later: see `src/ui/later.rs` and `src/cold/`. */
+const TRANSFER_BYTES_MAX = 450_000;
 
 let browser;
 before(async () => (browser = await launchBrowser()));
@@ -263,11 +260,18 @@ test("Back works", async () => {
   await opened.close();
 });
 
-test("the default page is a small download", async () => {
-  const opened = await openPlayground({ answers: NOTHING_BEHIND });
-  const transfers = await opened.transfers();
-  const total = transfers.reduce((sum, { gzipBytes }) => sum + gzipBytes, 0);
-  console.log(`default page: ${total} bytes, gzip`);
-  assert.ok(total <= TRANSFER_BYTES_MAX, `${total} bytes: ${JSON.stringify(transfers, null, 1)}`);
-  await opened.close();
-});
+for (const [name, isNewcomer, press] of [
+  ["the default page", false, "Pause"],
+  ["the first minute", true, "Pull the plug on the database"],
+]) {
+  test(`${name} is a small download`, async () => {
+    const opened = await openPage(browser, { isNewcomer, answers: NOTHING_BEHIND });
+    await button(opened, press).waitFor();
+    await opened.page.locator(".picture .node").first().waitFor();
+    const transfers = await opened.transfers();
+    const total = transfers.reduce((sum, { gzipBytes }) => sum + gzipBytes, 0);
+    console.log(`${name}: ${total} bytes, gzip`);
+    assert.ok(total <= TRANSFER_BYTES_MAX, `${total} bytes: ${JSON.stringify(transfers, null, 1)}`);
+    await opened.close();
+  });
+}

@@ -215,6 +215,28 @@ fn lanes_tell_bundled_scenarios_of_several_designs_as_one_driver_does() {
 }
 
 #[test]
+fn a_run_that_rests_has_no_lanes_and_no_frames_and_the_next_one_has_both() {
+    let mut both = Both::open("video-views");
+    both.join(2);
+    both.say(crash("ring-2", None));
+    both.say(seek(900));
+    (both.alone.frame, both.spread.frame) = (None, None);
+    for message in [ToWorker::Rest, ToWorker::StepEvent, seek(100), ToWorker::Play, ToWorker::Share] {
+        both.say(message);
+        assert_eq!((both.spread.lanes(), both.spread.frame.is_some()), (Some(0), false));
+    }
+    let [FromWorker::Link(link)] = both.spread.heard.clone().try_into().expect("one answer") else {
+        panic!("it was not shared")
+    };
+    // The workers end, and all that they knew with them.
+    both.spread.lanes = Default::default();
+    both.say(ToWorker::OpenLink { link, play: false });
+    both.say(seek(900));
+    assert_eq!(both.spread.lanes(), Some(2));
+    assert!(both.spread.frame.is_some_and(|frame| frame.time_ns == 900_000_000 && frame.faults.len() == 1));
+}
+
+#[test]
 fn evidence_and_files_come_from_lanes_and_the_driver_goes_on_without_them() {
     let mut both = Both::open("video-views");
     both.join(2);

@@ -7,7 +7,8 @@ use std::path::{Path, PathBuf};
 
 /// Which of our modules each may name, itself aside. Top to bottom, never back up:
 /// `ui` and the binaries, which are not listed, may name all.
-const MAY_NAME: [(&str, &[&str]); 25] = [
+const MAY_NAME: [(&str, &[&str]); 26] = [
+    ("cold", &[]),
     ("texts", &[]),
     ("quantity", &[]),
     ("engine", &[]),
@@ -108,6 +109,8 @@ const BELOW_INTERVIEW: [&str; 14] = [
 ];
 const BELOW_CHALLENGE: [&str; 10] =
     ["search", "texts", "quantity", "engine", "measure", "scenario", "cluster", "session", "report", "sweep"];
+/// Any module may have code that the first page does without.
+const NAMED_BY_ALL: &str = "cold";
 /// Modules at the top, and files beside the modules.
 const TOP: [&str; 6] = ["ui", "bin", "main", "fast", "worker", "lib"];
 
@@ -124,7 +127,9 @@ fn imports_go_down_and_never_back_up() {
             continue;
         };
         for named in modules_named(&file) {
-            if named != file.module() && is_ours(&named) && !below.contains(&named.as_str()) {
+            let is_allowed =
+                named == file.module() || named == NAMED_BY_ALL || below.contains(&named.as_str());
+            if is_ours(&named) && !is_allowed {
                 wrong.push(format!("{} names `{named}`", file.name));
             }
         }

@@ -8,12 +8,11 @@ use std::path::Path;
 
 use anyhow::{Context, Result, bail, ensure};
 
+use crate::binary::{PREAMBLE, Reader, write_block, write_number};
 use crate::parts;
 
 /// Of a module's sections, the one that holds its imports.
 const IMPORTS: u8 = 2;
-/// What stands before a module's first section: that it is one, and of which version.
-const PREAMBLE: usize = 8;
 
 /// Renames in both files what the one imports from the other.
 pub fn shorten(wasm: &Path, javascript: &Path) -> Result<()> {
@@ -78,55 +77,6 @@ fn short_name(index: u32) -> String {
         0 => letter.to_string(),
         rest => short_name(rest - 1) + &letter.to_string(),
     }
-}
-
-/// What is left to be read of a module.
-struct Reader<'a> {
-    bytes: &'a [u8],
-}
-
-impl<'a> Reader<'a> {
-    fn take(&mut self, length: usize) -> Result<&'a [u8]> {
-        let (taken, rest) = self.bytes.split_at_checked(length).context("it ends too early")?;
-        self.bytes = rest;
-        Ok(taken)
-    }
-
-    fn byte(&mut self) -> Result<u8> {
-        Ok(self.take(1)?[0])
-    }
-
-    /// A number as modules hold it, in LEB128.
-    fn number(&mut self) -> Result<u32> {
-        let mut number = 0;
-        for place in 0..5 {
-            let byte = self.byte()?;
-            number |= u32::from(byte & 0x7f) << (7 * place);
-            if byte & 0x80 == 0 {
-                return Ok(number);
-            }
-        }
-        bail!("a number is too long")
-    }
-
-    /// Bytes that follow their count.
-    fn block(&mut self) -> Result<&'a [u8]> {
-        let length = self.number()?;
-        self.take(length as usize)
-    }
-}
-
-fn write_number(bytes: &mut Vec<u8>, mut number: u32) {
-    while number >= 0x80 {
-        bytes.push((number as u8) | 0x80);
-        number >>= 7;
-    }
-    bytes.push(number as u8);
-}
-
-fn write_block(bytes: &mut Vec<u8>, block: &[u8]) {
-    write_number(bytes, block.len() as u32);
-    bytes.extend_from_slice(block);
 }
 
 #[cfg(test)]

@@ -18,7 +18,8 @@
 //! | [`node`] | Node.js and the packages of `tests/browser/` |
 //! | [`chromium`] | the browser that the browser's tests run in |
 //! | [`site`] | the static site in `dist/` |
-//! | [`parts`] | what of the site's WebAssembly is loaded at first, and what later |
+//! | [`parts`], [`cold`] | what of the site's WebAssembly is loaded at first, and what later |
+//! | [`binary`] | how a module holds numbers and blocks |
 //! | [`fast`] | the simulation once more, compiled for speed |
 //! | [`wasm_opt`], [`import_names`], [`compress`], [`bundle`], [`content_version`] | the finishing steps of the site |
 //! | [`pages`], [`offline`] | what is written into its pages, and what is kept of it without a network |
@@ -30,9 +31,11 @@
 #![allow(clippy::disallowed_methods, clippy::disallowed_types)]
 
 mod arguments;
+mod binary;
 mod bundle;
 mod checkout;
 mod chromium;
+mod cold;
 mod commands;
 mod compile;
 mod compress;

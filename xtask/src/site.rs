@@ -26,7 +26,7 @@ pub fn build(compiling: &Compiling) -> Result<()> {
     }
     trunk::build(compiling)?;
     let site = checkout::dist();
-    let small = parts::cut(&site)?;
+    let packs = parts::cut(&site)?;
     let is_for_hosts = compiling.page_is_for == For::Hosts;
     if is_for_hosts {
         // Each takes minutes of one core.
@@ -40,7 +40,7 @@ pub fn build(compiling: &Compiling) -> Result<()> {
     } else {
         fast::leave_out(&site)?;
     }
-    parts::pack(&small, &site)?;
+    parts::pack(&packs, &site)?;
     if is_for_hosts {
         compress::sort_into_streams(&files_of(&["wasm"])?)?;
     }

@@ -7,6 +7,7 @@
 
 use super::RingNode;
 use super::scan::SliceRead;
+use crate::cold::cold;
 use crate::engine::{Context, NodeId, Ticket};
 use crate::ring::consistency::{ConsistencyLevel, Requirement};
 use crate::ring::message::{RingHost, RingMessage};
@@ -124,10 +125,10 @@ impl Coordinated {
 impl RingNode {
     pub fn on_request<P: RingHost>(&mut self, client: NodeId, request: Request, ctx: &mut Context<P>) {
         match self.settings.versions {
-            _ if request.kind.has_rows() => self.on_scan(client, &request, ctx),
-            Versions::CompareAndSet => self.begin_transaction(client, request, ctx),
+            _ if request.kind.has_rows() => cold(|| self.on_scan(client, &request, ctx)),
+            Versions::CompareAndSet => cold(|| self.begin_transaction(client, request, ctx)),
             Versions::Siblings | Versions::Counter if request.is_write() => {
-                self.on_update(client, request, None, ctx);
+                cold(|| self.on_update(client, request, None, ctx));
             }
             _ => self.serve(client, request, None, ctx),
         }
@@ -165,7 +166,7 @@ impl RingNode {
         let replicas = &*planned;
         let (mut nodes, mut reachable) = self.believed_alive(replicas);
         if settings.sloppy_quorum && (reachable.count_ones() as usize) < replicas.len() {
-            reachable |= self.find_stand_ins(token, replicas, &mut nodes);
+            reachable |= cold(|| self.find_stand_ins(token, replicas, &mut nodes));
         }
         if !requirement.is_met(reachable, data_centres(&settings, replicas)) {
             return Err(Cause::TooFewReplicas);
@@ -174,7 +175,7 @@ impl RingNode {
         let asked = match if is_write { settings.write_to } else { settings.read_from } {
             Asked::All => reachable,
             Asked::Nearest => self.nearest(reachable, &nodes, requirement, replicas),
-            Asked::Drawn => self.drawn(reachable, requirement, replicas, ctx),
+            Asked::Drawn => cold(|| self.drawn(reachable, requirement, replicas, ctx)),
         };
         let (row, written) = match is_write {
             true => self.row_of_write(&request, context.as_deref(), ctx)?,
@@ -304,7 +305,7 @@ impl RingNode {
         for (place, replica) in replicas.iter().enumerate() {
             let node = nodes[place];
             if node == NOBODY {
-                self.keep_hint(*replica, key, row, ctx);
+                cold(|| self.keep_hint(*replica, key, row, ctx));
             }
             if asked >> place & 1 == 0 {
                 continue;
@@ -412,7 +413,7 @@ impl RingNode {
                 let write = RingMessage::Write { ticket, key, row: row.clone(), owner, view };
                 ctx.send(self.settings.nodes[usize::from(node)], write);
             } else {
-                self.keep_hint(node, key, &row, ctx);
+                cold(|| self.keep_hint(node, key, &row, ctx));
             }
         }
         let requirement = self.requirement(self.settings.write_level, &replicas);
@@ -470,7 +471,7 @@ impl RingNode {
         while let Some(coordinated) = self.pending.pop_expired(ctx.monotonic()) {
             match &coordinated.slice {
                 _ if coordinated.responded => {}
-                Some(slice) => self.scan_failed(slice.scan, Outcome::TIMED_OUT, ctx),
+                Some(slice) => cold(|| self.scan_failed(slice.scan, Outcome::TIMED_OUT, ctx)),
                 None => ctx.send(coordinated.client, Response::unknown(coordinated.id, Cause::TimedOut)),
             }
             if coordinated.is_write {
@@ -487,7 +488,7 @@ impl RingNode {
     /// Replicas that were asked and did not answer may have missed the write.
     fn hint_the_silent<P: RingHost>(&mut self, write: &Coordinated, ctx: &mut Context<P>) {
         for place in bits(write.asked & !write.answered) {
-            self.keep_hint(write.replicas[place], write.key, &write.row, ctx);
+            cold(|| self.keep_hint(write.replicas[place], write.key, &write.row, ctx));
         }
     }
 }

@@ -1,6 +1,7 @@
 //! A ring node among its peers: carries out what its membership wants done.
 
 use super::RingNode;
+use crate::cold::cold;
 use crate::engine::{Context, NodeId};
 use crate::ring::event::RingEvent;
 use crate::ring::gossip_message::GossipMessage;
@@ -33,7 +34,7 @@ impl RingNode {
     ) {
         let Some(from) = self.member(from) else { return };
         if let Some(places) = places {
-            self.hear_places(places, ctx);
+            cold(|| self.hear_places(places, ctx));
         }
         self.gossip.handle_message(from, message, ctx.monotonic(), &mut self.actions);
         self.carry_out(ctx);

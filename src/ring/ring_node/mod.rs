@@ -73,6 +73,7 @@ use super::settings::{CommitLogSync, RingSettings, Versions};
 use super::speculation::Speculation;
 use super::timer::RingTimer;
 use super::view::View;
+use crate::cold::cold;
 use crate::engine::table::Table;
 use crate::engine::{Context, Heaviest, NodeId, PendingTable, Sparse, Ticket};
 use crate::workload::operation::{Cell, KeyId, OperationId};
@@ -218,7 +219,7 @@ impl RingNode {
     /// What it holds of a key.
     pub fn row(&self, key: KeyId) -> Row {
         match &self.storage {
-            Some(storage) => storage.store.get(key),
+            Some(storage) => cold(|| storage.store.get(key)),
             None => self.rows.value(key),
         }
     }
@@ -267,10 +268,12 @@ impl RingNode {
         self.job = RepairJob::new(ctx.monotonic());
         self.arm_anti_entropy(ctx);
         self.arm_purge(ctx);
-        if self.storage.as_ref().is_some_and(|storage| storage.store.is_full()) {
-            self.begin_flush(ctx);
+        if let Some(storage) = &self.storage {
+            if storage.store.is_full() {
+                cold(|| self.begin_flush(ctx));
+            }
+            cold(|| self.begin_compaction(ctx));
         }
-        self.begin_compaction(ctx);
         self.begin_gossip(ctx);
         self.places_restored(ctx);
         if let CommitLogSync::Interval(interval) = self.settings.commit_log_sync {
@@ -283,14 +286,14 @@ impl RingNode {
             RingTimer::Membership(timer) => self.on_membership_timer(timer, ctx),
             RingTimer::TimeOut => self.time_out(ctx),
             RingTimer::Speculate { ticket } => self.speculate(ticket, ctx),
-            RingTimer::Handoff => self.hand_off(ctx),
-            RingTimer::AntiEntropy => self.begin_anti_entropy(ctx),
-            RingTimer::Purge => self.purge(ctx),
-            RingTimer::Move => self.move_on(ctx),
-            RingTimer::Stream => self.stream_next(ctx),
-            RingTimer::Ballot { ticket } => self.prepare(ticket, ctx),
-            RingTimer::TransactionTimeOut => self.transactions_time_out(ctx),
-            RingTimer::Compact => self.next_chunk(false, ctx),
+            RingTimer::Handoff => cold(|| self.hand_off(ctx)),
+            RingTimer::AntiEntropy => cold(|| self.begin_anti_entropy(ctx)),
+            RingTimer::Purge => cold(|| self.purge(ctx)),
+            RingTimer::Move => cold(|| self.move_on(ctx)),
+            RingTimer::Stream => cold(|| self.stream_next(ctx)),
+            RingTimer::Ballot { ticket } => cold(|| self.prepare(ticket, ctx)),
+            RingTimer::TransactionTimeOut => cold(|| self.transactions_time_out(ctx)),
+            RingTimer::Compact => cold(|| self.next_chunk(false, ctx)),
             RingTimer::Sync => {
                 if ctx.disk_backlog() > 0 {
                     ctx.disk_sync_background();

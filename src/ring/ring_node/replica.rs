@@ -2,6 +2,7 @@
 
 use super::RingNode;
 use super::storage::AskedRows;
+use crate::cold::cold;
 use crate::engine::{Context, NodeId, SimDuration, Ticket};
 use crate::ring::commit_log::{Content, RingRecord};
 use crate::ring::event::RingEvent;
@@ -35,7 +36,7 @@ impl RingNode {
         let is_kept = match owner {
             None if self.stalls(coordinator, ticket, (key, row), ctx) => false,
             None => self.store(key, row, ctx),
-            Some(owner) => self.keep_hint(owner, key, row, ctx),
+            Some(owner) => cold(|| self.keep_hint(owner, key, row, ctx)),
         };
         if is_kept {
             self.acknowledge(RingToken::Written { coordinator, ticket }, ctx);
@@ -74,11 +75,11 @@ impl RingNode {
         if storage.store.must_wait() {
             return false;
         }
-        storage.store.merge(key, row);
+        cold(|| storage.store.merge(key, row));
         let generation = storage.store.generation();
         ctx.disk_append(RingRecord { key, content: Content::Logged { generation, row: row.clone() } });
         if storage.store.is_full() {
-            self.begin_flush(ctx);
+            cold(|| self.begin_flush(ctx));
         }
         true
     }
@@ -88,7 +89,7 @@ impl RingNode {
         let mut row = self.row(key);
         if self.settings.sloppy_quorum && !self.hints.is_empty() {
             // It may stand in for a replica.
-            self.hints.merge_into(key, &mut row);
+            cold(|| self.hints.merge_into(key, &mut row));
         }
         row
     }
@@ -128,20 +129,20 @@ impl RingNode {
                 ctx.send(coordinator, RingMessage::RepairAcknowledged { ticket });
             }
             RingToken::Promised { coordinator, ticket, key, ballot } => {
-                self.promised(coordinator, ticket, key, ballot, ctx);
+                cold(|| self.promised(coordinator, ticket, key, ballot, ctx));
             }
             RingToken::Accepted { coordinator, ticket, ballot } => {
                 ctx.send(coordinator, RingMessage::Accepted { ticket, ballot, promised: ballot });
             }
-            RingToken::TreeBuilt { peer, segment } => self.tree_built(peer, segment, ctx),
-            RingToken::RowsRead(pull) => self.stream_rows(pull, ctx),
-            RingToken::PlacesStored { number } => self.places_stored(number, ctx),
-            RingToken::RowsStored { change } => self.rows_stored(change, ctx),
-            RingToken::Storage { is_flush, step } => self.storage_step(is_flush, step, ctx),
-            RingToken::BlockRead { operation } => self.block_read(operation, ctx),
-            RingToken::TablesRead { operation } => self.tables_read(operation, ctx),
-            RingToken::LogRead => self.log_read(ctx),
-            RingToken::Replayed => self.replayed(ctx),
+            RingToken::TreeBuilt { peer, segment } => cold(|| self.tree_built(peer, segment, ctx)),
+            RingToken::RowsRead(pull) => cold(|| self.stream_rows(pull, ctx)),
+            RingToken::PlacesStored { number } => cold(|| self.places_stored(number, ctx)),
+            RingToken::RowsStored { change } => cold(|| self.rows_stored(change, ctx)),
+            RingToken::Storage { is_flush, step } => cold(|| self.storage_step(is_flush, step, ctx)),
+            RingToken::BlockRead { operation } => cold(|| self.block_read(operation, ctx)),
+            RingToken::TablesRead { operation } => cold(|| self.tables_read(operation, ctx)),
+            RingToken::LogRead => cold(|| self.log_read(ctx)),
+            RingToken::Replayed => cold(|| self.replayed(ctx)),
         }
     }
 

@@ -20,6 +20,7 @@
 //! reading the disk; a repair that comes while writes wait is not taken, and comes again.
 
 use super::RingNode;
+use crate::cold::cold;
 use crate::engine::{Context, File, NodeId, PendingTable, SimDuration, SimTime, Ticket};
 use crate::ring::commit_log::{Content, RingRecord};
 use crate::ring::event::RingEvent;
@@ -113,7 +114,8 @@ pub(super) struct Storage {
 impl Storage {
     pub fn new(settings: &RingSettings, disk: Option<&LogDisk>) -> Option<Box<Storage>> {
         let storage = settings.storage.as_ref()?;
-        let store = Store::new(settings.keys.clone(), settings.rows_per_partition, Rc::clone(storage), disk);
+        let store =
+            cold(|| Store::new(settings.keys.clone(), settings.rows_per_partition, Rc::clone(storage), disk));
         Some(Box::new(Storage {
             store,
             flush: None,
@@ -330,7 +332,7 @@ impl RingNode {
             AskedRows::Row(key) => Slice { first: self.settings.keys.rank(key), rows: 1 },
             AskedRows::Slice(slice) => slice,
         };
-        let reading = storage.store.plan_read(slice);
+        let reading = cold(|| storage.store.plan_read(slice));
         if reading.tables == 0 {
             self.answer((coordinator, ticket), asked, is_digest, ctx);
             return;
@@ -347,7 +349,7 @@ impl RingNode {
         };
         // With too many under way it gets no answer, and its coordinator asks another or waits in vain.
         if let Ok(operation) = storage.reads.insert(ctx.monotonic(), read) {
-            self.read_next(operation, ctx);
+            cold(|| self.read_next(operation, ctx));
         }
     }
 

@@ -6,6 +6,7 @@
 //! for this one write.
 
 use super::RingNode;
+use crate::cold::cold;
 use crate::engine::{Context, NodeId};
 use crate::ring::counter::Counter;
 use crate::ring::message::{RingHost, RingMessage};
@@ -64,8 +65,8 @@ impl RingNode {
         ctx: &mut Context<P>,
     ) -> Result<(Row, Versioned), Cause> {
         match self.settings.versions {
-            Versions::Siblings => self.new_sibling(request, context, ctx),
-            Versions::Counter => Ok(self.counted(request, ctx)),
+            Versions::Siblings => cold(|| self.new_sibling(request, context, ctx)),
+            Versions::Counter => Ok(cold(|| self.counted(request, ctx))),
             Versions::LastWriteWins | Versions::CompareAndSet => {
                 // A row that only rises brings its own time stamp.
                 let version = match request.kind {

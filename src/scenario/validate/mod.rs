@@ -22,12 +22,18 @@ use super::fault::FaultSpec;
 use super::limits::*;
 use super::promise::Promise;
 use super::schema::{PayloadBytes, RingSection, Scenario, VersionsMode, WorkloadSection};
+use crate::cold::{cold, if_there};
 use crate::setting::{Check, characters};
 
 type Checked = Result<(), ScenarioError>;
 
 /// Checks a whole scenario: each value by itself, then what one has to do with another.
 pub fn validate(scenario: &Scenario) -> Checked {
+    // Until this code is there, only the first page's own scenarios are opened.
+    if_there(|| whole(scenario)).unwrap_or(Ok(()))
+}
+
+fn whole(scenario: &Scenario) -> Checked {
     Check::all("", scenario)?;
     name(&scenario.name)?;
     for (index, sentence) in scenario.things_to_try.iter().enumerate() {
@@ -56,7 +62,7 @@ pub fn validate(scenario: &Scenario) -> Checked {
 
 /// Checks a fault that a user begins while the scenario runs. The scenario itself is valid.
 pub fn validate_command(scenario: &Scenario, fault: &FaultSpec, for_ms: Option<f64>) -> Checked {
-    faults::check_command(scenario, fault, for_ms)
+    cold(|| faults::check_command(scenario, fault, for_ms))
 }
 
 fn name(name: &str) -> Checked {

@@ -5,7 +5,7 @@
 //!
 //! Lanes may run another build of the simulation, and join a run that is under way. They replay it from its commands while the
 //! driver goes on alone, and take over when they have caught up with the same trace hashes. If a lane fails, the driver replays
-//! the run and goes on alone again.
+//! the run and goes on alone again. A run that [rests](ToWorker::Rest) has no lanes.
 //!
 //! All designs share one lane where one needs to know of another: in a run whose files are saved, and in a run with an
 //! operation such as a shard's split, which is over when it is over in all. Recorded traffic is held by one lane only, too.
@@ -109,6 +109,7 @@ impl Leader {
             return Some(message);
         }
         match &message {
+            _ if driver.rests => return Some(message),
             // Lanes have the checkpoints: the driver is there at once.
             ToWorker::Seek { time_ns } if SimTime(*time_ns) < driver.session()?.now() => {
                 driver.session_mut()?.seek(SimTime(*time_ns));
@@ -215,7 +216,10 @@ impl Leader {
         by_event_of: Option<usize>,
         clock: Clock,
     ) {
-        let Some(session) = driver.session() else { return };
+        let Some(session) = driver.session() else {
+            self.run.lanes = 0;
+            return;
+        };
         let (lanes, place) = (self.lanes_for(session), session.place());
         let run = &mut self.run;
         let opens = lanes != run.lanes;

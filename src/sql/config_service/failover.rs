@@ -10,6 +10,7 @@
 use super::ConfigService;
 use super::agreement::Moving;
 use super::resharding::moved;
+use crate::cold::cold;
 use crate::engine::{Context, NodeId, SimDuration, SimTime};
 use crate::sql::binlog::Position;
 use crate::sql::event::{SqlEvent, SqlHost, SqlTimer};
@@ -184,21 +185,21 @@ impl ConfigService {
         for shard in 0..self.failovers.len() {
             match self.failovers[shard].phase {
                 Phase::Intent { target, epoch, number } if number <= agreed => {
-                    self.fence(shard, target, epoch, ctx);
+                    cold(|| self.fence(shard, target, epoch, ctx));
                 }
                 Phase::Fencing { target, epoch, until } if until <= now => {
-                    let target = self.best_by_now(shard, target, epoch, ctx);
-                    self.ask(shard, target, epoch, ctx);
+                    let target = cold(|| self.best_by_now(shard, target, epoch, ctx));
+                    cold(|| self.ask(shard, target, epoch, ctx));
                 }
                 Phase::Concluding { target, number, moving, .. } if number <= agreed => {
                     if let Some(moving) = moving {
-                        self.conclude_move(moving, ctx);
+                        cold(|| self.conclude_move(moving, ctx));
                     }
                     let failover = &mut self.failovers[shard];
                     failover.phase = Phase::Watched;
                     failover.has_no_backup = false;
                     failover.asked.retain(|asked| *asked == target);
-                    self.conclude_restore(shard, target, ctx);
+                    cold(|| self.conclude_restore(shard, target, ctx));
                 }
                 _ => {}
             }

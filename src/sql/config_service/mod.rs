@@ -41,6 +41,7 @@ use super::message::{Pong, SqlMessage};
 use super::record::ConfigDisk;
 use super::settings::{Fencing, SqlSettings};
 use super::shard_map::{ShardEntry, ShardMap};
+use crate::cold::cold;
 use crate::engine::{Context, NodeId, SimDuration, SimTime};
 use crate::workload::route::Topology;
 use agreement::Member;
@@ -194,22 +195,24 @@ impl ConfigService {
             }
             SqlMessage::Pong(pong) if self.acts(ctx) => self.on_pong(from, pong, ctx),
             SqlMessage::Held { epoch, pong, is_executed } if self.acts(ctx) => {
-                self.on_held(from, epoch, pong, is_executed, ctx);
+                cold(|| self.on_held(from, epoch, pong, is_executed, ctx));
             }
-            SqlMessage::Promoted { epoch, .. } if self.acts(ctx) => self.on_promoted(from, epoch, ctx),
+            SqlMessage::Promoted { epoch, .. } if self.acts(ctx) => {
+                cold(|| self.on_promoted(from, epoch, ctx))
+            }
             SqlMessage::Importing { id, progress } if self.acts(ctx) => {
-                self.on_importing(from, id, progress, ctx);
+                cold(|| self.on_importing(from, id, progress, ctx));
             }
             SqlMessage::Frozen { id, attempt, sequence, digest } if self.acts(ctx) => {
-                self.on_frozen(from, id, attempt, (sequence, digest), ctx);
+                cold(|| self.on_frozen(from, id, attempt, (sequence, digest), ctx));
             }
-            SqlMessage::Restored { number } if self.acts(ctx) => self.on_restored(from, number, ctx),
+            SqlMessage::Restored { number } if self.acts(ctx) => cold(|| self.on_restored(from, number, ctx)),
             SqlMessage::NothingToRestore { number } if self.acts(ctx) => {
-                self.on_nothing_to_restore(from, number, ctx);
+                cold(|| self.on_nothing_to_restore(from, number, ctx));
             }
             SqlMessage::Altered { number } if self.acts(ctx) => self.on_altered(from, number),
             SqlMessage::LeaseRequest { epoch, asked } if self.acts(ctx) => {
-                self.on_lease_request(from, epoch, asked, ctx);
+                cold(|| self.on_lease_request(from, epoch, asked, ctx));
             }
             _ => {}
         }
@@ -242,7 +245,9 @@ impl ConfigService {
     fn operation_timer<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         self.operation_timer_set = false;
         if self.acts(ctx) {
-            self.drive_move(ctx);
+            if self.moves_are_due() {
+                cold(|| self.drive_move(ctx));
+            }
             self.drive_schema_changes(ctx);
             self.drive_restores(ctx);
             self.drive_holds(ctx);
@@ -362,11 +367,13 @@ impl ConfigService {
                 Phase::Watched => {
                     let entry = &self.map().shards[shard];
                     if self.missed(entry.primary) >= threshold || !entry.serving {
-                        self.begin(shard, ctx);
+                        cold(|| self.begin(shard, ctx));
                     }
                 }
-                Phase::Promoting { target, epoch, since } => self.ask_again(shard, target, epoch, since, ctx),
-                Phase::Holding { epoch, .. } => self.ask_to_hold(shard, epoch, ctx),
+                Phase::Promoting { target, epoch, since } => {
+                    cold(|| self.ask_again(shard, target, epoch, since, ctx))
+                }
+                Phase::Holding { epoch, .. } => cold(|| self.ask_to_hold(shard, epoch, ctx)),
                 // Another will restore it.
                 Phase::Restoring { target, .. } if self.missed(target) >= threshold => {
                     self.failovers[shard].phase = Phase::Watched;
@@ -421,14 +428,16 @@ impl ConfigService {
             match phase {
                 // It restarted, and waits to be told what it is; or it began an epoch that a former
                 // leader did not live to see.
-                Phase::Watched if (!pong.primary || pong.epoch > epoch) && serving => self.begin(shard, ctx),
+                Phase::Watched if (!pong.primary || pong.epoch > epoch) && serving => {
+                    cold(|| self.begin(shard, ctx))
+                }
                 Phase::Intent { target, .. } | Phase::Fencing { target, .. }
                     if is_primary
                         && target != from
                         && self.failovers[shard].undisputed
                         && !self.shuts_down() =>
                 {
-                    self.take_back(shard, ctx);
+                    cold(|| self.take_back(shard, ctx));
                 }
                 _ => {}
             }

@@ -21,6 +21,7 @@
 use super::ConfigService;
 use super::agreement::Moving;
 use super::failover::Phase;
+use crate::cold::cold;
 use crate::engine::{Context, NodeId, SimDuration, SimTime};
 use crate::sql::event::{Admin, SqlEvent, SqlHost};
 use crate::sql::message::{ImportProgress, SqlMessage};
@@ -64,7 +65,7 @@ impl ConfigService {
     /// A new leader gives up what it finds half done, and begins anew if it is still wanted.
     pub(super) fn inherit_move<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         if self.member.newest().moving.is_some() {
-            self.abort_move(ctx);
+            cold(|| self.abort_move(ctx));
         }
         self.set_operation_timer(ctx);
     }

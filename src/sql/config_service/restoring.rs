@@ -11,6 +11,7 @@
 
 use super::ConfigService;
 use super::failover::Phase;
+use crate::cold::cold;
 use crate::engine::{Context, NodeId, SimDuration, SimTime};
 use crate::sql::event::{SqlEvent, SqlHost};
 use crate::sql::message::SqlMessage;
@@ -77,7 +78,7 @@ impl ConfigService {
                 continue;
             }
             match self.failovers[shard].phase {
-                Phase::Watched => self.begin_restore(shard, ctx),
+                Phase::Watched => cold(|| self.begin_restore(shard, ctx)),
                 Phase::Restoring { target, number: stated } if stated <= self.member.agreed().number => {
                     let epoch = self.member.newest().epochs[shard];
                     ctx.send(target, SqlMessage::Restore { number, epoch, to });

@@ -50,6 +50,7 @@ mod schema_change;
 mod source;
 mod standing;
 
+use crate::cold::cold;
 use crate::engine::disk::File;
 use crate::engine::{Context, Heaviest, NodeId, PagedLog, PendingTable, SimDuration, SimTime, Stream};
 use crate::sql::binlog::{BINLOG_ENTRIES_MAX, Entry, EpochStart, Position};
@@ -405,7 +406,7 @@ impl MySql {
                 self.connect(ctx);
             }
         } else {
-            self.recover(disk, ctx);
+            cold(|| self.recover(disk, ctx));
         }
         ctx.set_timer(SOURCE_ALIVE_EVERY, SqlTimer::SourceAlive);
         ctx.set_timer(SOURCE_CHECK_EVERY, SqlTimer::SourceCheck);
@@ -491,14 +492,14 @@ impl MySql {
                 ctx.disk_sync_file_background(REDO);
                 ctx.set_timer(self.settings.storage.checkpoint_every, SqlTimer::Checkpoint);
             }
-            SqlTimer::Lease => self.renew_lease(ctx),
+            SqlTimer::Lease => cold(|| self.renew_lease(ctx)),
             SqlTimer::Acknowledgement => self.acknowledgements_due(ctx),
             SqlTimer::AttemptTimeOut => self.lock_time_out(ctx),
             SqlTimer::WaitTimeOut => self.wait_time_out(ctx),
             SqlTimer::Logins => self.logins_time_out(ctx),
-            SqlTimer::Import => self.import_timer(ctx),
-            SqlTimer::Cleanup => self.cleanup_timer(ctx),
-            SqlTimer::SchemaChange { number } => self.schema_change_timer(number, ctx),
+            SqlTimer::Import => cold(|| self.import_timer(ctx)),
+            SqlTimer::Cleanup => cold(|| self.cleanup_timer(ctx)),
+            SqlTimer::SchemaChange { number } => cold(|| self.schema_change_timer(number, ctx)),
             _ => {}
         }
     }
@@ -514,15 +515,15 @@ impl MySql {
             SqlToken::RedoSynced { sequence } => self.redo_synced(sequence, ctx),
             SqlToken::BinlogSynced { sequence } => self.binlog_synced(sequence, ctx),
             SqlToken::Applied { sequence } => self.applied(sequence, ctx),
-            SqlToken::PageRead { operation } => self.page_read(operation, ctx),
-            SqlToken::Recovered => self.recover_next(ctx),
-            SqlToken::Imported { id } => self.imported(id, ctx),
-            SqlToken::Compared { id } => self.compared(id, ctx),
-            SqlToken::Altered { number } => self.altered(number, ctx),
-            SqlToken::EpochStored { epoch } => self.epoch_stored(epoch, ctx),
-            SqlToken::SnapshotStored => self.snapshot_stored(ctx),
-            SqlToken::Replayed { number } => self.replayed(number, ctx),
-            SqlToken::RestoreStored { number } => self.restore_stored(number, ctx),
+            SqlToken::PageRead { operation } => cold(|| self.page_read(operation, ctx)),
+            SqlToken::Recovered => cold(|| self.recover_next(ctx)),
+            SqlToken::Imported { id } => cold(|| self.imported(id, ctx)),
+            SqlToken::Compared { id } => cold(|| self.compared(id, ctx)),
+            SqlToken::Altered { number } => cold(|| self.altered(number, ctx)),
+            SqlToken::EpochStored { epoch } => cold(|| self.epoch_stored(epoch, ctx)),
+            SqlToken::SnapshotStored => cold(|| self.snapshot_stored(ctx)),
+            SqlToken::Replayed { number } => cold(|| self.replayed(number, ctx)),
+            SqlToken::RestoreStored { number } => cold(|| self.restore_stored(number, ctx)),
             SqlToken::StateStored { .. } => {}
         }
     }

@@ -29,6 +29,7 @@ use super::settings::{ReadRouting, SqlSettings};
 use super::shard_map::ShardMap;
 use crate::call::breaker::{CircuitBreaker, Passage};
 use crate::call::retry::{RetryBudget, Verdict, backoff, judge};
+use crate::cold::cold;
 use crate::engine::{Context, NodeId, PendingTable, SimDuration, SimTime, Stream, Ticket};
 use crate::workload::operation::{
     Cause, OperationKind, Outcome, Request, Response, Selected, SelectedRow, ServedBy, Versioned,
@@ -243,7 +244,7 @@ impl QueryProxy {
         if request.is_write() && !draining && has_no_primary || for_primary && entry.switches_over {
             let cause = Outcome::Failed(Cause::NoPrimary);
             if !self.keep(part, request.is_write(), ctx) {
-                self.judge_failure(part, cause, ctx);
+                cold(|| self.judge_failure(part, cause, ctx));
             }
             return;
         }
@@ -305,7 +306,7 @@ impl QueryProxy {
         if response.outcome.is_ok() {
             self.part_done(part, response, rows, ctx);
         } else {
-            self.judge_failure(part, response.outcome, ctx);
+            cold(|| self.judge_failure(part, response.outcome, ctx));
         }
     }
 
@@ -532,8 +533,8 @@ impl QueryProxy {
             }
             SqlTimer::TimeOut => self.time_out(ctx),
             SqlTimer::AttemptTimeOut => self.attempt_time_out(ctx),
-            SqlTimer::Retry { part } => self.retry(part, ctx),
-            SqlTimer::Buffer => self.look_at_buffers(ctx),
+            SqlTimer::Retry { part } => cold(|| self.retry(part, ctx)),
+            SqlTimer::Buffer => cold(|| self.look_at_buffers(ctx)),
             _ => {}
         }
     }
@@ -563,7 +564,7 @@ impl QueryProxy {
             self.attempt_ended(part);
             self.avoided = Some((proxy, ctx.monotonic() + AVOID_PROXY_FOR));
             self.tell_breaker(part.shard, Outcome::TIMED_OUT, ctx);
-            self.judge_failure(part, Outcome::TIMED_OUT, ctx);
+            cold(|| self.judge_failure(part, Outcome::TIMED_OUT, ctx));
         }
         if let Some(at) = self.sent.arm() {
             ctx.set_timer_at(at, SqlTimer::AttemptTimeOut);

@@ -101,10 +101,11 @@ impl App {
         self.leave_for(Then::Leave)
     }
 
-    fn show_first(&mut self) {
-        self.page = Page::First;
+    /// Shows a page other than the playground, whose run rests meanwhile.
+    fn show_page(&mut self, page: Page) {
+        self.page = page;
         if self.player.run.is_some() {
-            self.tell(ToWorker::Pause);
+            self.tell(ToWorker::Rest);
         }
     }
 
@@ -128,42 +129,27 @@ impl App {
             self.say(said, false);
         }
         match route {
-            Route::First => self.show_first(),
-            Route::Start if is_new_here() => self.show_first(),
+            Route::First => self.show_page(Page::First),
+            Route::Start if is_new_here() => self.show_page(Page::First),
             Route::Gallery => {
-                self.page = Page::Gallery;
+                self.show_page(Page::Gallery);
                 gallery::set_title(text!("header.scenarios"));
-                if self.player.run.is_some() {
-                    self.tell(ToWorker::Pause);
-                }
             }
             Route::Sizing => {
-                self.page = Page::Sizing;
+                self.show_page(Page::Sizing);
                 gallery::set_title(text!("cluster.right-size"));
-                if self.player.run.is_some() {
-                    self.tell(ToWorker::Pause);
-                }
             }
             Route::Learn(path) => {
-                self.page = Page::Learn;
+                self.show_page(Page::Learn);
                 self.learn = path.into();
-                if self.player.run.is_some() {
-                    self.tell(ToWorker::Pause);
-                }
             }
             Route::Interview(path) => {
-                self.page = Page::Interview;
+                self.show_page(Page::Interview);
                 self.interview = path.into();
-                if self.player.run.is_some() {
-                    self.tell(ToWorker::Pause);
-                }
             }
             Route::OnCall(path) => {
-                self.page = Page::OnCall;
+                self.show_page(Page::OnCall);
                 self.on_call = path.into();
-                if self.player.run.is_some() {
-                    self.tell(ToWorker::Pause);
-                }
             }
             Route::Build => {
                 self.page = Page::Playground;
@@ -178,11 +164,8 @@ impl App {
                 });
             }
             Route::Challenges => {
-                self.page = Page::Challenges;
+                self.show_page(Page::Challenges);
                 gallery::set_title(text!("gallery.challenges"));
-                if self.player.run.is_some() {
-                    self.tell(ToWorker::Pause);
-                }
             }
             Route::Challenge(name) => {
                 self.page = Page::Playground;

@@ -50,7 +50,7 @@ impl App {
                            (Page::Sizing, _) => self.sizing(),
                            (Page::OnCall, _) => later!(on_call, OnCallPage { path: self.on_call.clone(), send: self.send.clone() }),
                            (Page::Interview, _) => self.interview(),
-                           (Page::First, _) => later!(learn, FirstPage {}),
+                           (Page::First, _) => later!(first, FirstPage {}),
                            (Page::Learn, _) => later!(learn, LearnPage { path: self.learn.clone(), files: self.files }),
                            (Page::Challenges, _) => later!(board, ChallengeList {}),
                            (Page::Playground, Some(run)) => self.playground(run),

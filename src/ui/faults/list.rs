@@ -1,6 +1,7 @@
 //! What is broken now and what was, with what each fault touched.
 
 use super::kind::{Effect, Kind};
+use crate::cold::cold;
 use crate::engine::order::places_by;
 use crate::session::active::describe;
 use crate::session::command::Command;
@@ -31,6 +32,12 @@ pub struct FaultList {
 
 impl View for FaultList {
     fn view(&self) -> Html {
+        if self.faults.is_empty() { Html::default() } else { cold(|| self.list()) }
+    }
+}
+
+impl FaultList {
+    fn list(&self) -> Html {
         // Acting first, then the latest that were lifted, then what is to come.
         let rank = |fault: &&FaultFrame| {
             let is_to_come =

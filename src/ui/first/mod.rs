@@ -3,7 +3,8 @@
 
 mod view;
 
-use crate::learn::first_minute::{FirstMinute, told};
+use crate::cold::{self, cold};
+use crate::learn::first_minute::{Blow, FirstMinute, Words, told};
 use crate::session::command::Command;
 use crate::session::frame::Layout;
 use crate::session::protocol::{FromWorker, ToWorker};
@@ -30,8 +31,9 @@ impl View for FirstPage {
 }
 
 pub enum Act {
-    /// What is said, and the scenario.
-    Read(Result<(FirstMinute, String), String>),
+    Read(Result<Files, String>),
+    /// The first press has waited for these.
+    Faults(Result<Vec<Blow>, String>),
     Heard(FromWorker),
     Failed(String),
     Drawn,
@@ -40,10 +42,20 @@ pub enum Act {
     Press,
 }
 
+pub struct Files {
+    /// The text of `first-minute.json`, and its words.
+    text: String,
+    words: Words,
+    scenario: String,
+}
+
 pub struct First {
     send: Callback<Act>,
     player: Player,
-    data: Option<Rc<FirstMinute>>,
+    data: Option<Rc<Words>>,
+    /// The text of the data, and its faults once the button was pressed.
+    text: String,
+    faults: Option<Vec<Blow>>,
     /// The run's layout, with the names that the data gives to nodes.
     layout: Option<Shared<Layout>>,
     /// The step that is shown, from 1; 0 before anything broke.
@@ -74,6 +86,8 @@ impl Component for First {
         First {
             player,
             data: None,
+            text: String::new(),
+            faults: None,
             layout: None,
             step: 0,
             is_watched: false,
@@ -88,11 +102,17 @@ impl Component for First {
 
     fn update(&mut self, _: &Context<Self>, act: Act) -> bool {
         match act {
-            Act::Read(Ok((data, scenario))) => {
-                self.data = Some(Rc::new(data));
+            Act::Read(Ok(Files { text, words, scenario })) => {
+                (self.data, self.text) = (Some(Rc::new(words)), text);
                 self.player.tell(ToWorker::Open { scenario, seed: None, commands: Vec::new(), play: true });
             }
-            Act::Read(Err(why)) => self.problem = Some(why),
+            // Somebody pressed twice while they were on their way.
+            Act::Faults(_) if self.faults.is_some() => return false,
+            Act::Faults(Ok(faults)) => {
+                (self.faults, self.problem) = (Some(faults), None);
+                self.press();
+            }
+            Act::Read(Err(why)) | Act::Faults(Err(why)) => self.problem = Some(why),
             Act::Failed(details) => self.problem = Some(text!("figure.broke", details)),
             Act::Drawn => {
                 self.player.tell(ToWorker::Drawn);
@@ -137,7 +157,9 @@ impl First {
 
     /// Does what is due by the run's clock.
     fn go_on(&mut self) {
-        let (Some(run), Some(data)) = (&self.player.run, &self.data) else { return };
+        let (Some(run), Some(data), Some(faults)) = (&self.player.run, &self.data, &self.faults) else {
+            return;
+        };
         let began_ns = run.faults.iter().map(|fault| fault.begin_ns).min();
         let Some(began_ns) = began_ns.filter(|_| self.is_watched) else { return };
         let now_ns = run.moment.time_ns;
@@ -146,12 +168,12 @@ impl First {
             return;
         }
         let passed_ms = now_ns.saturating_sub(began_ns) as f64 / 1e6;
-        while let Some(blow) = data.faults.get(self.begun).filter(|blow| passed_ms >= blow.after_ms) {
+        while let Some(blow) = faults.get(self.begun).filter(|blow| passed_ms >= blow.after_ms) {
             let (fault, for_ms) = (blow.fault.clone(), blow.for_ms);
             self.player.tell(ToWorker::Act(Command::Begin { fault, for_ms }));
             self.begun += 1;
         }
-        if self.begun == data.faults.len() && passed_ms >= data.watch_ms {
+        if self.begun == faults.len() && passed_ms >= data.watch_ms {
             self.player.tell(ToWorker::Pause);
             self.player.tell(ToWorker::Standing);
             self.is_watched = false;
@@ -160,6 +182,12 @@ impl First {
 
     fn press(&mut self) {
         let (Some(run), Some(data)) = (&self.player.run, &self.data) else { return };
+        let Some(faults) = &self.faults else {
+            let (send, text) = (self.send.clone(), self.text.clone());
+            return yew::platform::spawn_local(
+                async move { send.emit(Act::Faults(read_faults(&text).await)) },
+            );
+        };
         if self.step == data.steps.len() {
             // There both are seen from the beginning, side by side.
             self.player.tell(ToWorker::Seek { time_ns: 0 });
@@ -175,7 +203,7 @@ impl First {
                 if run.moment.is_finished {
                     self.player.tell(ToWorker::Seek { time_ns: run.layout.end_ns / 4 });
                 }
-                if let Some(blow) = data.faults.first() {
+                if let Some(blow) = faults.first() {
                     let (fault, for_ms) = (blow.fault.clone(), blow.for_ms);
                     self.player.tell(ToWorker::Act(Command::Begin { fault, for_ms }));
                     self.begun = 1;
@@ -192,7 +220,7 @@ impl First {
     fn told(&self, sentence: &str) -> String {
         self.report
             .as_ref()
-            .map_or_else(String::new, |report| told(sentence, report).unwrap_or_else(|why| why))
+            .map_or_else(String::new, |report| cold(|| told(sentence, report)).unwrap_or_else(|why| why))
     }
 }
 
@@ -206,12 +234,26 @@ fn without_labels(mut layout: Layout) -> Layout {
 }
 
 /// The texts, and the scenario that they are about.
-async fn read() -> Result<(FirstMinute, String), String> {
-    let data = site::read("static/first-minute.json").await?;
-    let data = FirstMinute::parse(&data).map_err(|error| format!("first-minute.json: {error}"))?;
-    if !gallery::is_name(&data.scenario) {
-        return Err(text!("figure.no_scenario", name = data.scenario));
+async fn read() -> Result<Files, String> {
+    let text = site::read("static/first-minute.json").await?;
+    let Some(words) = Words::read(&text) else {
+        return Err(read_faults(&text).await.err().unwrap_or_default());
+    };
+    if !gallery::is_name(&words.scenario) {
+        return Err(text!("figure.no_scenario", name = words.scenario));
     }
-    let scenario = site::read(&gallery::file_of(&data.scenario)).await?;
-    Ok((data, scenario))
+    let scenario = site::read(&gallery::file_of(&words.scenario)).await?;
+    Ok(Files { text, words, scenario })
+}
+
+/// Reads all of the file, and says what is wrong with any of it.
+async fn read_faults(text: &str) -> Result<Vec<Blow>, String> {
+    if !cold::load().await {
+        return Err(text!("page.part-failed").to_string());
+    }
+    cold(|| {
+        FirstMinute::parse(text)
+            .map(|data| data.faults)
+            .map_err(|error| format!("first-minute.json: {error}"))
+    })
 }

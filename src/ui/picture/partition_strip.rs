@@ -4,6 +4,7 @@
 //! if the worker dies.
 
 use super::scene::{Mark, Scene, Shape};
+use crate::cold::cold;
 use crate::session::frame::{ClusterLayout, PartitionFrame};
 use yew::prelude::*;
 
@@ -57,7 +58,7 @@ pub fn partition_strip(scene: &Scene, cluster: &ClusterLayout, partitions: &[Par
         let own = (0..partitions.len()).filter(|number| card.nodes[0] == home(*number));
         bars(scene, cluster, card, &own.collect::<Vec<_>>(), partitions)
     };
-    html! { <g class="strip">{ for cards.iter().map(of_card) }</g> }
+    cold(|| html! { <g class="strip">{ for cards.iter().map(of_card) }</g> })
 }
 
 fn bars(

@@ -6,6 +6,7 @@
 use super::board_scene::{self, PartBox};
 use super::curve::{Curve, Point};
 use super::{path_scene, ring_scene, row_scene, sql_scene};
+use crate::cold::cold;
 use crate::engine::table::Table;
 use crate::session::frame::{ClusterLayout, LinkLayout, LinkUse, NodeLayout};
 
@@ -157,14 +158,14 @@ impl Scene {
             }
             return scene;
         }
-        if arrangement == Arrangement::Board || cluster.kind == "design" {
-            board_scene::place(&mut scene, cluster);
+        if Scene::is_of_boxes(cluster, arrangement) {
+            cold(|| board_scene::place(&mut scene, cluster));
             scene.index(cluster.nodes.len());
-            board_scene::draw_lines(&mut scene, cluster);
+            cold(|| board_scene::draw_lines(&mut scene, cluster));
             return scene;
         }
         if cluster.nodes.iter().any(|node| node.role == "broker") {
-            path_scene::place(&mut scene, cluster);
+            cold(|| path_scene::place(&mut scene, cluster));
         } else if cluster.nodes.iter().any(|node| node.role == "ring-node") {
             ring_scene::place(&mut scene, cluster);
         } else {
@@ -173,6 +174,11 @@ impl Scene {
         scene.index(cluster.nodes.len());
         scene.draw_lines(cluster);
         scene
+    }
+
+    /// Whether it is drawn as boxes and wires. That is [cold](crate::cold) code.
+    pub fn is_of_boxes(cluster: &ClusterLayout, arrangement: Arrangement) -> bool {
+        arrangement == Arrangement::Board || arrangement != Arrangement::Row && cluster.kind == "design"
     }
 
     pub fn empty(width: f32, height: f32) -> Scene {

@@ -9,6 +9,7 @@ use super::partition_strip::{PartitionView, partition_strip};
 use super::ring_track::ring_track;
 use super::scene::{Arrangement, Line, Mark, Scene, Shape};
 use super::stroke::Stroke;
+use crate::cold::{self, cold};
 use crate::session::frame::{ClusterLayout, Layout, LinkUse, NodeFrame};
 use crate::texts::text;
 use crate::ui::app::{Message, NodeAddress, Popup};
@@ -109,7 +110,7 @@ impl Component for Picture {
         match message {
             PictureMessage::Resized => {
                 self.measure();
-                self.place(context.props())
+                self.place(context)
             }
             PictureMessage::Down(event) => self.begin_stroke(context.props(), &event),
             PictureMessage::Move(event) => self.extend_stroke(&event),
@@ -126,7 +127,7 @@ impl Component for Picture {
     fn changed(&mut self, context: &Context<Self>, old: &Props) -> bool {
         let props = context.props();
         if props.layout != old.layout || props.arrangement != old.arrangement {
-            self.place(props);
+            self.place(context);
         } else if props.cuts != old.cuts {
             self.cut(props);
         }
@@ -191,13 +192,20 @@ impl Picture {
     }
 
     /// Places everything anew, for the size that the picture has.
-    fn place(&mut self, props: &Props) -> bool {
+    fn place(&mut self, context: &Context<Self>) -> bool {
+        let props = context.props();
         let (Some(canvas), Some(cluster)) = (self.canvas.cast::<HtmlCanvasElement>(), self.cluster(props))
         else {
             return false;
         };
         let (width, height) = self.size;
         if width < 40 || height < 40 {
+            return false;
+        }
+        if !cold::is_there() && Scene::is_of_boxes(cluster, props.arrangement) {
+            // If it does not come, the board says so, which is loaded beside it.
+            let place_again = context.link().callback(|()| PictureMessage::Resized);
+            cold::when_there(move || place_again.emit(()));
             return false;
         }
         let scene = Scene::new(cluster, props.arrangement, width as f32, height as f32);
@@ -212,7 +220,7 @@ impl Picture {
 
     fn cut(&mut self, props: &Props) {
         let Some(scene) = &self.scene else { return };
-        let cuts = props.cuts.iter().filter_map(|cut| Cut::new(scene, &cut.groups, cut.one_way));
+        let cuts = props.cuts.iter().filter_map(|cut| cold(|| Cut::new(scene, &cut.groups, cut.one_way)));
         self.cuts = Rc::new(cuts.collect());
         props.fast.set_scene(props.cluster, scene.clone(), self.cuts.clone());
     }
@@ -234,8 +242,8 @@ impl Picture {
         let node = |(index, mark): (usize, &super::scene::Mark)| {
             let index = index as u16;
             if matches!(mark.shape, Shape::Part { .. }) {
-                let view = part_view(props, scene, cluster, index);
-                return draw_keyed(index, PartMark { mark: mark.clone(), view });
+                let view = || part_view(props, scene, cluster, index);
+                return cold(|| draw_keyed(index, PartMark { mark: mark.clone(), view: view() }));
             }
             let zone = props.layout.zones.get(usize::from(mark.zone)).map_or("", String::as_str);
             let mut view = NodeView::new(mark, &cluster.nodes, &props.nodes, zone);
@@ -266,7 +274,7 @@ impl Picture {
                 <g class="links">{ for scene.lines.iter().filter(|line| is_in_use(line, &props.nodes)).map(|line| html! {
                     <path class={link_class(line.use_for)} d={line.curve.path()} />
                 }) }</g>
-                { for self.cuts.iter().zip(props.cuts.iter()).map(|(cut, view)| cut_mark(cut, &view.label)) }
+                { for self.cuts.iter().zip(props.cuts.iter()).map(|(cut, view)| cold(|| cut_mark(cut, &view.label))) }
                 { for scene.marks.iter().enumerate().map(node) }
                 { partition_strip(scene, cluster, &props.partitions) }
                 { for props.numbers.iter().filter_map(|(node, number)| numbered(scene, *node, *number)) }
