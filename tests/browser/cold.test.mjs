@@ -65,6 +65,7 @@ test("a board and a crash that are asked for before cold code is there come with
 test("two presses in the first minute before cold code is there pull the plug once", async () => {
   const { opened, release } = await openWithoutColdCode({ isNewcomer: true });
   await button(opened, PLUG).dblclick();
+  await opened.page.getByText("Loading …").waitFor();
   release();
   await opened.page.getByRole("heading", { name: /^[1-9]\d* comments are gone/ }).waitFor();
   opened.assertNoProblems();

@@ -225,12 +225,10 @@ fn a_run_that_rests_has_no_lanes_and_no_frames_and_the_next_one_has_both() {
         both.say(message);
         assert_eq!((both.spread.lanes(), both.spread.frame.is_some()), (Some(0), false));
     }
-    let [FromWorker::Link(link)] = both.spread.heard.clone().try_into().expect("one answer") else {
-        panic!("it was not shared")
-    };
+    let [FromWorker::Link(link)] = &both.spread.heard.clone()[..] else { panic!("it was not shared") };
     // The workers end, and all that they knew with them.
     both.spread.lanes = Default::default();
-    both.say(ToWorker::OpenLink { link, play: false });
+    both.say(ToWorker::OpenLink { link: link.clone(), play: false });
     both.say(seek(900));
     assert_eq!(both.spread.lanes(), Some(2));
     assert!(both.spread.frame.is_some_and(|frame| frame.time_ns == 900_000_000 && frame.faults.len() == 1));

@@ -56,6 +56,8 @@ pub struct First {
     /// The text of the data, and its faults once the button was pressed.
     text: String,
     faults: Option<Vec<Blow>>,
+    /// The press waits for them.
+    is_loading: bool,
     /// The run's layout, with the names that the data gives to nodes.
     layout: Option<Shared<Layout>>,
     /// The step that is shown, from 1; 0 before anything broke.
@@ -88,6 +90,7 @@ impl Component for First {
             data: None,
             text: String::new(),
             faults: None,
+            is_loading: false,
             layout: None,
             step: 0,
             is_watched: false,
@@ -106,13 +109,13 @@ impl Component for First {
                 (self.data, self.text) = (Some(Rc::new(words)), text);
                 self.player.tell(ToWorker::Open { scenario, seed: None, commands: Vec::new(), play: true });
             }
-            // Somebody pressed twice while they were on their way.
-            Act::Faults(_) if self.faults.is_some() => return false,
             Act::Faults(Ok(faults)) => {
-                (self.faults, self.problem) = (Some(faults), None);
+                (self.faults, self.is_loading) = (Some(faults), false);
                 self.press();
             }
-            Act::Read(Err(why)) | Act::Faults(Err(why)) => self.problem = Some(why),
+            Act::Read(Err(why)) | Act::Faults(Err(why)) => {
+                (self.problem, self.is_loading) = (Some(why), false)
+            }
             Act::Failed(details) => self.problem = Some(text!("figure.broke", details)),
             Act::Drawn => {
                 self.player.tell(ToWorker::Drawn);
@@ -120,6 +123,7 @@ impl Component for First {
             }
             Act::ThemeChanged => self.player.change_colours(),
             Act::Heard(said) => return self.hear(said),
+            Act::Press if self.is_loading => return false,
             Act::Press => self.press(),
         }
         true
@@ -183,6 +187,7 @@ impl First {
     fn press(&mut self) {
         let (Some(run), Some(data)) = (&self.player.run, &self.data) else { return };
         let Some(faults) = &self.faults else {
+            (self.problem, self.is_loading) = (None, true);
             let (send, text) = (self.send.clone(), self.text.clone());
             return yew::platform::spawn_local(
                 async move { send.emit(Act::Faults(read_faults(&text).await)) },

@@ -48,7 +48,7 @@ impl First {
                 <div class="act">
                     if let Some((words, note, class)) = press {
                         <button {class} onclick={self.send.reform(|_: MouseEvent| Act::Press)}>{ words.clone() }</button>
-                        <p class="tag">{ note.clone() }</p>
+                        <p class="tag">{ if self.is_loading { text!("page.loading").to_string() } else { note.clone() } }</p>
                     }
                     if is_told && self.step == data.steps.len() { <a class="skip" href="#/learn">{ text!("first.learn") }</a> } else { { skip } }
                 </div>
