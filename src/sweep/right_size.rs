@@ -84,6 +84,7 @@ pub struct Search {
     to_hand_out: Vec<Job>,
     under_way: usize,
     is_exhausted: bool,
+    is_narrowed_by_faults: bool,
 }
 
 impl Point {
@@ -125,6 +126,7 @@ impl Search {
             to_hand_out: Vec::new(),
             under_way: 0,
             is_exhausted: false,
+            is_narrowed_by_faults: false,
         };
         search.look_at(search.space.present(), 0.0);
         search.plan_round();
@@ -181,6 +183,11 @@ impl Search {
     /// Whether it ended because nothing was left to be tried, not because the runs were used up.
     pub fn is_exhausted(&self) -> bool {
         self.is_exhausted
+    }
+
+    /// Whether a configuration was left out because it lacks what one of the scenario's faults names, such as `ring-6`.
+    pub fn is_narrowed_by_faults(&self) -> bool {
+        self.is_narrowed_by_faults
     }
 
     /// What came of a run.
@@ -312,9 +319,13 @@ impl Search {
             return;
         }
         self.seen.push(configuration.clone());
-        if let Ok(Candidate { configuration, fixed_usd_per_month, .. }) = self.space.candidate(configuration)
-        {
-            self.waiting.push(Waiting { configuration, fixed_usd_per_month, parent_misses_by });
+        match self.space.candidate(configuration) {
+            Ok(Candidate { configuration, fixed_usd_per_month, .. }) => {
+                self.waiting.push(Waiting { configuration, fixed_usd_per_month, parent_misses_by });
+            }
+            Err(error) => {
+                self.is_narrowed_by_faults |= error.field().is_some_and(|field| field.starts_with("faults["))
+            }
         }
     }
 

@@ -455,6 +455,20 @@ fn the_search_finds_the_cheapest_of_a_small_space_in_fewer_runs() {
 }
 
 #[test]
+fn a_search_says_that_it_left_out_designs_without_the_node_of_a_fault() {
+    let is_narrowed = |node: &str| {
+        let mut scenario = serde_json::to_value(loaded()).expect("it is JSON");
+        scenario["faults"] = json!([{"at_ms": 1_400, "do": {"crash": {"nodes": {"nodes": [node]}}}}]);
+        let scenario = parse(&scenario.to_string()).expect("it is valid");
+        let target = Target { read_ms_p99_max: Some(500.0), ..Target::default() };
+        let mut search = Search::new(Space::new(&scenario, 1, KNOBS), target, 1, 2);
+        run_search(&mut search, |_| {});
+        search.is_narrowed_by_faults()
+    };
+    assert_eq!((is_narrowed("ring-1"), is_narrowed("ring-6")), (false, true));
+}
+
+#[test]
 fn more_workers_than_a_round_has_runs_find_the_same_in_fewer_turns() {
     let target = Target { read_ms_p99_max: Some(7.0), success_share_min: Some(0.99), ..Target::default() };
     // Every free worker takes a run, and `finishing` of those under way end before the next turn.

@@ -138,6 +138,9 @@ fn as_text(scenario: &Scenario, search: &Search) -> String {
         Spare::Machine => "Its parts have room for the work of a lost machine, and keep that.\n",
         Spare::Zone => "Its parts have room for the work of a lost machine or zone, and keep that.\n",
     });
+    if search.is_narrowed_by_faults() {
+        text.push_str("Some designs were not tried, because they lack a node that a fault names; name one with a lower number.\n");
+    }
     let _ = writeln!(text, "Searched within: {}.\n", search.space().range());
     let _ = match best {
         None => {
@@ -247,6 +250,7 @@ fn as_json(scenario: &Scenario, search: &Search, seed: u64) -> Value {
         "best": search.best(),
         "copies_kept": space.copies,
         "range": space.range(),
+        "narrowed_by_faults": search.is_narrowed_by_faults(),
         "frontier": search.rows(),
         "points": search.points.iter().map(point).collect::<Vec<Value>>(),
     })

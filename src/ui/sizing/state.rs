@@ -286,6 +286,12 @@ impl AnySizing for Sizing {
         if let Some(work) = &self.work {
             (now.done, now.runs) = work.progress(self.runs_max);
             now.rows = work.rows(&self.links);
+            // No link holds recorded traffic, but the page has it still.
+            for link in
+                now.rows.iter_mut().filter_map(|row| row.link.as_mut()).filter(|_| self.traffic.is_some())
+            {
+                *link = route::traffic_over(link).trim_start_matches('#').to_string();
+            }
             now.status = status(work, &now);
             now.range =
                 if let Work::Search(ahead) = work { Some(ahead.search.space().range()) } else { None };
@@ -373,5 +379,6 @@ fn status(work: &Work, now: &Now) -> String {
         }
         _ => String::new(),
     };
-    format!("{ended} {found}")
+    let left_out = if search.is_narrowed_by_faults() { text!("sizing.narrowed") } else { "" };
+    format!("{ended} {found} {left_out}").trim_end().to_string()
 }
