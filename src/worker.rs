@@ -357,6 +357,10 @@ impl Worker {
                 self.language = Some(bytes);
             }
             match message {
+                // If it does not come, whatever needs it tries again.
+                Some(ToWorker::ColdCodeCame) => {
+                    wasm_bindgen_futures::spawn_local(async { _ = cold::load().await })
+                }
                 Some(message) => self.handle(message),
                 None => self.answer(vec![FromWorker::Refused(
                     "The page and its simulation are of different versions. Reload the page.".to_string(),

@@ -39,12 +39,9 @@ pub async fn load() -> bool {
     true
 }
 
-/// Asks for cold code, and does work once it is there. If it does not come now, the work waits until somebody else has loaded it.
+/// Does work once somebody has loaded cold code, or now if it is there.
 pub fn when_there(work: impl FnOnce() + 'static) {
-    WAITING.with_borrow_mut(|waiting| waiting.push(Box::new(work)));
-    wasm_bindgen_futures::spawn_local(async {
-        load().await;
-    });
+    if is_there() { work() } else { WAITING.with_borrow_mut(|waiting| waiting.push(Box::new(work))) }
 }
 
 /// Whether cold code can be called.

@@ -232,6 +232,7 @@ impl Driver {
                 let measured = (extras?.measure)(&scenario, seed, cluster, self.recording.clone())?;
                 return Ok(vec![FromWorker::Measured(measured)]);
             }
+            ToWorker::ColdCodeCame => return Ok(Vec::new()),
             ToWorker::Drawn => {
                 self.drawn = true;
                 return Ok(Vec::new());

@@ -116,6 +116,8 @@ pub enum ToWorker {
     /// Ends a run that the page will not show again, so that its lanes give their memory back. It can still be shared and
     /// described; nothing else is heard until another one is opened.
     Rest,
+    /// The page has fetched [cold](crate::cold) code. A worker that lacks it loads it while it plays on, and keeps checkpoints from then.
+    ColdCodeCame,
 }
 
 impl ToWorker {
@@ -129,6 +131,7 @@ impl ToWorker {
             | ToWorker::Play
             | ToWorker::Pause
             | ToWorker::Rest
+            | ToWorker::ColdCodeCame
             | ToWorker::Speed(_)
             | ToWorker::RunToEnd
             | ToWorker::PauseAt { .. }

@@ -84,6 +84,8 @@ impl WorkerLink {
         if let Some(texts) = super::language::translation() {
             link.send(ToWorker::Speak { texts });
         }
+        let told = link.clone();
+        cold::when_there(move || told.send(ToWorker::ColdCodeCame));
         Ok(link)
     }
 

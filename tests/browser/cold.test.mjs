@@ -62,6 +62,18 @@ test("a board and a crash that are asked for before cold code is there come with
   await opened.close();
 });
 
+test("the playground's worker keeps checkpoints before the fast module is there: it loads cold code without a press", async () => {
+  let workerAsks;
+  const asked = new Promise((resolve) => (workerAsks = resolve));
+  let requests = 0;
+  // The page asks first, and nothing is cached here.
+  const answers = { "faultline-fast_bg.wasm.xz": () => {}, [COLD]: (route) => route.continue().then(() => ++requests === 2 && workerAsks()) };
+  const opened = await openPage(browser, { answers });
+  await Promise.race([asked, opened.page.waitForTimeout(30_000).catch(() => {})]);
+  assert.equal(requests, 2);
+  await opened.close();
+});
+
 test("two presses in the first minute before cold code is there pull the plug once", async () => {
   const { opened, release } = await openWithoutColdCode({ isNewcomer: true });
   await button(opened, PLUG).dblclick();

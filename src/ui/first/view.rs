@@ -2,12 +2,13 @@
 
 use super::{Act, First};
 use crate::learn::first_minute::Step;
-use crate::session::frame::{NodeFrame, NodeLayout};
+use crate::session::frame::{Line, NodeFrame, NodeLayout};
 use crate::texts::text;
 use crate::ui::number;
 use crate::ui::picture::{Arrangement, Picture};
 use crate::ui::playground::{Announcer, marked};
 use crate::ui::run::Run;
+use std::collections::VecDeque;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -33,6 +34,8 @@ impl First {
         let shown = step.or(data.steps.first());
         let cluster = shown.and_then(|step| run.layout.clusters.iter().position(|it| it.name == step.design));
         let cluster = cluster.unwrap_or(0);
+        // The other design runs too, and is not seen.
+        let is_of_shown = |line: &&Line| line.cluster.is_none_or(|own| usize::from(own) == cluster);
         let press = match step {
             None => Some((&data.press, &data.ask, "big")),
             Some(step) => is_told.then_some((&step.press, &step.note, "go")),
@@ -52,7 +55,7 @@ impl First {
                     }
                     if is_told && self.step == data.steps.len() { <a class="skip" href="#/learn">{ text!("first.learn") }</a> } else { { skip } }
                 </div>
-                if !is_told { <Announcer story={run.story.clone()} /> }
+                if !is_told { <Announcer story={Rc::new(run.story.iter().filter(is_of_shown).cloned().collect::<VecDeque<Line>>())} /> }
             </main>
         }
     }

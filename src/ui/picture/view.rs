@@ -202,13 +202,17 @@ impl Picture {
         if width < 40 || height < 40 {
             return false;
         }
-        if !cold::is_there() && Scene::is_of_boxes(cluster, props.arrangement) {
-            // If it does not come, the board says so, which is loaded beside it.
+        let is_drawable =
+            |arrangement: &Arrangement| cold::is_there() || !Scene::is_of_boxes(cluster, *arrangement);
+        if !is_drawable(&props.arrangement) {
+            // The board is loading that code, or the page behind its start.
             let place_again = context.link().callback(|()| PictureMessage::Resized);
             cold::when_there(move || place_again.emit(()));
-            return false;
         }
-        let scene = Scene::new(cluster, props.arrangement, width as f32, height as f32);
+        let Some(arrangement) = [props.arrangement, Arrangement::Usual].into_iter().find(is_drawable) else {
+            return false;
+        };
+        let scene = Scene::new(cluster, arrangement, width as f32, height as f32);
         if !scene.marks.get(usize::from(self.tab_stop)).is_some_and(is_node) {
             self.tab_stop = scene.marks.iter().position(is_node).unwrap_or(0) as u16;
         }
