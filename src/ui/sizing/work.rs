@@ -59,7 +59,8 @@ impl Work {
         match (self, task) {
             (Work::Search(ahead), task) => ahead.hear(task, measured),
             (Work::Sweep { results, .. }, Task::Job(job)) => results[job.point] = Some(measured),
-            (Work::Sweep { .. }, Task::Guess(_)) => unreachable!("a sweep knows all its runs"),
+            // A sweep knows all its runs, and guesses none.
+            (Work::Sweep { .. }, Task::Guess(_)) => {}
         }
     }
 
