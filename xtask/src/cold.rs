@@ -3,7 +3,7 @@
 //! The module is cut by its relocations: a function belongs to whoever mentions it. So each mention of cold work moves from its
 //! caller to a slot of a table that only the part `cold` has, and the caller gets the number of that slot.
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result};
 use wasmparser::{KnownCustom, Linking, Parser, Payload, RelocationEntry, RelocationType, SymbolInfo};
 
 use crate::binary::{PREAMBLE, write_block, write_number};
@@ -81,7 +81,6 @@ fn move_into_slots(linked: &mut Linked) -> Result<Vec<usize>> {
         }
         kept.push(*entry);
     }
-    ensure!(!offsets.is_empty(), "no call of `cold` was recognised");
     linked.in_code.entries = kept;
     Ok(offsets)
 }
@@ -192,10 +191,9 @@ mod tests {
     }
 
     #[test]
-    fn too_few_slots_and_no_call_at_all_are_errors() {
+    fn too_few_slots_are_an_error() {
         let calls = [(Pointer, 10, 2), (Call, 16, 0), (Pointer, 70, 3), (Call, 76, 0)];
         assert!(move_into_slots(&mut linked(&calls, 1)).is_err());
-        assert!(move_into_slots(&mut linked(&[], 1)).is_err());
     }
 
     #[test]
