@@ -150,7 +150,9 @@ impl Component for Room {
             && sitting.last_drawing() != drawing
         {
             sitting.draw(drawing);
-            (self.is_kept, self.is_checking, self.refusal) = (kept::keep(sitting), false, None);
+            (self.is_kept, self.is_checking) = (kept::keep(sitting), false);
+            // The board's first drawing is the one that was objected to, written out.
+            self.refusal.take_if(|_| text(old).is_some_and(|text| !text.is_empty()));
             self.judge();
         }
         true
