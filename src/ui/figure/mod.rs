@@ -17,6 +17,7 @@ use super::player::{Player, now_ms};
 use super::run::Run;
 use super::shared::Shared;
 use super::{gallery, instance, site, theme};
+use crate::engine::SimDuration;
 use crate::learn::figure::Figure;
 use crate::quantity::typed::Typed;
 use crate::scenario::fault::{FaultSpec, Selector};
@@ -113,7 +114,7 @@ pub struct LiveFigure {
     element: NodeRef,
     sight: Option<Sight>,
     is_seen: bool,
-    /// It was playing when it was last seen.
+    /// It is to play when it is seen. This holds until a frame shows that it does: it may go out of sight before that.
     plays_on: bool,
     forgets: Option<Timeout>,
     player: Player,
@@ -122,8 +123,8 @@ pub struct LiveFigure {
     design: Shared<Design>,
     /// The scenario of the figure, before its reader changed anything, as JSON.
     as_opened: String,
-    /// Of the run when its report was last asked for.
-    reported_hash: u64,
+    /// The run's time and trace hash when its report was last asked for. It can come to its end without one more event.
+    reported: (u64, u64),
     reported_ms: f64,
     kept: Option<Kept>,
     /// Of the run as it is, for the playground.
@@ -150,7 +151,7 @@ impl Component for LiveFigure {
             is_reading: false,
             design: Shared::new(Design { number: instance::next(), ..Design::default() }),
             as_opened: String::new(),
-            reported_hash: 0,
+            reported: (0, 0),
             reported_ms: 0.0,
             kept: None,
             link: None,
@@ -179,8 +180,8 @@ impl Component for LiveFigure {
                 self.wake(props);
             }
         } else if old.waits_for.is_some() && props.waits_for.is_none() {
-            self.plays_on = !self.player.has_worker() || self.player.run.is_none();
-            self.player.tell(ToWorker::Play);
+            self.plays_on = true;
+            self.play_on(props);
         }
         true
     }
@@ -239,8 +240,8 @@ impl LiveFigure {
             self.forgets = None;
             if !self.player.has_worker() {
                 self.wake(props);
-            } else if std::mem::take(&mut self.plays_on) {
-                self.player.tell(ToWorker::Play);
+            } else {
+                self.play_on(props);
             }
         } else {
             self.plays_on |= self.is_playing();
@@ -251,6 +252,17 @@ impl LiveFigure {
             }
             let send = self.send.clone();
             self.forgets = Some(Timeout::new(UNSEEN_MS, move || send.emit(FigureMessage::Forgotten)));
+        }
+    }
+
+    fn is_to_play(&self, props: &Props) -> bool {
+        self.plays_on && props.waits_for.is_none()
+    }
+
+    /// While the scenario is being read there is no run: it is opened playing.
+    fn play_on(&self, props: &Props) {
+        if self.is_to_play(props) && !self.is_reading {
+            self.player.tell(ToWorker::Play);
         }
     }
 
@@ -268,14 +280,12 @@ impl LiveFigure {
             return;
         }
         self.player.tell(ToWorker::Speed(props.figure.speed));
-        self.player.tell(ToWorker::PauseAt { time_ns: props.figure.until_ms.map(|ms| (ms * 1e6) as u64) });
+        self.player.tell(ToWorker::PauseAt { time_ns: until_ns(props) });
         if let Some(kept) = self.kept.take() {
             let Kept { scenario, seed, commands, time_ns } = kept;
             self.player.tell(ToWorker::Open { scenario, seed: Some(seed), commands, play: false });
             self.player.tell(ToWorker::Seek { time_ns });
-            if std::mem::take(&mut self.plays_on) {
-                self.player.tell(ToWorker::Play);
-            }
+            self.play_on(props);
         } else if !self.is_reading {
             self.is_reading = true;
             let (send, name) = (self.send.clone(), props.figure.scenario.clone());
@@ -295,7 +305,7 @@ impl LiveFigure {
     fn open(&mut self, props: &Props, scenario: Result<String, String>) {
         self.is_reading = false;
         self.plays_on |= props.figure.plays && !theme::wants_little_motion();
-        let play = self.is_seen && props.waits_for.is_none() && std::mem::take(&mut self.plays_on);
+        let play = self.is_seen && self.is_to_play(props);
         if let Some(link) = &props.link {
             return self.player.tell(ToWorker::OpenLink { link: link.to_string(), play });
         }
@@ -330,7 +340,7 @@ impl LiveFigure {
                 self.change_design(Change::Refused { field, problem });
             }
             FromWorker::Standing(standing) => {
-                self.reported_hash = standing.trace_hash;
+                self.reported = (standing.time_ns, standing.trace_hash);
                 let scenario = self.design.running_text.to_string();
                 self.kept = (!scenario.is_empty()).then(|| Kept {
                     scenario,
@@ -370,7 +380,7 @@ impl LiveFigure {
         let hidden = clusters.filter(|(_, cluster)| is_hidden(&cluster.name)).map(|(index, _)| index as u8);
         self.player.hidden = Rc::new(hidden.collect());
         self.player.opened(layout);
-        self.reported_hash = 0;
+        self.reported = (0, 0);
         self.problem = None;
         self.player.tell(ToWorker::Describe);
         self.player.tell(ToWorker::Share);
@@ -382,7 +392,7 @@ impl LiveFigure {
     /// The moment that it shows, if it is a still.
     fn still_ns(&self, props: &Props) -> Option<u64> {
         let end_ns = props.on_still.as_ref().and(self.player.run.as_ref())?.layout.end_ns;
-        Some(props.figure.until_ms.map_or(end_ns, |ms| end_ns.min((ms * 1e6) as u64)))
+        Some(until_ns(props).map_or(end_ns, |until_ns| end_ns.min(until_ns)))
     }
 
     fn show(&mut self, props: &Props, frame: Frame) {
@@ -392,10 +402,15 @@ impl LiveFigure {
             self.player.show(frame);
             return;
         }
-        let (has_begun, is_at_rest, hash) = (frame.time_ns > 0, !frame.playing, frame.trace_hash);
+        let is_at_end = frame.finished || until_ns(props).is_some_and(|until_ns| frame.time_ns == until_ns);
+        if is_at_end || frame.playing && self.is_seen {
+            self.plays_on = false;
+        }
+        let (has_begun, is_at_rest) = (frame.time_ns > 0, !frame.playing);
+        let moment = (frame.time_ns, frame.trace_hash);
         let is_due = props.reports_on_the_way && now_ms() - self.reported_ms >= REPORT_MS;
-        if self.player.show(frame) && has_begun && (is_at_rest || is_due) && hash != self.reported_hash {
-            (self.reported_hash, self.reported_ms) = (hash, now_ms());
+        if self.player.show(frame) && has_begun && (is_at_rest || is_due) && moment != self.reported {
+            (self.reported, self.reported_ms) = (moment, now_ms());
             self.player.tell(ToWorker::Standing);
         }
     }
@@ -483,6 +498,11 @@ impl LiveFigure {
         // While time stands still, nothing would come of it.
         self.player.tell(ToWorker::Play);
     }
+}
+
+/// Where it pauses by itself.
+fn until_ns(props: &Props) -> Option<u64> {
+    props.figure.until_ms.map(|ms| SimDuration::from_ms_f64(ms).0)
 }
 
 /// The scenario of a figure, if it names one.
