@@ -111,14 +111,6 @@ export class OpenPage {
   }
 
   /**
-   * The main thread's tasks of more than 50 ms since the page was opened: `{ startMs, durationMs }` each.
-   * While one runs, the page answers nothing.
-   */
-  async longTasks() {
-    return this.page.evaluate(() => window.longTasksSeen);
-  }
-
-  /**
    * What has been loaded so far, as a server that compresses would send it: `{ url, bytes, gzipBytes }` for
    * each file, largest first. Headers are not counted.
    */
@@ -242,12 +234,6 @@ export async function runCommandLine(...args) {
 
 /** Runs inside the page, before anything of its own does. */
 function observeFromInside() {
-  window.longTasksSeen = [];
-  new PerformanceObserver((list) => {
-    for (const { startTime, duration } of list.getEntries()) {
-      window.longTasksSeen.push({ startMs: startTime, durationMs: duration });
-    }
-  }).observe({ type: "longtask", buffered: true });
   document.addEventListener("securitypolicyviolation", ({ violatedDirective, blockedURI, sourceFile }) => {
     window.noticePolicyViolation(`${violatedDirective} forbids ${blockedURI} (${sourceFile})`);
   });

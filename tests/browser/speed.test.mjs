@@ -5,6 +5,8 @@ import { after, before, test } from "node:test";
 
 import { launchBrowser, openPage, runToTheEnd, settings } from "./harness.mjs";
 
+/** While a task runs, the page answers nothing. */
+const LONG_TASK_MS = 50;
 const LONG_TASK_WATCH_MS = 10_000;
 
 let browser;
@@ -28,16 +30,39 @@ async function secondsToTheEnd(opened) {
   return (performance.now() - began) / 1_000;
 }
 
-test("no task of the main thread is long while the default scenario plays at 1×", async () => {
+/**
+ * The processor time of each long task of the main thread while `meanwhile` goes on, in ms. By the wall clock, a task is long
+ * whenever the machine gives its core to something else.
+ */
+async function longTasks({ page }, meanwhile) {
+  await browser.startTracing(page, { categories: ["disabled-by-default-devtools.timeline"] });
+  await meanwhile();
+  const { traceEvents } = JSON.parse(await browser.stopTracing());
+  const threads = traceEvents.filter(({ name, args }) => name === "thread_name" && args.name === "CrRendererMain");
+  const isOfMain = ({ pid, tid }) => threads.some((thread) => thread.pid === pid && thread.tid === tid);
+  const tasks = traceEvents.filter((event) => event.name === "RunTask" && isOfMain(event));
+  return tasks.map(({ tdur }) => tdur / 1_000).filter((ms) => ms > LONG_TASK_MS);
+}
+
+test("no task of the main thread is long while the default scenario plays at 1×", async (context) => {
   const opened = await open("video-views");
-  // A machine that does something else makes any task long now and then: one of ours is long each time.
+  const { page } = opened;
+  // The host of a virtual machine takes its core away unnoticed, now and then: a task of ours is long each time that the run comes there.
   const each = [];
-  while (each.length < 3 && each.every((long) => long.length > 0)) {
-    const began = await opened.page.evaluate(() => performance.now());
-    await opened.page.waitForTimeout(LONG_TASK_WATCH_MS);
-    each.push((await opened.longTasks()).filter((task) => task.startMs >= began));
+  while (each.length < 5 && each.every((long) => long.length > 0)) {
+    await button(opened, "Restart").click();
+    await button(opened, "Pause").waitFor();
+    await page.waitForTimeout(1_000);
+    each.push(await longTasks(opened, () => page.waitForTimeout(LONG_TASK_WATCH_MS)));
   }
-  assert.deepEqual(each.at(-1), [], JSON.stringify(each));
+  context.diagnostic(`long tasks, each time that it was watched: ${JSON.stringify(each)}`);
+  assert.deepEqual(each.at(-1), []);
+
+  const work = () => page.evaluate(() => new Promise((resolve) => setTimeout(() => {
+    for (const began = performance.now(); performance.now() - began < 1_000; );
+    setTimeout(resolve);
+  })));
+  assert.notDeepEqual(await longTasks(opened, work), [], "a long task is noticed");
   opened.assertNoProblems();
   await opened.close();
 });
