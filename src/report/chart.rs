@@ -178,6 +178,8 @@ type Plane<'a, DB> = ChartContext<'a, DB, Cartesian2d<RangedCoordf64, RangedCoor
 
 /// Dashes of the first, second … cluster: length and gap.
 const DASHES: [Option<(i32, i32)>; 4] = [None, Some((6, 3)), Some((2, 3)), Some((10, 4))];
+/// How much of the time axis a value without neighbours is drawn over.
+const LONE_POINT_SHARE: f64 = 0.015;
 const TEXT_SIZE: f64 = 10.5;
 /// Room for the numbers of the axis, and for the names of clusters: no line runs through either.
 const NUMBERS_WIDTH: f64 = 36.0;
@@ -338,6 +340,14 @@ fn runs(
         let at = ((middle_ns / 1e9).min(seconds(chart.end_ns)), axis.place(value));
         if let Some(run) = runs.last_mut() {
             run.push(at);
+        }
+    }
+    // A line through one point would not be seen, and sparse traffic has no others.
+    let end_s = seconds(chart.end_ns);
+    for run in &mut runs {
+        if let [(at_s, value)] = run[..] {
+            let half_s = end_s * LONE_POINT_SHARE / 2.0;
+            *run = vec![((at_s - half_s).max(0.0), value), ((at_s + half_s).min(end_s), value)];
         }
     }
     runs

@@ -71,6 +71,17 @@ fn a_line_is_interrupted_where_there_was_no_value() {
 }
 
 #[test]
+fn a_value_without_neighbours_is_seen() {
+    let none = SeriesPoint { lag_ms: f32::NAN, ..SeriesPoint::default() };
+    let text = svg(Measure::Lag, &[none, SeriesPoint { lag_ms: 5.0, ..none }, none]);
+    let line = text.lines().find(|line| line.starts_with("<polyline") && line.contains("#0072B2"));
+    let (_, points) = line.and_then(|line| line.split_once("points=\"")).expect("a cluster's line");
+    let across: Vec<u32> =
+        points.split(' ').filter_map(|point| point.split_once(',')?.0.parse().ok()).collect();
+    assert!(matches!(across[..], [from, to] if to >= from + 2), "{points}");
+}
+
+#[test]
 fn axes_end_at_round_numbers() {
     for (most, top) in [(3.0, "4"), (41.0, "60"), (97.0, "100")] {
         let point = SeriesPoint { goodput: most, throughput: most, ..SeriesPoint::default() };
