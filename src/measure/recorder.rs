@@ -125,6 +125,9 @@ pub struct Recorder {
     causes: [u64; Cause::ALL.len()],
     pub reads: Latencies,
     pub writes: Latencies,
+    /// Whether any read has ended, well or not; and any write.
+    pub has_reads: bool,
+    pub has_writes: bool,
     /// Acknowledged writes that were steps of a request, and not the last.
     pub writes_between: u64,
     pub scans: Latencies,
@@ -199,6 +202,8 @@ impl Recorder {
             causes: [0; Cause::ALL.len()],
             reads: Latencies::default(),
             writes: Latencies::default(),
+            has_reads: false,
+            has_writes: false,
             writes_between: 0,
             scans: Latencies::default(),
             tops: Latencies::default(),
@@ -329,6 +334,8 @@ impl Recorder {
         if let Some(service) = self.service.as_mut().filter(|_| done.kind.is_write()) {
             cold(|| service.ended(done));
         }
+        self.has_reads |= done.kind == OperationKind::Read;
+        self.has_writes |= done.kind.is_write();
         match done.outcome {
             Outcome::Ok => self.counts.ok += 1,
             Outcome::Failed(_) => self.counts.failed += 1,

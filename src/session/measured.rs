@@ -14,6 +14,9 @@ pub struct Measured {
     pub trace_hash: u64,
     pub events: u64,
     pub usd_per_month: f64,
+    /// Whether its traffic has any reads, and any writes: without a latency, all of them failed.
+    pub has_reads: bool,
+    pub has_writes: bool,
     pub read_ms_p99: Option<f64>,
     pub write_ms_p99: Option<f64>,
     /// Of the operations that ended: those that succeeded.
@@ -65,6 +68,8 @@ pub fn measure_replay(
         trace_hash: run.trace_hash(),
         events: run.events(),
         usd_per_month: summary.cost.usd_per_month,
+        has_reads: run.recorder().has_reads,
+        has_writes: run.recorder().has_writes,
         read_ms_p99: (reads.count > 0).then_some(reads.p99_ms),
         write_ms_p99: (writes.count > 0).then_some(writes.p99_ms),
         success_share: share(summary.ok, ended),

@@ -190,6 +190,13 @@ impl Search {
         self.is_narrowed_by_faults
     }
 
+    /// Percent of reads that get old data with the cheapest design and with the present one, if the first is clearly more.
+    pub fn staler_percent(&self) -> Option<(f64, f64)> {
+        let stale = |point: &Point| point.worst.and_then(|worst| worst.stale_share).unwrap_or(0.0) * 100.0;
+        let (then, now) = (stale(&self.points[self.best()?]), stale(&self.points[0]));
+        (then > now + 1.0).then_some((then, now))
+    }
+
     /// What came of a run.
     pub fn hear(&mut self, job: Job, measured: Measured) {
         self.points[job.point].runs[(job.seed - self.first_seed) as usize] = Some(measured);
@@ -415,14 +422,20 @@ fn worse(one: Measured, other: Measured) -> Measured {
         (Some(one), Some(other)) => Some(one.max(other)),
         _ => None,
     };
+    // A run without reads says nothing of reads.
+    let of_those = |has: fn(&Measured) -> bool, figure: fn(&Measured) -> Option<f64>| {
+        [one, other].iter().filter(|run| has(run)).map(figure).reduce(more).flatten()
+    };
     Measured {
         trace_hash: one.trace_hash,
         events: one.events + other.events,
         usd_per_month: one.usd_per_month.max(other.usd_per_month),
-        read_ms_p99: more(one.read_ms_p99, other.read_ms_p99),
-        write_ms_p99: more(one.write_ms_p99, other.write_ms_p99),
+        has_reads: one.has_reads || other.has_reads,
+        has_writes: one.has_writes || other.has_writes,
+        read_ms_p99: of_those(|run| run.has_reads, |run| run.read_ms_p99),
+        write_ms_p99: of_those(|run| run.has_writes, |run| run.write_ms_p99),
         success_share: one.success_share.zip(other.success_share).map(|(one, other)| one.min(other)),
-        stale_share: more(one.stale_share, other.stale_share),
+        stale_share: of_those(|run| run.has_reads, |run| run.stale_share),
         falls_behind: one.falls_behind || other.falls_behind,
         spare: one.spare.min(other.spare),
         lost_writes: one.lost_writes.max(other.lost_writes),

@@ -79,9 +79,12 @@ impl Target {
         let success =
             at_most("success", failing(self.success_share_min), failing(measured.success_share), 1e-3, true);
         let success = success.map(|miss| Miss { found: measured.success_share, ..miss });
+        // An access log may have no write at all.
+        let of_reads = |most: Option<f64>| most.filter(|_| measured.has_reads);
+        let of_writes = |most: Option<f64>| most.filter(|_| measured.has_writes);
         [
-            at_most("read p99", self.read_ms_p99_max, measured.read_ms_p99, 1e-3, true),
-            at_most("write p99", self.write_ms_p99_max, measured.write_ms_p99, 1e-3, true),
+            at_most("read p99", of_reads(self.read_ms_p99_max), measured.read_ms_p99, 1e-3, true),
+            at_most("write p99", of_writes(self.write_ms_p99_max), measured.write_ms_p99, 1e-3, true),
             measured.falls_behind.then_some(Miss {
                 limit: "time to catch up",
                 found: None,
@@ -89,7 +92,7 @@ impl Target {
                 is_of_load: true,
             }),
             success,
-            at_most("stale reads", self.stale_share_max, measured.stale_share, 1e-3, false),
+            at_most("stale reads", of_reads(self.stale_share_max), measured.stale_share, 1e-3, false),
             at_most("lost writes", lost, Some(measured.lost_writes as f64), 1.0, false),
         ]
         .into_iter()

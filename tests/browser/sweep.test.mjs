@@ -85,6 +85,27 @@ test("a search finds the same as the command line, and its points open their run
   await opened.close();
 });
 
+test("a search under recorded traffic says what it left out, and its points replay that traffic", async () => {
+  const faults = [{ at_ms: 1_900, do: { crash: { nodes: { nodes: ["ring-6"] } } } }];
+  const opened = await openSizing({ ...small, clusters: [{ gossip_ring: {} }], faults }, "Gossip ring");
+  const { page } = opened;
+  await page.goBack();
+  await button(opened, "Restart").waitFor();
+  const lines = Array.from({ length: 333 }, (_, line) => `${line * 3}, get, /watch/${line % 50}, 300`);
+  const [chooser] = await Promise.all([page.waitForEvent("filechooser"), button(opened, "Open a file").click()]);
+  await chooser.setFiles({ name: "log.csv", mimeType: "text/csv", buffer: Buffer.from(["time_ms, operation, key, bytes", ...lines].join("\n")) });
+  await button(opened, "Watch it").click();
+  await button(opened, "Right-size Gossip ring").click();
+  await fill(opened, "Runs at most", "16");
+  await button(opened, "Start").click();
+  await status(opened).getByText(/^Done: .* The cheapest .* Some designs were not tried, because they lack a node that a fault names/).waitFor();
+  await opened.takeScreenshot("right-size-narrowed");
+  await rows(opened).first().getByRole("link").click();
+  await page.getByText("333 lines taken, 0 skipped.").waitFor();
+  opened.assertNoProblems();
+  await opened.close();
+});
+
 test("cancelling ends a search at once, and it can be started again", async () => {
   const long = { ...small, duration_ms: 600_000 };
   // Workers are counted below, so the run gets no more of them.

@@ -510,6 +510,32 @@ fn what_is_tried_does_not_depend_on_which_run_is_over_first() {
 }
 
 #[test]
+fn a_limit_is_missed_where_all_of_a_kind_fail_and_not_where_there_are_none() {
+    let most = Some(500.0);
+    let target = Target {
+        read_ms_p99_max: most,
+        write_ms_p99_max: most,
+        stale_share_max: Some(1.0),
+        ..Target::default()
+    };
+    let missed = |reads: f64, faults: Value| {
+        let scenario = json!({
+            "version": 1, "name": "one-sided", "title": "One-sided", "duration_ms": 2000,
+            "workload": {"rate_per_s": 100, "keys": 50, "reads": reads},
+            "clusters": [{"gossip_ring": {"nodes": 3, "r": 1, "w": 3}}], "faults": faults,
+        });
+        let measured = measure(parse(&scenario.to_string()).expect("it is valid"), 1, 0).expect("it runs");
+        target.misses(&measured).iter().map(|miss| miss.limit).collect::<Vec<_>>()
+    };
+    assert_eq!(missed(1.0, json!([])), [""; 0]);
+    assert_eq!(missed(0.0, json!([])), [""; 0]);
+    assert_eq!(
+        missed(0.5, json!([{"at_ms": 0, "do": {"crash": {"nodes": {"nodes": ["ring-1"]}}}}])),
+        ["write p99"]
+    );
+}
+
+#[test]
 fn a_search_takes_no_more_runs_than_it_may() {
     let impossible = Target { read_ms_p99_max: Some(0.001), ..Target::default() };
     for runs in [1, 2, 9, 17] {
@@ -552,6 +578,8 @@ fn said(usd_per_month: f64, success_share: f64, read_ms_p99: f64) -> Measured {
         trace_hash: (usd_per_month * 1e3 + read_ms_p99 * 1e9) as u64,
         events: 1,
         usd_per_month,
+        has_reads: true,
+        has_writes: true,
         read_ms_p99: Some(read_ms_p99),
         write_ms_p99: Some(1.0),
         success_share: Some(success_share),
@@ -559,6 +587,22 @@ fn said(usd_per_month: f64, success_share: f64, read_ms_p99: f64) -> Measured {
         lost_writes: 0,
         views: None,
     }
+}
+
+#[test]
+fn a_search_says_where_the_cheapest_has_clearly_more_stale_reads() {
+    let staler = |stale_share: f64| {
+        let mut search = search(Target { read_ms_p99_max: Some(9.0), ..Target::default() }, 40);
+        run_said(&mut search, |search, job| match job.point {
+            0 => said(1_000.0, 1.0, 5.0),
+            point => {
+                let usd = search.points[point].fixed_usd_per_month.min(900.0);
+                Measured { stale_share: Some(stale_share), ..said(usd, 1.0, 5.0) }
+            }
+        });
+        search.staler_percent()
+    };
+    assert_eq!((staler(0.25), staler(0.005)), (Some((25.0, 0.0)), None));
 }
 
 fn run_said(search: &mut Search, say: impl Fn(&Search, Job) -> Measured) {

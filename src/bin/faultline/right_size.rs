@@ -153,10 +153,7 @@ fn as_text(scenario: &Scenario, search: &Search) -> String {
         Some(best) => {
             let (now, best) = (&search.points[0], &search.points[best]);
             let (now_usd, best_usd) = (now.usd_per_month(), best.usd_per_month());
-            let stale =
-                |point: &Point| point.worst.and_then(|worst| worst.stale_share).unwrap_or(0.0) * 100.0;
-            if stale(best) > stale(now) + 1.0 {
-                let (then, now) = (stale(best), stale(now));
+            if let Some((then, now)) = search.staler_percent() {
                 let _ = writeln!(
                     text,
                     "In the cheapest design {then:.1} % of reads get old data, and now {now:.1} % do; --stale-share-max limits that."

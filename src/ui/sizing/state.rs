@@ -369,7 +369,10 @@ fn status(work: &Work, now: &Now) -> String {
             } else {
                 text!("sizing.as-it-is-misses", usd = usd_now)
             };
-            format!("{cheapest} {as_it_is}")
+            let staler = search.staler_percent().map_or(String::new(), |(then, now)| {
+                text!("sizing.staler", then = format_args!("{then:.1}"), now = format_args!("{now:.1}"))
+            });
+            format!("{cheapest} {as_it_is} {staler}").trim_end().to_string()
         }
         (None, Some(closest)) if !now.is_running => {
             text!(
