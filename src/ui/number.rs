@@ -41,7 +41,19 @@ pub fn clock(time_ns: u64) -> String {
     format!("{}.{:03}", count(time_ns / 1_000_000_000), time_ns / 1_000_000 % 1_000)
 }
 
-/// A simulated span in seconds, without needless zeros: `30`, `7.5`.
+/// The length of a run in seconds, as its clock shows it at the end, without needless zeros: `30`, `3.995`.
+pub fn length(end_ns: u64) -> String {
+    let mut text = clock(end_ns);
+    while text.ends_with('0') {
+        text.pop();
+    }
+    if text.ends_with('.') {
+        text.pop();
+    }
+    text
+}
+
+/// A simulated span in seconds, to a tenth and without needless zeros: `30`, `7.5`.
 pub fn seconds(span_ns: u64) -> String {
     let tenths = span_ns / 100_000_000;
     if tenths.is_multiple_of(10) {

@@ -250,6 +250,19 @@ test("it fits a phone", async () => {
   await opened.close();
 });
 
+test("a run that has far to go says how far it is, and nothing moves aside for that", async () => {
+  const opened = await openPlayground({ url: scenario("count-views"), screen: { viewport: { width: 1280, height: 720 } } });
+  const bar = opened.page.getByRole("region", { name: "Transport" });
+  const { height } = await bar.boundingBox();
+  await button(opened, "Run to the end").click();
+  await bar.getByText(/^Running up to 60 s: \d+ %$/).waitFor();
+  assert.equal((await bar.boundingBox()).height, height);
+  await button(opened, "Pause").click();
+  await bar.getByText("Running up to").waitFor({ state: "detached" });
+  opened.assertNoProblems();
+  await opened.close();
+});
+
 test("Back works", async () => {
   const opened = await openPlayground();
   await opened.page.getByRole("link", { name: "Scenarios", exact: true }).click();

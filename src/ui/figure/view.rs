@@ -31,7 +31,7 @@ impl LiveFigure {
                 if let Some(run) = run {
                     if let Some(what) = &props.waits_for { <p class="live-waits" role="status">{ what.clone() }</p> }
                     else if props.on_still.is_some() {
-                        <p class="still-at">{ text!("print.moment", time = (run.moment.time_ns as f64 / 1e9), end = number::seconds(run.layout.end_ns), seed = run.layout.seed) }</p>
+                        <p class="still-at">{ text!("print.moment", time = (run.moment.time_ns as f64 / 1e9), end = number::length(run.layout.end_ns), seed = run.layout.seed) }</p>
                     }
                     else { { self.controls(props, run) } }
                 }
@@ -152,7 +152,7 @@ impl LiveFigure {
                         </button>
                     }
                 </div>
-                <p class="clock"><b>{ number::clock(moment.time_ns) }</b><span>{ text!("transport.of", end = number::seconds(run.layout.end_ns)) }</span></p>
+                <p class="clock"><b>{ number::clock(moment.time_ns) }</b><span>{ text!("transport.of", end = number::length(run.layout.end_ns)) }</span></p>
                 if has(Control::Speed) {
                     { draw(Speed { asked: self.player.speed(), reached: reached(moment, self.player.speed()), send: self.ask.clone() }) }
                 }
@@ -206,7 +206,7 @@ impl LiveFigure {
         let layout = &run.layout;
         let cluster =
             |cluster: &ClusterLayout| html! { <li>{ format!("{}: {}", cluster.name, cluster.summary) }</li> };
-        let length = number::seconds(layout.end_ns);
+        let length = number::length(layout.end_ns);
         let run_of = text!("figure.run", title = layout.title, seconds = length, seed = layout.seed);
         let hash = match (&self.link, &props.link) {
             (Some(link), _) => link.clone(),

@@ -41,7 +41,7 @@ impl View for EndingSheet {
                 <h1>{ layout.title.clone() }</h1>
                 <p>{ layout.question.clone() }</p>
                 <p class="hint">
-                    { text!("print.run", length = number::seconds(layout.end_ns), seed = layout.seed, hash = number::short_hash(*trace_hash)) }
+                    { text!("print.run", length = number::length(layout.end_ns), seed = layout.seed, hash = number::short_hash(*trace_hash)) }
                     { " " }{ text!("figure.prices", sheet = layout.price_sheet) }
                 </p>
                 <h2>{ text!("ending.title") }</h2>

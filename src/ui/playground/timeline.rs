@@ -132,7 +132,7 @@ pub fn Timeline(props: &Props) -> Html {
             seek.emit(target);
         })
     };
-    let (now, end) = (number::clock(props.moment.time_ns), number::seconds(props.end_ns));
+    let (now, end) = (number::clock(props.moment.time_ns), number::length(props.end_ns));
     html! {
         <div class="timeline">
             { draw(Bands { end_ns: props.end_ns, faults: props.faults.clone() }) }

@@ -48,9 +48,13 @@ impl View for Transport {
                         onclick={send.reform(|_| Message::Send(ToWorker::RunToEnd))}>{ icon("end") }</button>
                 </div>
                 <div class="clock" aria-label={text!("transport.time")}>
-                    <b>{ number::clock(moment.time_ns) }</b><span>{ text!("transport.of", end = number::seconds(self.end_ns)) }</span>
+                    <b>{ number::clock(moment.time_ns) }</b><span>{ text!("transport.of", end = number::length(self.end_ns)) }</span>
                 </div>
                 { draw(Speed { asked: self.asked_speed, reached: reached(moment, self.asked_speed), send: send.clone() }) }
+                // The board says so itself.
+                if let Some((moment_ns, percent)) = far_to_go(moment).filter(|_| !self.is_board_open) {
+                    <span class="on-the-way">{ text!("board.runs-up-to", moment = number::seconds(moment_ns), percent) }</span>
+                }
                 <div class="chips-of-run">
                     <button class="to-design" aria-pressed={self.is_board_open.to_string()} aria-keyshortcuts="d" title={text!("transport.design-about")}
                         onclick={send.reform(|_| Message::SwitchBoard)}>
@@ -86,6 +90,12 @@ fn chips(transport: &Transport) -> Html {
             </button>
         </>
     }
+}
+
+/// Where a run is being taken and how far it has come, unless it will be there before that could be read.
+fn far_to_go(moment: &Moment) -> Option<(u64, u64)> {
+    const FAR_NS: u64 = 2_000_000_000;
+    moment.progress().filter(|(goal_ns, _)| goal_ns - moment.time_ns > FAR_NS)
 }
 
 /// The speed that was reached, where it is clearly lower than the one asked for.
