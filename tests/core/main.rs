@@ -63,6 +63,7 @@ mod recorded;
 mod released;
 mod requests;
 mod resharding;
+mod right_size;
 mod ring_changes;
 mod ring_mechanisms;
 mod ring_scenarios;
