@@ -268,6 +268,14 @@ impl Search {
                 };
                 point.misses.push(Miss { limit, found: None, by: 0.5, is_of_load: true });
             }
+            if !worst.has_writes && self.space.changes_writes(&point.configuration) {
+                point.misses.push(Miss {
+                    limit: "writes to test it with",
+                    found: None,
+                    by: 0.5,
+                    is_of_load: false,
+                });
+            }
             if !point.is_expanded && (!point.misses.is_empty() || point.meets()) {
                 point.is_expanded = true;
                 decided.push(place);

@@ -12,6 +12,7 @@
 //!   choice, unless they are asked for;
 //! - `spare`: whether it counts nodes that stand in for each other. Where there are several now there stay two, which stand in
 //!   different zones, so that the loss of a machine or a zone is survived as before; the exception is the same;
+//! - `writes`: whether it says how writes are confirmed, which traffic without writes does not test;
 //! - `unless`: the knob does nothing where there is something at this path.
 //!
 //! Where reads of a ring meet every acknowledged write now (R + W above N), they do in each configuration, with the same
@@ -60,6 +61,7 @@ pub struct Knob {
     /// What the cluster has now.
     pub now: u8,
     is_more: bool,
+    is_of_writes: bool,
 }
 
 /// Every configuration of one cluster of a scenario.
@@ -260,6 +262,11 @@ impl Space {
             one == than || knob.is_more && one < than && !is_apart(one) && !is_apart(than)
         })
     }
+
+    /// Whether writes are confirmed otherwise than now.
+    pub fn changes_writes(&self, configuration: &[u8]) -> bool {
+        self.knobs.iter().zip(configuration).any(|(knob, choice)| knob.is_of_writes && *choice != knob.now)
+    }
 }
 
 fn quorums_overlap(scenario: &Scenario, cluster: usize) -> bool {
@@ -348,7 +355,15 @@ fn knob(entry: &Value, place: &Place, section: &Value) -> Knob {
         choices.insert(place, Choice { value: now.clone(), label, is_apart: !now.is_number() });
         place
     });
-    Knob { label, path, part, choices, now: now_at as u8, is_more: entry["more"] == true }
+    Knob {
+        label,
+        path,
+        part,
+        choices,
+        now: now_at as u8,
+        is_more: entry["more"] == true,
+        is_of_writes: entry["writes"] == true,
+    }
 }
 
 fn value_at<'a>(section: &'a Value, path: &str) -> &'a Value {

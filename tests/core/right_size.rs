@@ -214,6 +214,23 @@ fn a_limit_is_missed_where_all_of_a_kind_fail_and_not_where_there_are_none() {
 }
 
 #[test]
+fn how_writes_are_confirmed_stays_where_there_are_none() {
+    let changes_writes = |has_writes: bool| {
+        let (scenario, target) = (loaded(), Target { read_ms_p99_max: Some(9.0), ..Target::default() });
+        let mut search = Search::new(Space::new(&scenario, 1, space::KNOBS), target, scenario.seed, 200);
+        // Another W than now is a little cheaper.
+        run_said(&mut search, |search, job| {
+            let point = &search.points[job.point];
+            let saved =
+                if search.space().differences(&point.configuration).contains("W") { 1.0 } else { 0.0 };
+            Measured { has_writes, ..said(point.fixed_usd_per_month + 10.0 - saved, 1.0, 5.0) }
+        });
+        search.space().changes_writes(&search.points[search.best().expect("there is one")].configuration)
+    };
+    assert_eq!((changes_writes(true), changes_writes(false)), (true, false));
+}
+
+#[test]
 fn a_search_takes_no_more_runs_than_it_may() {
     let impossible = Target { read_ms_p99_max: Some(0.001), ..Target::default() };
     for runs in [1, 2, 9, 17] {
