@@ -17,6 +17,7 @@ use crate::cold::{cold, if_there, is_there};
 use crate::engine::fault::ACTIVE_FAULTS_MAX;
 use crate::engine::{SimDuration, SimTime};
 use crate::scenario::error::ScenarioError;
+use crate::scenario::fault::FaultSpec;
 use crate::scenario::prices::PriceSheet;
 use crate::scenario::promise::Promise;
 use crate::scenario::schema::Scenario;
@@ -48,6 +49,8 @@ pub enum CommandError {
     TooManyCommands,
     #[error("{}", text!("said.refused.too_many_futures", most = FUTURES_MAX))]
     TooManyFutures,
+    #[error("{}", text!("said.refused.traffic_is_recorded"))]
+    TrafficIsRecorded,
     #[error("{}", text!("said.refused.over"))]
     Over,
     #[error("{}", text!("said.refused.no_such_future", future = .0))]
@@ -368,6 +371,12 @@ impl Session {
             return Err(CommandError::Over);
         }
         match &command {
+            // It would change nothing, and the design would seem to stand it.
+            Command::Begin { fault: FaultSpec::LoadSpike { .. } | FaultSpec::HotKey { .. }, .. }
+                if self.recorded =>
+            {
+                return Err(CommandError::TrafficIsRecorded);
+            }
             Command::Begin { fault, for_ms } => {
                 validate_command(&self.scenario, fault, *for_ms)?;
                 if self.state.lasting() >= ACTIVE_FAULTS_MAX {

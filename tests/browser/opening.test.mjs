@@ -140,6 +140,25 @@ test("recorded traffic is replayed from any page, and Back leads to the run with
   }
 });
 
+test("recorded traffic waits for the scenario that is on its way, is named, and shows the latency that it has", async () => {
+  let answer;
+  const opened = await openPage(browser, {
+    url: `${settings.url}#/s/primary-crash`,
+    answers: { "primary-crash.json": (route) => (answer = () => route.continue()) },
+  });
+  const { page } = opened;
+  const lines = Array.from({ length: 500 }, (_, line) => `${line * 2}, get, /watch/${line % 50}, 300`);
+  await drop(opened, "gets.csv", ["time_ms, operation, key, bytes", ...lines].join("\n"));
+  await page.waitForTimeout(3_000);
+  await answer();
+  await page.getByRole("button", { name: "Watch it" }).click();
+  await title(opened, "The primary crashes").waitFor();
+  await page.getByText("Replays gets.csv").waitFor();
+  await page.getByRole("button", { name: "Read latency", pressed: true }).waitFor();
+  opened.assertNoProblems();
+  await opened.close();
+});
+
 test("a lesson and an interview open on their pages, beside those of the site, and again when they were changed", async () => {
   const opened = await openPage(browser, { url: `${settings.url}#/s/primary-crash` });
   await title(opened, "The primary crashes").waitFor();

@@ -594,6 +594,24 @@ fn recorded_traffic_stays_when_the_run_is_redesigned_or_restarted() {
     assert!(!page.driver.session().expect("it is open").is_recorded());
 }
 
+#[test]
+fn what_changes_generated_traffic_is_refused_under_recorded_traffic() {
+    let (mut driver, mut clock) = (Driver::new(), || 0.0);
+    let scenario = serde_json::to_string(&short("video-views", 600.0)).expect("it is JSON");
+    driver.handle(ToWorker::Open { scenario, seed: None, commands: Vec::new(), play: false }, &mut clock);
+    let (file_name, text) =
+        ("log.csv".to_string(), "time_ms, operation, key, bytes\n1, get, a, 10\n".to_string());
+    driver.handle(ToWorker::Record { file_name, text, time_scale: 1.0, key: Default::default() }, &mut clock);
+    let mut is_refused = |command| {
+        let answers = driver.handle(ToWorker::Act(command), &mut clock);
+        matches!(&answers[..], [FromWorker::Refused(why)] if why.contains("replays a file"))
+    };
+    for fault in [FaultSpec::LoadSpike { factor: 4.0 }, FaultSpec::HotKey { share: 0.5 }] {
+        assert!(is_refused(Command::Begin { fault, for_ms: None }));
+    }
+    assert!(!is_refused(crash("ring-1")));
+}
+
 /// What the page knows of a node now.
 fn node(session: &Session, cluster: usize, name: &str) -> NodeFrame {
     let run = &session.clusters()[cluster];

@@ -7,10 +7,14 @@ use crate::ui::finder::Finder;
 use crate::ui::later::later;
 use crate::ui::opening;
 use crate::ui::route::{self, Route};
+use gloo::timers::callback::Timeout;
 use std::cell::RefCell;
 use std::rc::Rc;
 use web_sys::File;
 use yew::Html;
+
+/// How long a file that has to wait does so before it is tried again, in ms.
+const AGAIN_MS: u32 = 100;
 
 impl App {
     pub(super) fn choose_files(&self) -> bool {
@@ -56,8 +60,22 @@ impl App {
     }
 
     pub(super) fn replay(&mut self, file_name: String, text: Rc<str>, link: String) -> bool {
+        // It is meant for the run that is on its way, such as that of a file which was opened just before.
+        if self.then.is_some()
+            || self.said.is_some()
+            || self.page == Page::Playground && self.opening.is_some()
+        {
+            let send = self.send.clone();
+            Timeout::new(AGAIN_MS, move || send.emit(Message::Replay { file_name, text, link })).forget();
+            return false;
+        }
         self.traffic = Some((file_name, text));
         self.leave_for(Then::Replay(link))
+    }
+
+    /// The recorded traffic of the run that is shown, and the name of its file.
+    pub(super) fn replayed(&self) -> Option<&(String, Rc<str>)> {
+        self.traffic.as_ref().filter(|_| self.is_replayed)
     }
 
     /// Goes on once the run that is open stands in the address, if there is one: Back leads to it.

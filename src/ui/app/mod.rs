@@ -284,6 +284,8 @@ pub struct App {
     key_parts: KeyParts,
     /// Recorded traffic that was opened last, and the name of its file.
     traffic: Option<(String, Rc<str>)>,
+    /// Whether the run that is shown replays it.
+    is_replayed: bool,
     notice: Option<Notice>,
     notice_ends: Option<Timeout>,
     inspected: Option<NodeAddress>,
@@ -335,6 +337,7 @@ impl Component for App {
             sought: None,
             panel: None,
             traffic: None,
+            is_replayed: false,
             key_parts: KeyParts::default(),
             notice: None,
             notice_ends: None,

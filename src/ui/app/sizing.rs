@@ -19,8 +19,7 @@ impl App {
         let seed = run.layout.seed;
         let running = Rc::new(parse_tree(&self.running.text).unwrap_or_default());
         let send = self.send.clone();
-        let recorded =
-            self.traffic.as_ref().filter(|_| matches!(route::Route::current(), route::Route::Traffic(_)));
+        let recorded = self.replayed();
         let traffic = recorded.map(|(_, text)| (Rc::clone(text), self.key_parts));
         yew::platform::spawn_local(async move {
             let sizing = sizing::open(running, traffic, seed, cluster, send.reform(Message::Sizing)).await;

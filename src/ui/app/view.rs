@@ -31,7 +31,10 @@ impl App {
     pub(super) fn page(&self) -> Html {
         let run = self.player.run.as_ref().filter(|_| self.page == Page::Playground);
         let (title, question) = match run {
-            Some(run) => (run.layout.title.clone(), run.layout.question.clone()),
+            Some(run) => {
+                let replays = self.replayed().map(|(file, _)| text!("traffic.replays", file));
+                (run.layout.title.clone(), replays.unwrap_or_else(|| run.layout.question.clone()))
+            }
             None => (String::new(), String::new()),
         };
         let is_presented = self.is_presented && run.is_some();

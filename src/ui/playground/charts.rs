@@ -94,7 +94,8 @@ pub enum ChartsMessage {
 
 pub struct Charts {
     canvases: [NodeRef; CHARTS_MAX],
-    shows_writes: bool,
+    /// Which latency was chosen; until then that of writes, unless there are only reads.
+    shows_writes: Option<bool>,
     /// Which charts are to be drawn.
     is_due: [bool; CHARTS_MAX],
     timer: Option<Timeout>,
@@ -108,7 +109,7 @@ impl Component for Charts {
     fn create(_: &Context<Self>) -> Self {
         Charts {
             canvases: Default::default(),
-            shows_writes: true,
+            shows_writes: None,
             is_due: [true; CHARTS_MAX],
             timer: None,
             observer: None,
@@ -156,7 +157,7 @@ impl Component for Charts {
                 false
             }
             ChartsMessage::ShowWrites(shows_writes) => {
-                self.shows_writes = shows_writes;
+                self.shows_writes = Some(shows_writes);
                 self.draw_all(context);
                 true
             }
@@ -170,7 +171,7 @@ impl Component for Charts {
             let title = if number == 1 && only.is_empty() {
                 let choice = |writes: bool, measure: Measure, words: &'static str| {
                     html! {
-                        <button class="plain" aria-label={measure.title()} aria-pressed={(self.shows_writes == writes).to_string()}
+                        <button class="plain" aria-label={measure.title()} aria-pressed={(self.shows_writes(data) == writes).to_string()}
                             onclick={link.callback(move |_| ChartsMessage::ShowWrites(writes))}>{ words }</button>
                     }
                 };
@@ -209,21 +210,27 @@ impl Charts {
             return Measure::ALL.into_iter().filter(is_chosen).collect();
         }
         let counts = props.data.series.iter().flatten().any(|point| point.log_lag.is_finite());
-        (0..CHARTS).map(|number| self.usual(number, counts)).collect()
+        (0..CHARTS).map(|number| self.usual(number, counts, &props.data)).collect()
     }
 
     /// What the playground shows at a place, with a counting service or without.
-    fn usual(&self, number: usize, counts: bool) -> Measure {
+    fn usual(&self, number: usize, counts: bool, data: &ChartData) -> Measure {
         match number {
             2 if counts => Measure::Missing,
             3 if counts => Measure::LogLag,
             0 => Measure::Goodput,
-            1 if self.shows_writes => Measure::WriteLatency,
+            1 if self.shows_writes(data) => Measure::WriteLatency,
             1 => Measure::ReadLatency,
             2 => Measure::StaleReads,
             3 => Measure::Lag,
             _ => Measure::Cost,
         }
+    }
+
+    fn shows_writes(&self, data: &ChartData) -> bool {
+        let has =
+            |measure: Measure| data.series.iter().flatten().any(|point| measure.value(point).is_finite());
+        self.shows_writes.unwrap_or_else(|| has(Measure::WriteLatency) || !has(Measure::ReadLatency))
     }
 
     fn draw_all(&mut self, context: &Context<Self>) {

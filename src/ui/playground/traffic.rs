@@ -70,6 +70,7 @@ impl View for RecordedReport {
         html! {
             <Dialog title={text!("traffic.title")} on_close={self.send.reform(|()| Message::ClosePopup)}>
                 <p>{ text!("traffic.taken", lines = number::count(self.taken), skipped = number::count(self.skipped)) }</p>
+                <p>{ text!("traffic.decides") }</p>
                 if !self.notes.is_empty() {
                     <h3>{ text!("traffic.notes") }</h3>
                     <ul>{ for self.notes.iter().map(|note| html! { <li>{ note.clone() }</li> }) }</ul>

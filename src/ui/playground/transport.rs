@@ -53,7 +53,7 @@ impl View for Transport {
                 { draw(Speed { asked: self.asked_speed, reached: reached(moment, self.asked_speed), send: send.clone() }) }
                 // The board says so itself.
                 if let Some((moment_ns, percent)) = far_to_go(moment).filter(|_| !self.is_board_open) {
-                    <span class="on-the-way">{ text!("board.runs-up-to", moment = number::seconds(moment_ns), percent) }</span>
+                    <span class="on-the-way">{ text!("transport.on-the-way", moment = number::seconds(moment_ns), percent) }</span>
                 }
                 <div class="chips-of-run">
                     <button class="to-design" aria-pressed={self.is_board_open.to_string()} aria-keyshortcuts="d" title={text!("transport.design-about")}
@@ -100,7 +100,9 @@ fn far_to_go(moment: &Moment) -> Option<(u64, u64)> {
 
 /// The speed that was reached, where it is clearly lower than the one asked for.
 pub fn reached(moment: &Moment, asked: f64) -> Option<f64> {
-    let is_behind = moment.is_playing && moment.reached_speed > 0.0 && moment.reached_speed < asked * 0.8;
+    // A run that goes as fast as it can was not asked for a speed.
+    let has_speed = moment.is_playing && moment.leads_to_ns.is_none();
+    let is_behind = has_speed && moment.reached_speed > 0.0 && moment.reached_speed < asked * 0.8;
     // Two digits are enough, and change less often.
     is_behind.then(|| {
         let scale = libm::pow(10.0, libm::floor(libm::log10(moment.reached_speed)) - 1.0);
