@@ -77,8 +77,7 @@ test("a figure that is scrolled away before it has begun plays when it is seen a
   });
   await predict(opened);
   await page.getByText("At the end of the run you see").waitFor();
-  // Meanwhile the page scrolls to the figure.
-  await page.waitForTimeout(500);
+  await untilSeen(opened, true);
   await page.getByText("The last words.").scrollIntoViewIfNeeded();
   await untilSeen(opened, false);
   await page.locator("figure.live").scrollIntoViewIfNeeded();

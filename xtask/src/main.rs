@@ -19,6 +19,7 @@
 //! | [`chromium`] | the browser that the browser's tests run in |
 //! | [`site`] | the static site in `dist/` |
 //! | [`parts`], [`cold`] | what of the site's WebAssembly is loaded at first, and what later |
+//! | [`scheduler`] | that the page draws what an event caused before the next one comes |
 //! | [`binary`] | how a module holds numbers and blocks |
 //! | [`fast`] | the simulation once more, compiled for speed |
 //! | [`wasm_opt`], [`import_names`], [`compress`], [`bundle`], [`content_version`] | the finishing steps of the site |
@@ -53,6 +54,7 @@ mod package;
 mod pages;
 mod parts;
 mod process;
+mod scheduler;
 mod site;
 mod stand_in;
 mod steps;

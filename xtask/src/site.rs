@@ -14,7 +14,7 @@ use anyhow::{Context, Result};
 use crate::compile::{Compiling, For};
 use crate::{
     bundle, checkout, compress, content_version, fast, import_names, model_cards, node, offline, pages,
-    parts, trunk, wasm_opt,
+    parts, scheduler, trunk, wasm_opt,
 };
 
 /// Builds the site.
@@ -27,6 +27,7 @@ pub fn build(compiling: &Compiling) -> Result<()> {
     trunk::build(compiling)?;
     let site = checkout::dist();
     let packs = parts::cut(&site)?;
+    scheduler::keep_order(&site.join("faultline-ui.js"))?;
     let is_for_hosts = compiling.page_is_for == For::Hosts;
     if is_for_hosts {
         // Each takes minutes of one core.

@@ -17,7 +17,6 @@ use crate::ui::dialog::Anchor;
 use crate::ui::figure::Came;
 use crate::ui::gallery::{self, Card};
 use crate::ui::site;
-use gloo::timers::callback::Timeout;
 use serde::Deserialize;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
@@ -134,6 +133,15 @@ pub struct Props {
     pub path: AttrValue,
 }
 
+/// Elements that are about to be drawn, by their ids. A timer could come after the reader's next key.
+#[derive(Default)]
+struct OnceDrawn {
+    /// The keyboard goes there.
+    focus: Option<String>,
+    /// Then this comes into sight.
+    show: Option<String>,
+}
+
 pub struct Learn {
     pub send: Callback<Message>,
     pub entries: Option<Result<Vec<Entry>, String>>,
@@ -144,8 +152,7 @@ pub struct Learn {
     pub reading: Reading,
     pub card: Option<(Explained, Anchor)>,
     pub asks_to_forget: bool,
-    /// Somebody came here from elsewhere, and the heading is not there yet.
-    arrives: bool,
+    once_drawn: OnceDrawn,
     /// How often the lesson was begun anew: its figures are others then.
     pub round: u32,
 }
@@ -167,7 +174,7 @@ impl Component for Learn {
             reading: Reading::Nothing,
             card: None,
             asks_to_forget: false,
-            arrives: false,
+            once_drawn: OnceDrawn::default(),
             round: 0,
         };
         page.go(&context.props().path);
@@ -181,7 +188,7 @@ impl Component for Learn {
             if let Some(window) = web_sys::window() {
                 window.scroll_to_with_x_and_y(0.0, 0.0);
             }
-            self.arrives = true;
+            self.once_drawn.focus = Some(TITLE.to_string());
         }
         true
     }
@@ -190,9 +197,10 @@ impl Component for Learn {
         if let Reading::Open(open) = &self.reading {
             super::framed::tell(open);
         }
-        // It has to be read first.
-        if self.arrives && focus(TITLE) {
-            self.arrives = false;
+        // A heading is there only when its lesson has been read.
+        self.once_drawn.focus.take_if(|id| focus(id) || id != TITLE);
+        if let Some(id) = self.once_drawn.show.take() {
+            show(&id);
         }
     }
 
@@ -205,18 +213,18 @@ impl Component for Learn {
             Message::CloseCard => self.card = None,
             Message::Show(id) => {
                 self.card = None;
-                focus_soon(id);
+                self.once_drawn.focus = Some(id);
             }
             Message::AskToForget(asks) => self.asks_to_forget = asks,
             Message::ForgetAll => {
                 progress::forget_all();
                 self.asks_to_forget = false;
-                focus_soon(TITLE.to_string());
+                self.once_drawn.focus = Some(TITLE.to_string());
             }
             Message::BeginAnew => self.begin_anew(),
             of_lesson => {
                 let Reading::Open(open) = &mut self.reading else { return false };
-                return update(open, of_lesson, &self.send);
+                return update(open, of_lesson, &self.send, &mut self.once_drawn);
             }
         }
         true
@@ -228,7 +236,7 @@ impl Component for Learn {
 }
 
 /// Carries out what concerns the open lesson alone.
-fn update(open: &mut Open, message: Message, send: &Callback<Message>) -> bool {
+fn update(open: &mut Open, message: Message, send: &Callback<Message>, once_drawn: &mut OnceDrawn) -> bool {
     match message {
         Message::CardsRead { lesson, cards } if lesson == open.name => open.cards = Rc::new(cards),
         Message::Draft { prediction, predicted } => {
@@ -241,9 +249,9 @@ fn update(open: &mut Open, message: Message, send: &Callback<Message>) -> bool {
         Message::Predict(id) => {
             if open.predict(&id) {
                 // The button is gone that was pressed.
-                focus_soon(format!("{id}-outcome"));
+                once_drawn.focus = Some(format!("{id}-outcome"));
                 let asked = open.lesson.predictions().find(|asked| asked.id == id);
-                asked.into_iter().for_each(|asked| show_soon(element_id(&asked.figure)));
+                once_drawn.show = asked.map(|asked| element_id(&asked.figure));
             }
         }
         Message::Came { figure, came } => open.hear(figure, &came),
@@ -252,7 +260,7 @@ fn update(open: &mut Open, message: Message, send: &Callback<Message>) -> bool {
         Message::Write { question, text } => open.write(question, text),
         Message::Answer(id) => {
             open.answer(&id);
-            focus_soon(format!("{id}-outcome"));
+            once_drawn.focus = Some(format!("{id}-outcome"));
         }
         Message::Save => open.plan(send),
         Message::Planned(jobs) => open.begin_reruns(jobs, send),
@@ -336,32 +344,20 @@ impl Learn {
         self.round += 1;
         self.asks_to_forget = false;
         self.reading = Reading::Open(Box::new(anew));
-        focus_soon(TITLE.to_string());
+        self.once_drawn.focus = Some(TITLE.to_string());
     }
 }
 
 /// The heading of whatever the page shows.
 pub const TITLE: &str = "learn-title";
 
-/// Puts the keyboard where something is about to be drawn.
-fn focus_soon(id: String) {
-    Timeout::new(0, move || {
-        focus(&id);
-    })
-    .forget();
-}
-
 /// Brings a figure that begins to run into sight, whole if it can be.
-fn show_soon(id: String) {
-    Timeout::new(50, move || {
-        let document = web_sys::window().and_then(|window| window.document());
-        if let Some(figure) = document.and_then(|document| document.get_element_by_id(&id)) {
-            let nearest = ScrollIntoViewOptions::new();
-            nearest.set_block(ScrollLogicalPosition::Nearest);
-            figure.scroll_into_view_with_scroll_into_view_options(&nearest);
-        }
-    })
-    .forget();
+fn show(id: &str) {
+    if let Some(figure) = web_sys::window().and_then(|window| window.document()?.get_element_by_id(id)) {
+        let nearest = ScrollIntoViewOptions::new();
+        nearest.set_block(ScrollLogicalPosition::Nearest);
+        figure.scroll_into_view_with_scroll_into_view_options(&nearest);
+    }
 }
 
 /// False where there is no such element.
