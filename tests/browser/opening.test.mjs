@@ -159,6 +159,30 @@ test("recorded traffic waits for the scenario that is on its way, is named, and 
   await opened.close();
 });
 
+test("recorded traffic does not wait for a run that cannot come, and names the faults that it leaves idle", async () => {
+  let answer;
+  const opened = await openPage(browser, {
+    url: `${settings.url}#/challenge/nothing`,
+    answers: { "challenges/nothing.json": (route) => (answer = () => route.fulfill({ body: "{}" })) },
+  });
+  const { page } = opened;
+  await drop(opened, "gets.csv", "time_ms, operation, key, bytes\n1, get, a, 10\n");
+  while (!answer) await page.waitForTimeout(100);
+  await answer();
+  await page.getByRole("button", { name: "Watch it" }).click();
+
+  await page.goto(`${settings.url}#/challenge/No%20such`);
+  await said(opened, "There is no challenge called").waitFor();
+  await title(opened, "Repair what fails").waitFor();
+
+  await page.goto(`${settings.url}#/s/hot-key-spike`);
+  await page.locator("code[data-trace]").waitFor({ state: "attached" });
+  await drop(opened, "gets.csv", "time_ms, operation, key, bytes\n1, get, a, 10\n");
+  await page.getByRole("dialog").getByText(/do nothing.*load ×/).waitFor();
+  opened.assertNoProblems();
+  await opened.close();
+});
+
 test("a lesson and an interview open on their pages, beside those of the site, and again when they were changed", async () => {
   const opened = await openPage(browser, { url: `${settings.url}#/s/primary-crash` });
   await title(opened, "The primary crashes").waitFor();

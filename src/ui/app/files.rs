@@ -1,20 +1,16 @@
 //! Files that somebody opens: the way there, and the way back.
 
-use super::{App, Message, Page, Then, from_outside, saving};
+use super::{App, Message, Page, Replay, Then, from_outside, saving};
 use crate::session::protocol::ToWorker;
 use crate::texts::text;
 use crate::ui::finder::Finder;
 use crate::ui::later::later;
 use crate::ui::opening;
 use crate::ui::route::{self, Route};
-use gloo::timers::callback::Timeout;
 use std::cell::RefCell;
 use std::rc::Rc;
 use web_sys::File;
 use yew::Html;
-
-/// How long a file that has to wait does so before it is tried again, in ms.
-const AGAIN_MS: u32 = 100;
 
 impl App {
     pub(super) fn choose_files(&self) -> bool {
@@ -59,16 +55,14 @@ impl App {
         true
     }
 
-    pub(super) fn replay(&mut self, file_name: String, text: Rc<str>, link: String) -> bool {
-        // It is meant for the run that is on its way, such as that of a file which was opened just before.
-        if self.then.is_some()
+    /// Replays the traffic that waits, unless a run is on its way, such as that of a file which was opened just before.
+    pub(super) fn replay_if_due(&mut self) -> bool {
+        let is_on_its_way = self.then.is_some()
             || self.said.is_some()
-            || self.page == Page::Playground && self.opening.is_some()
-        {
-            let send = self.send.clone();
-            Timeout::new(AGAIN_MS, move || send.emit(Message::Replay { file_name, text, link })).forget();
+            || self.page == Page::Playground && self.opening.is_some();
+        let Some(Replay { file_name, text, link }) = self.to_replay.take_if(|_| !is_on_its_way) else {
             return false;
-        }
+        };
         self.traffic = Some((file_name, text));
         self.leave_for(Then::Replay(link))
     }

@@ -160,7 +160,9 @@ impl App {
                 yew::platform::spawn_local(async move {
                     match board::load_board().await {
                         Ok(begin) => begin(send),
-                        Err(_) => send.emit(Message::Refuse(text!("page.part-failed").to_string())),
+                        Err(_) => {
+                            send.emit(Message::NotOpened(Route::Build, text!("page.part-failed").to_string()))
+                        }
                     }
                 });
             }
@@ -176,7 +178,10 @@ impl App {
                 yew::platform::spawn_local(async move {
                     match challenge::load_challenges().await {
                         Ok(begin) => begin(name, send),
-                        Err(_) => send.emit(Message::Refuse(text!("page.part-failed").to_string())),
+                        Err(_) => send.emit(Message::NotOpened(
+                            Route::Challenge(name),
+                            text!("page.part-failed").to_string(),
+                        )),
                     }
                 });
             }
@@ -233,6 +238,17 @@ impl App {
         }
         self.challenge = Some(name.into());
         self.tell(ToWorker::Open { scenario, seed: None, commands: Vec::new(), play: true })
+    }
+
+    /// Shows what there is to choose from, in place of waiting for ever.
+    pub(super) fn not_opened(&mut self, route: &Route, why: String) -> bool {
+        // Somebody may have gone elsewhere meanwhile.
+        if Route::current() != *route {
+            return false;
+        }
+        self.opening = None;
+        self.show_page(if matches!(route, Route::Challenge(_)) { Page::Challenges } else { Page::Gallery });
+        self.refuse(why)
     }
 
     pub(super) fn open_interview_board(&mut self, scenario: String) -> bool {

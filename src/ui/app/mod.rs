@@ -94,12 +94,8 @@ pub enum Message {
         hash: String,
         said: String,
     },
-    /// Replays recorded traffic in place of the clients of the run that is open, or of a link's where none is.
-    Replay {
-        file_name: String,
-        text: Rc<str>,
-        link: String,
-    },
+    /// Replays recorded traffic in place of the clients of the run that is open.
+    Replay(Replay),
     /// Opens the search for anything.
     Find,
     /// Shows the run large, for a projector, or no longer.
@@ -109,6 +105,8 @@ pub enum Message {
     ClosePanel,
     /// Says why something can't be done. Nothing has changed.
     Refuse(String),
+    /// Says why the run of an address can't be opened.
+    NotOpened(Route, String),
 
     /// Begins a fault, for so many simulated ms or until it is lifted.
     Begin(FaultSpec, Option<f64>),
@@ -152,6 +150,14 @@ pub enum Message {
     KeyBy(KeyParts),
     SwitchTheme,
     DismissNotice,
+}
+
+/// Recorded traffic that somebody has opened.
+pub struct Replay {
+    pub file_name: String,
+    pub text: Rc<str>,
+    /// Of the run that it is for, where none is open.
+    pub link: String,
 }
 
 /// What goes to the clipboard.
@@ -286,6 +292,8 @@ pub struct App {
     traffic: Option<(String, Rc<str>)>,
     /// Whether the run that is shown replays it.
     is_replayed: bool,
+    /// Recorded traffic that waits for its run.
+    to_replay: Option<Replay>,
     notice: Option<Notice>,
     notice_ends: Option<Timeout>,
     inspected: Option<NodeAddress>,
@@ -338,6 +346,7 @@ impl Component for App {
             panel: None,
             traffic: None,
             is_replayed: false,
+            to_replay: None,
             key_parts: KeyParts::default(),
             notice: None,
             notice_ends: None,
@@ -355,7 +364,7 @@ impl Component for App {
     }
 
     fn update(&mut self, _: &Context<Self>, message: Message) -> bool {
-        match message {
+        let has_changed = match message {
             Message::Heard(said) => self.hear(said),
             Message::WorkerFailed(details) => self.worker_failed(&details),
             Message::Drawn => self.tell(ToWorker::Drawn),
@@ -384,7 +393,10 @@ impl Component for App {
             Message::ChooseFiles => self.choose_files(),
             Message::OpenFiles(files) => self.open_files(files),
             Message::GoTo { hash, said } => self.leave_for(Then::GoTo { hash, said }),
-            Message::Replay { file_name, text, link } => self.replay(file_name, text, link),
+            Message::Replay(replay) => {
+                self.to_replay = Some(replay);
+                false
+            }
             Message::Find => self.find(),
             Message::Present(is_presented) => self.present(is_presented),
             Message::ShowPanel(panel) => self.show_panel(panel),
@@ -393,6 +405,7 @@ impl Component for App {
                 self.panel.take().is_some()
             }
             Message::Refuse(why) => self.refuse(why),
+            Message::NotOpened(route, why) => self.not_opened(&route, why),
 
             Message::Begin(fault, for_ms) => self.begin(fault, for_ms),
             Message::CutBetween(sides) => self.cut_between(sides),
@@ -421,7 +434,8 @@ impl Component for App {
             Message::KeyBy(parts) => std::mem::replace(&mut self.key_parts, parts) != parts,
             Message::SwitchTheme => self.switch_theme(),
             Message::DismissNotice => self.notice.take().is_some(),
-        }
+        };
+        self.replay_if_due() || has_changed
     }
 
     fn view(&self, _: &Context<Self>) -> Html {

@@ -9,6 +9,7 @@ mod panel;
 mod won;
 
 use super::app::Message;
+use super::route::Route;
 use super::running::Running;
 use super::shared::Shared;
 use super::site;
@@ -56,7 +57,7 @@ pub fn load_challenges() -> Result<Begin, SplitLoaderError> {
             });
             send.emit(match opened {
                 Ok(scenario) => Message::OpenChallenge { name, scenario },
-                Err(why) => Message::Refuse(why),
+                Err(why) => Message::NotOpened(Route::Challenge(name), why),
             });
         });
     })

@@ -18,7 +18,7 @@
 //!
 //! All of it is loaded when the first file is opened.
 
-use super::app::Message;
+use super::app::{Message, Replay};
 use super::evidence::HistoryPanel;
 use super::gallery;
 use super::learn::hand_in_panel;
@@ -197,7 +197,11 @@ async fn bring(file: &str, opened: Opened, send: &Callback<Message>) -> Result<M
                 let tried = recorded::parse(&text, 1.0);
                 tried.map_err(|error| broken(text!("open.traffic"), &error))?;
             }
-            Message::Replay { file_name: file.to_string(), text: text.into(), link: first_run().await? }
+            Message::Replay(Replay {
+                file_name: file.to_string(),
+                text: text.into(),
+                link: first_run().await?,
+            })
         }
         Kind::Progress => {
             super::progress_file::restore(&text)?;
