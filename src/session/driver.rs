@@ -409,11 +409,12 @@ impl Driver {
         let session = self.session.as_ref().ok_or_else(|| text!("said.refused.no_run"))?;
         let recording =
             (extras.read_traffic)(text, time_scale, key).map_err(|error| format!("{file_name}: {error}"))?;
+        let idle = (extras.note_on_idle_faults)(session.scenario());
         let said = FromWorker::Recorded {
             taken: recording.taken,
             skipped: recording.skipped,
             first_skipped: recording.account.reasons.iter().map(ToString::to_string).collect(),
-            notes: recording.account.notes.clone(),
+            notes: recording.account.notes.iter().cloned().chain(idle).collect(),
         };
         let scenario = session.scenario().clone();
         let seed = session.seed();

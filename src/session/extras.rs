@@ -15,6 +15,7 @@ use super::measured::{Measured, measure_replay};
 use super::protocol::ToWorker;
 use crate::scenario::alike::run_alike;
 use crate::scenario::design::draw;
+use crate::scenario::fault::FaultSpec;
 use crate::scenario::parse::from_tree;
 use crate::scenario::{Scenario, ScenarioError, document};
 use crate::texts::text;
@@ -52,10 +53,12 @@ pub struct Extras {
     /// The run of a link. The error is for users, too.
     pub open: fn(&str) -> Result<OpenedRun, String>,
     pub read_traffic: fn(&str, time_scale: f64, key: recorded::KeyParts) -> Result<Recording, String>,
+    pub note_on_idle_faults: fn(&Scenario) -> Option<String>,
 }
 
 /// All that mentions this is as large as what it does.
-pub static EXTRAS: Extras = Extras { inspect, bill, describe, redraw, measure, share, open, read_traffic };
+pub static EXTRAS: Extras =
+    Extras { inspect, bill, describe, redraw, measure, share, open, read_traffic, note_on_idle_faults };
 
 /// Whether a message can be carried out only with [`Extras`].
 pub fn are_needed_for(message: &ToWorker) -> bool {
@@ -95,6 +98,15 @@ fn read_traffic(text: &str, time_scale: f64, key: recorded::KeyParts) -> Result<
         recording.account.notes.push(text!("traffic.lasts", minutes));
     }
     Ok(recording)
+}
+
+/// Names the faults of a scenario that do nothing under recorded traffic: its designs would seem to stand them.
+pub fn note_on_idle_faults(scenario: &Scenario) -> Option<String> {
+    let is_idle =
+        |fault: &&FaultSpec| matches!(fault, FaultSpec::LoadSpike { .. } | FaultSpec::HotKey { .. });
+    let faults = scenario.faults.iter().map(|scheduled| &scheduled.fault);
+    let idle: Vec<String> = faults.filter(is_idle).map(FaultSpec::describe).collect();
+    (!idle.is_empty()).then(|| text!("traffic.idle-faults", faults = idle.join(", ")))
 }
 
 fn describe(scenario: &Scenario) -> String {

@@ -50,7 +50,9 @@ pub enum CommandError {
     #[error("{}", text!("said.refused.too_many_futures", most = FUTURES_MAX))]
     TooManyFutures,
     #[error("{}", text!("said.refused.traffic_is_recorded"))]
-    TrafficIsRecorded,
+    LoadIsRecorded,
+    #[error("{}", text!("said.refused.keys_are_recorded"))]
+    KeysAreRecorded,
     #[error("{}", text!("said.refused.over"))]
     Over,
     #[error("{}", text!("said.refused.no_such_future", future = .0))]
@@ -372,10 +374,11 @@ impl Session {
         }
         match &command {
             // It would change nothing, and the design would seem to stand it.
-            Command::Begin { fault: FaultSpec::LoadSpike { .. } | FaultSpec::HotKey { .. }, .. }
-                if self.recorded =>
-            {
-                return Err(CommandError::TrafficIsRecorded);
+            Command::Begin { fault: FaultSpec::LoadSpike { .. }, .. } if self.recorded => {
+                return Err(CommandError::LoadIsRecorded);
+            }
+            Command::Begin { fault: FaultSpec::HotKey { .. }, .. } if self.recorded => {
+                return Err(CommandError::KeysAreRecorded);
             }
             Command::Begin { fault, for_ms } => {
                 validate_command(&self.scenario, fault, *for_ms)?;

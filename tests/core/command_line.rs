@@ -350,6 +350,16 @@ fn a_recorded_log_longer_than_the_scenario_is_replayed_to_its_end_or_as_far_as_a
 }
 
 #[test]
+fn faults_that_do_nothing_under_a_recording_are_named() {
+    let scratch = Scratch::new("idle-faults");
+    let log = scratch.file("log.csv", "0,get,a,1\n");
+    let said = |scenario| error(&faultline(&["run", scenario, "--workload", &log]));
+    let with_spike = said("hot-key-spike");
+    assert!(with_spike.contains("do nothing") && with_spike.contains("load ×"), "{with_spike}");
+    assert!(!said("primary-crash").contains("do nothing"));
+}
+
+#[test]
 fn a_recording_that_cannot_be_used_gives_exit_code_2() {
     let scratch = Scratch::new("recordings");
     let run = |file: &str, parts: &[&str]| refused(&["run", "video-views", "--workload", file], parts);

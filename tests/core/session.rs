@@ -602,14 +602,18 @@ fn what_changes_generated_traffic_is_refused_under_recorded_traffic() {
     let (file_name, text) =
         ("log.csv".to_string(), "time_ms, operation, key, bytes\n1, get, a, 10\n".to_string());
     driver.handle(ToWorker::Record { file_name, text, time_scale: 1.0, key: Default::default() }, &mut clock);
-    let mut is_refused = |command| {
-        let answers = driver.handle(ToWorker::Act(command), &mut clock);
-        matches!(&answers[..], [FromWorker::Refused(why)] if why.contains("replays a file"))
+    let mut refusal = |command| match &driver.handle(ToWorker::Act(command), &mut clock)[..] {
+        [FromWorker::Refused(why)] => Some(why.clone()),
+        _ => None,
     };
-    for fault in [FaultSpec::LoadSpike { factor: 4.0 }, FaultSpec::HotKey { share: 0.5 }] {
-        assert!(is_refused(Command::Begin { fault, for_ms: None }));
+    for (fault, advice) in [
+        (FaultSpec::LoadSpike { factor: 4.0 }, "--time-scale"),
+        (FaultSpec::HotKey { share: 0.5 }, "same key"),
+    ] {
+        let why = refusal(Command::Begin { fault, for_ms: None }).expect("it is refused");
+        assert!(why.contains("replays a file") && why.contains(advice), "{why}");
     }
-    assert!(!is_refused(crash("ring-1")));
+    assert!(refusal(crash("ring-1")).is_none_or(|why| !why.contains("replays a file")));
 }
 
 /// What the page knows of a node now.

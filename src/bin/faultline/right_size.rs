@@ -46,7 +46,7 @@ pub fn right_size(options: &RightSizeOptions) -> Result<ExitCode, Unusable> {
     let mut search = Search::new(space, target, seed, options.runs as usize);
     let recording = input::recording(&options.traffic)?;
     if let Some((recording, path)) = recording.as_ref().zip(options.traffic.workload.as_ref()) {
-        super::run::tell_recording(recording, path, recording.end_ns());
+        super::run::tell_recording(recording, path, &scenario, recording.end_ns());
         if recording.end_ns() / 1_000_000 > super::DURATION_MS_MAX {
             return Err(Unusable::LongRecording { path: path.clone() });
         }

@@ -6,8 +6,10 @@ use super::{DURATION_MS_MAX, RunOptions, VIOLATED, print};
 use faultline::engine::SimTime;
 use faultline::report::run_report::{RecordingReport, RunReport, hash_digits};
 use faultline::report::{files, history_file, page, table};
+use faultline::scenario::Scenario;
 use faultline::scenario::schema::MachineSection;
 use faultline::session::Session;
+use faultline::session::extras::note_on_idle_faults;
 use faultline::session::link::ShareLink;
 use faultline::workload::recorded::Recording;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
@@ -52,7 +54,7 @@ pub fn run(options: &RunOptions) -> Result<ExitCode, Unusable> {
         None => {}
     }
     if let (Some(recording), Some(path)) = (&recording, &options.traffic.workload) {
-        tell_recording(recording, path, session.end().0);
+        tell_recording(recording, path, session.scenario(), session.end().0);
         if session.scenario().workload.data.len() > 1 {
             eprintln!(
                 "its keys are dealt out to the kinds in `workload.data` by their shares, not by their names"
@@ -115,7 +117,7 @@ pub fn notes_on_cores(session: &Session) -> Vec<String> {
 }
 
 /// How much of a file was taken, what of it was not, and what the run is too short for.
-pub fn tell_recording(recording: &Recording, path: &Path, end_ns: u64) {
+pub fn tell_recording(recording: &Recording, path: &Path, scenario: &Scenario, end_ns: u64) {
     eprintln!(
         "{}: {}, {} operations on {} keys over {:.3} s",
         path.display(),
@@ -125,6 +127,7 @@ pub fn tell_recording(recording: &Recording, path: &Path, end_ns: u64) {
         recording.end_ns() as f64 / 1e9
     );
     recording.account.notes.iter().for_each(|note| eprintln!("  {note}"));
+    note_on_idle_faults(scenario).iter().for_each(|note| eprintln!("  {note}"));
     if recording.skipped > 0 {
         let share = 100.0 * recording.skipped as f64 / (recording.skipped + recording.taken) as f64;
         eprintln!("{} lines were skipped, {share:.1} % of all:", recording.skipped);
