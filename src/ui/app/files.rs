@@ -69,7 +69,7 @@ impl App {
 
     /// The recorded traffic of the run that is shown, and the name of its file.
     pub(super) fn replayed(&self) -> Option<&(String, Rc<str>)> {
-        self.traffic.as_ref().filter(|_| self.is_replayed)
+        self.traffic.as_ref().filter(|_| matches!(Route::current(), Route::Traffic(_)))
     }
 
     /// Goes on once the run that is open stands in the address, if there is one: Back leads to it.

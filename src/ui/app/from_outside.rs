@@ -117,7 +117,6 @@ impl App {
         self.is_drawing = false;
         self.challenge = None;
         self.is_interviewed = false;
-        self.is_replayed = matches!(route, Route::Traffic(_));
         self.boards = Boards::default();
         self.changed = 0;
         // Who only looked at the first minute and closed the tab gets it again.

@@ -290,8 +290,6 @@ pub struct App {
     key_parts: KeyParts,
     /// Recorded traffic that was opened last, and the name of its file.
     traffic: Option<(String, Rc<str>)>,
-    /// Whether the run that is shown replays it.
-    is_replayed: bool,
     /// Recorded traffic that waits for its run.
     to_replay: Option<Replay>,
     notice: Option<Notice>,
@@ -345,7 +343,6 @@ impl Component for App {
             sought: None,
             panel: None,
             traffic: None,
-            is_replayed: false,
             to_replay: None,
             key_parts: KeyParts::default(),
             notice: None,
