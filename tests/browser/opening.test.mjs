@@ -18,6 +18,7 @@ const PAGES = {
 };
 /** What *Save* offers, but for the series, which has no place for the run. */
 const SAVED = [/open it again/, /Markdown/, /every figure/, "Goodput", /Picture/];
+const ONE_GET = "time_ms, operation, key, bytes\n1, get, a, 10\n";
 
 let browser;
 before(async () => (browser = await launchBrowser()));
@@ -159,26 +160,33 @@ test("recorded traffic waits for the scenario that is on its way, is named, and 
   await opened.close();
 });
 
-test("recorded traffic does not wait for a run that cannot come, and names the faults that it leaves idle", async () => {
+test("recorded traffic does not wait for a run that cannot come", async () => {
   let answer;
+  const isAnswered = new Promise((resolve) => (answer = resolve));
   const opened = await openPage(browser, {
     url: `${settings.url}#/challenge/nothing`,
-    answers: { "challenges/nothing.json": (route) => (answer = () => route.fulfill({ body: "{}" })) },
+    answers: { "challenges/nothing.json": (route) => isAnswered.then(() => route.fulfill({ body: "{}" })) },
   });
-  const { page } = opened;
-  await drop(opened, "gets.csv", "time_ms, operation, key, bytes\n1, get, a, 10\n");
-  while (!answer) await page.waitForTimeout(100);
-  await answer();
-  await page.getByRole("button", { name: "Watch it" }).click();
+  await drop(opened, "gets.csv", ONE_GET);
+  await opened.page.waitForTimeout(3_000);
+  answer();
+  await opened.page.getByRole("button", { name: "Watch it" }).waitFor();
+  opened.assertNoProblems();
+  await opened.close();
+});
 
-  await page.goto(`${settings.url}#/challenge/No%20such`);
+test("recorded traffic names the faults that it leaves idle", async () => {
+  const opened = await openPage(browser, { url: `${settings.url}#/s/hot-key-spike` });
+  await drop(opened, "gets.csv", ONE_GET);
+  await opened.page.getByRole("dialog").getByText(/do nothing.*load ×/).waitFor();
+  opened.assertNoProblems();
+  await opened.close();
+});
+
+test("the address of a challenge that is not there leads to those that are", async () => {
+  const opened = await openPage(browser, { url: `${settings.url}#/challenge/No%20such` });
   await said(opened, "There is no challenge called").waitFor();
   await title(opened, "Repair what fails").waitFor();
-
-  await page.goto(`${settings.url}#/s/hot-key-spike`);
-  await page.locator("code[data-trace]").waitFor({ state: "attached" });
-  await drop(opened, "gets.csv", "time_ms, operation, key, bytes\n1, get, a, 10\n");
-  await page.getByRole("dialog").getByText(/do nothing.*load ×/).waitFor();
   opened.assertNoProblems();
   await opened.close();
 });
