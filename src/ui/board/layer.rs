@@ -55,7 +55,7 @@ impl<'l> Layer<'l> {
         let is_marked = self.is_touched && self.props.layout.clusters.len() > 1;
         html! {
             <div class={classes!("board-layer", is_marked.then_some("touched"))}>
-                if width > 0.0 {
+                if width > 0.0 && height > 0.0 {
                     <svg width={width.to_string()} height={height.to_string()} role="group" aria-label={text!("board.parts")}>
                         <g>{ for notes.iter().map(|note| self.note(note)) }</g>
                         <g>{ for by_key.into_iter().map(|(part, place)| self.grip(part, place)) }</g>
