@@ -6,6 +6,7 @@ use super::verdict::{Judged, Verdict};
 use crate::report::run_report::RunReport;
 use crate::scenario::design::Design;
 use crate::scenario::document::parse_tree;
+use crate::scenario::draft::as_on_board;
 use crate::scenario::limits::TEXT_BYTES_MAX;
 use crate::scenario::names::node_names;
 use crate::scenario::{Scenario, ScenarioError};
@@ -21,6 +22,8 @@ pub fn design_in(text: &str) -> Result<Value, ScenarioError> {
     let tree = parse_tree(text.trim_start_matches('\u{feff}')).map_err(|error| {
         ScenarioError::Unreadable { problem: error.to_string(), line: error.line(), column: error.column() }
     })?;
+    // An unfinished drawing is the attempt, not the design that ran before it.
+    let tree = as_on_board(&tree);
     let found = match &tree["clusters"] {
         Value::Array(clusters) if clusters.len() == 1 => &clusters[0]["design"],
         Value::Array(clusters) => {

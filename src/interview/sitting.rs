@@ -2,12 +2,17 @@
 //!
 //! An interview only goes forward. What was handed in cannot be changed, so no answer is corrected after its judgement.
 
-use super::brief::{Brief, has_part};
+use super::brief::{Brief, drawing_in, has_part};
 use super::hearing::{Hearing, TYPED_CHARS_MAX};
 use super::question::{Decision, Question, Twist};
+use crate::challenge::rules::merged;
 use crate::scenario::document::{parse_tree, read};
+use crate::scenario::draft::as_on_board;
+use crate::scenario::parse::from_tree;
+use crate::scenario::{Scenario, ScenarioError};
 use crate::session::link::LinkError;
 use crate::session::packed::{pack, unpack};
+use crate::sweep::path::tree_of;
 use crate::texts::text;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -90,6 +95,9 @@ pub struct Sitting {
     /// The drawing, and the drawing after the twist.
     pub drawn: Option<Value>,
     pub redrawn: Option<Value>,
+    /// The scenario on the board, with its draft and all further designs. It is not judged.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub board: Option<Value>,
     /// By decision: the candidate's words, and the points that they ticked.
     pub reasons: BTreeMap<String, String>,
     pub ticks: BTreeMap<String, BTreeSet<u8>>,
@@ -179,6 +187,36 @@ impl Sitting {
         }
     }
 
+    /// Takes all that is on the board, as a scenario (JSON). The first design that runs there is the drawing.
+    pub fn keep_board(&mut self, scenario: Value) {
+        let Some(drawing) = drawing_in(&scenario).filter(|_| self.phase.is_at_board()) else { return };
+        if drawing != self.last_drawing() {
+            self.draw(drawing);
+        }
+        self.board = Some(scenario);
+    }
+
+    /// The board as it was left, under the requirements that are known now. A twist can make a design impossible, and so can a
+    /// question's file that has changed: such a design stays on the board as a draft.
+    pub fn on_board(&self, question: &Question) -> Result<Scenario, ScenarioError> {
+        let (brief, drawing) = (self.told(question), self.last_drawing());
+        let first = brief.board(&drawing).or_else(|_| brief.board(&Sitting::default().first_drawing()))?;
+        let world = tree_of(&first);
+        let alone = || json!({"clusters": [{"design": merged(&drawing, &json!({"requests": null}))}]});
+        let left = self.board.clone().unwrap_or_else(alone);
+        let drawn = in_world(&as_on_board(&left), &world);
+        let runs = |scenario: &Value| from_tree(scenario, None);
+        runs(&drawn).or_else(|_| {
+            // A draft needs a run with as many designs.
+            let others = left["clusters"].as_array().into_iter().flatten().skip(1);
+            let emptied =
+                others.map(|other| json!({"design": {"name": other["design"]["name"], "parts": {}}}));
+            let clusters: Value = [world["clusters"][0].clone()].into_iter().chain(emptied).collect();
+            let running = runs(&in_world(&left, &world));
+            running.or_else(|_| runs(&in_world(&json!({"clusters": clusters}), &world)))?.with_draft(&drawn)
+        })
+    }
+
     /// The design before the twist; an empty board until something is drawn.
     pub fn first_drawing(&self) -> Value {
         self.drawn.clone().unwrap_or_else(|| json!({"name": text!("board.mine"), "parts": {}}))
@@ -234,6 +272,10 @@ impl Sitting {
 
     /// Ends the phase. In practice, estimates and reasons are first handed in and compared.
     pub fn go_on(&mut self) {
+        // A twist may bring other requests.
+        if let Some(Value::Object(board)) = &mut self.board {
+            board.remove("workload");
+        }
         self.is_handed_in = !self.is_mock && (self.is_open(Phase::Estimate) || self.is_open(Phase::Explain));
         if !self.is_handed_in {
             self.phase = Phase::TIMED.get(self.phase as usize + 1).map_or(Phase::Verdict, |(next, _)| *next);
@@ -278,6 +320,22 @@ impl Sitting {
     pub fn decode(link: &str) -> Result<Sitting, LinkError> {
         Sitting::from_json(&unpack(link)?.json)
     }
+}
+
+/// A scenario of the question, with the designs of a board and with its kinds of requests and data. How many there are of each
+/// kind is for the question to say.
+fn in_world(board: &Value, world: &Value) -> Value {
+    let mut scenario = world.clone();
+    scenario["clusters"] = board["clusters"].clone();
+    for field in ["requests", "data"] {
+        let Some(kinds) = board["workload"][field].as_object() else { continue };
+        let with_share = |(name, kind): (&String, &Value)| match world["workload"][field][name].get("share") {
+            Some(share) => (name.clone(), merged(kind, &json!({"share": share}))),
+            None => (name.clone(), kind.clone()),
+        };
+        scenario["workload"][field] = kinds.iter().map(with_share).collect();
+    }
+    scenario
 }
 
 /// The part of an address before a packed sitting. No step of a guided question can have this name.

@@ -1,6 +1,6 @@
 //! Whether two scenarios run alike, though their designs are drawn otherwise.
 //!
-//! Where parts stand, which of them are open, notes, and what designs and parts are called: none of it changes a run.
+//! Where parts stand, which of them are open, notes, what designs and parts are called, and a draft: none of it changes a run.
 
 use serde_json::{Map, Value};
 
@@ -12,6 +12,9 @@ pub fn run_alike(one: &Value, other: &Value) -> bool {
 /// All that matters to a run.
 fn as_run(scenario: &Value) -> Value {
     let mut scenario = scenario.clone();
+    if let Value::Object(fields) = &mut scenario {
+        fields.remove("draft");
+    }
     let clusters = scenario.get_mut("clusters").and_then(Value::as_array_mut);
     for cluster in clusters.into_iter().flatten() {
         if let Some(Value::Object(design)) = cluster.get_mut("design") {

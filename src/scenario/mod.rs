@@ -6,12 +6,14 @@
 //! checks what settings have to do with each other; what is wrong is an [`error::ScenarioError`]. [`names`]
 //! says what the nodes are called that faults name, [`presets`] holds the scenarios that come with the
 //! program, [`prices`] what machines cost, [`requests`] reads what requests are made of, and [`alike`] tells a design that runs otherwise from one that is only drawn otherwise.
+//! [`draft`] keeps what is drawn and does not run yet.
 
 pub mod alike;
 mod cost_schema;
 pub mod design;
 mod design_schema;
 pub mod document;
+pub mod draft;
 pub mod error;
 pub mod fault;
 pub mod fault_model;

@@ -42,8 +42,13 @@ pub fn from_tree(tree: &Value, json: Option<&str>) -> Result<Scenario, ScenarioE
     }
     let written_out = written_out(tree);
     let tree = written_out.as_ref().unwrap_or(tree);
-    let scenario = read_closed(tree).map_err(|error| cold(|| reworded(&error, json, tree)))?;
+    let mut scenario: Scenario = read_closed(tree).map_err(|error| cold(|| reworded(&error, json, tree)))?;
     validate(&scenario)?;
+    if let Some(draft) = &mut scenario.draft {
+        // Read again, so that its numbers stay as they are written.
+        *draft = read(&tree["draft"]).map_err(|error| reworded(&error, json, tree))?;
+        draft.validate(scenario.clusters.len())?;
+    }
     Ok(scenario)
 }
 

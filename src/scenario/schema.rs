@@ -6,6 +6,7 @@
 pub use super::cost_schema::*;
 use super::design::Design;
 pub use super::design_schema::*;
+use super::draft::Draft;
 use super::fault::ScheduledFault;
 use super::limits::*;
 pub use super::membership_schema::*;
@@ -101,6 +102,9 @@ pub struct Scenario {
     /// What it takes to build and to run a cluster.
     #[serde(default)]
     pub effort: EffortSection,
+    /// What is drawn on the board and does not run yet; it changes nothing in a run.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub draft: Option<Draft>,
 }
 
 impl Scenario {

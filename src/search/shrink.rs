@@ -89,7 +89,7 @@ impl Shrink {
         (cluster, wanted): (usize, Broken),
         runs_max: u32,
     ) -> Option<Shrink> {
-        let mut scenario = scenario.clone();
+        let mut scenario = scenario.without_draft();
         scenario.seed = seed;
         scenario.faults.extend(as_schedule(&scenario, commands));
         let first = Size::of(&scenario);

@@ -80,7 +80,7 @@ impl Stage {
             faults: Vec::new(),
             things_to_try: Vec::new(),
             checks: ChecksSection { promises: vec![promise.to_string()], ..ChecksSection::default() },
-            ..quest.scenario.clone()
+            ..quest.scenario.without_draft()
         };
         validate(&scenario)?;
         let directory = Directory::new(&scenario, &design, seats(&design, &scenario.workload));

@@ -393,9 +393,9 @@ impl Driver {
 
     /// The scenario of the run.
     fn description(&self) -> Option<FromWorker> {
-        let (session, describe) = (self.session.as_ref()?, self.extras?.describe);
+        let (session, Extras { describe, keep, .. }) = (self.session.as_ref()?, self.extras?);
         let as_opened = describe(self.as_opened.as_ref()?);
-        Some(FromWorker::Scenario { running: describe(session.scenario()), as_opened })
+        Some(FromWorker::Scenario { running: describe(session.scenario()), as_opened, kept: keep(session) })
     }
 
     fn record(
@@ -592,8 +592,6 @@ fn redesigned(scenario: &str, seed: u64, recording: Option<Rc<Recording>>) -> Re
 }
 
 fn redesign_refused(error: &ScenarioError) -> FromWorker {
-    let field = error.field().unwrap_or_default();
-    let words = error.to_string();
-    let problem = words.strip_prefix(field).and_then(|words| words.strip_prefix(": ")).unwrap_or(&words);
-    FromWorker::RedesignRefused { field: field.to_string(), problem: problem.to_string() }
+    let (field, problem) = extras::field_and_problem(error);
+    FromWorker::RedesignRefused { field, problem }
 }

@@ -12,7 +12,7 @@ use super::frame::{Bill, Inspector};
 use super::inspector::inspect;
 use super::link::ShareLink;
 use super::measured::{Measured, measure_replay};
-use super::protocol::ToWorker;
+use super::protocol::{Kept, ToWorker};
 use crate::scenario::alike::run_alike;
 use crate::scenario::design::draw;
 use crate::scenario::fault::FaultSpec;
@@ -28,7 +28,7 @@ pub type OpenedRun = (Session, Option<String>);
 
 /// What comes of a scenario whose designs were drawn otherwise.
 pub enum Redrawn {
-    /// Its run is the one that there is.
+    /// Its run is the one that there is: it runs alike, or has the drawing as its draft.
     Alike(Box<Scenario>),
     /// It has a run of its own, which is to begin.
     Anew(Box<Session>),
@@ -44,8 +44,9 @@ type Measure = fn(&str, u64, u8, Option<Rc<Recording>>) -> Result<Measured, Stri
 pub struct Extras {
     pub inspect: fn(&Session, cluster: u8, node: u16) -> Option<Inspector>,
     pub bill: fn(&Session, cluster: u8) -> Option<Bill>,
-    /// Every field of it, as JSON.
+    /// Every field of it but its draft, as JSON.
     pub describe: fn(&Scenario) -> String,
+    pub keep: fn(&Session) -> Kept,
     pub redraw: Redraw,
     pub measure: Measure,
     /// The text of a link to the run as it is. The error is for users.
@@ -58,7 +59,7 @@ pub struct Extras {
 
 /// All that mentions this is as large as what it does.
 pub static EXTRAS: Extras =
-    Extras { inspect, bill, describe, redraw, measure, share, open, read_traffic, note_on_idle_faults };
+    Extras { inspect, bill, describe, keep, redraw, measure, share, open, read_traffic, note_on_idle_faults };
 
 /// Whether a message can be carried out only with [`Extras`].
 pub fn are_needed_for(message: &ToWorker) -> bool {
@@ -110,7 +111,24 @@ pub fn note_on_idle_faults(scenario: &Scenario) -> Option<String> {
 }
 
 fn describe(scenario: &Scenario) -> String {
-    serde_json::to_string(scenario).expect("a scenario is JSON")
+    serde_json::to_string(&scenario.without_draft()).expect("a scenario is JSON")
+}
+
+fn keep(session: &Session) -> Kept {
+    let from_start = run_of(session).ok().map(|run| ShareLink { trace_hash: None, at: None, ..run });
+    Kept {
+        scenario: serde_json::to_string(session.scenario()).expect("a scenario is JSON"),
+        link: from_start.and_then(|run| run.encode().ok()),
+        refusal: session.scenario().draft_error().as_ref().map(field_and_problem),
+    }
+}
+
+/// The field that is to blame, or nothing, and how the sentence about it goes on.
+pub(super) fn field_and_problem(error: &ScenarioError) -> (String, String) {
+    let field = error.field().unwrap_or_default();
+    let words = error.to_string();
+    let problem = words.strip_prefix(field).and_then(|words| words.strip_prefix(": ")).unwrap_or(&words);
+    (field.to_string(), problem.to_string())
 }
 
 /// A scenario with all of its clusters as parts and wires: so they are drawn, whatever a file says.
@@ -124,7 +142,13 @@ fn written_out(scenario: &Scenario) -> Value {
 fn redraw(scenario: &str, old: &Session, recording: Option<Rc<Recording>>) -> Result<Redrawn, ScenarioError> {
     // As a tree: nobody wrote this text, so that no message should name its lines.
     let tree = document::parse_tree(scenario).unwrap_or_default();
-    let scenario = from_tree(&tree, None)?;
+    let scenario = match from_tree(&tree, None) {
+        Ok(scenario) => scenario,
+        Err(error) => {
+            let unfinished = old.scenario().with_draft(&tree).map_err(|_| error)?;
+            return Ok(Redrawn::Alike(Box::new(unfinished)));
+        }
+    };
     if run_alike(&written_out(&scenario), &written_out(old.scenario())) {
         return Ok(Redrawn::Alike(Box::new(scenario)));
     }

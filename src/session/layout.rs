@@ -2,11 +2,13 @@
 
 use super::frame::{ClusterLayout, Layout, LinkLayout, LinkUse, NodeLayout, PartLayout};
 use super::run::Session;
+use crate::board::Drawing;
 use crate::cluster::blueprint::Blueprint;
 use crate::cluster::run::ClusterRun;
 use crate::engine::NodeId;
 use crate::ring::token_ring::TokenRing;
 use crate::scenario::design::{Content, Design, Part};
+use crate::scenario::draft::Draft;
 use crate::scenario::names::{Post, Seat};
 use crate::scenario::schema::{FencingMode, GossipPeers, LevelName, ReadFrom, ReplicationMode};
 use crate::sql::shard_map::ShardMap;
@@ -15,10 +17,15 @@ use crate::texts::text;
 /// Nodes of the largest ring in which a line is drawn between every two that know each other, if all do.
 const ALL_LINKED_MAX: u16 = 12;
 
-/// The layout of a session.
+/// The layout of a session. Its parts and wires are those of the draft, if there is one.
 pub fn layout(session: &Session) -> Layout {
     let scenario = session.scenario();
     let runs = session.clusters().iter().zip(&scenario.clusters);
+    let mut clusters: Vec<ClusterLayout> =
+        runs.map(|(run, section)| cluster_layout(session, run, &Design::of(section))).collect();
+    for (cluster, drawing) in clusters.iter_mut().zip(scenario.draft.iter().flat_map(Draft::drawings)) {
+        lay_out(cluster, &drawing);
+    }
     Layout {
         scenario_name: scenario.name.clone(),
         title: scenario.title.clone(),
@@ -28,9 +35,26 @@ pub fn layout(session: &Session) -> Layout {
         end_ns: session.end().0,
         zones: scenario.zones.clone(),
         bucket_ns: session.bucket().0,
-        clusters: runs.map(|(run, section)| cluster_layout(session, run, &Design::of(section))).collect(),
+        clusters,
         price_sheet: format!("{}, {}", session.prices().title, session.prices().date),
     }
+}
+
+/// Lays a cluster out as it is drawn: its parts have the nodes that they had in the run, and others have none.
+pub fn lay_out(cluster: &mut ClusterLayout, drawing: &Drawing) {
+    let parts = drawing.parts();
+    let place = |key: &str| parts.iter().position(|part| part.key == key).map(|place| place as u8);
+    let wires = drawing.wires().into_iter().filter_map(|(from, to)| Some((place(from)?, place(to)?)));
+    let nodes = |key: &str| cluster.parts.iter().find(|part| part.key == key).map(|part| part.nodes.clone());
+    let part = |part: &crate::board::Part| PartLayout {
+        key: part.key.to_string(),
+        kind: part.kind.name().to_string(),
+        name: drawing.name(part.key),
+        nodes: nodes(part.key).unwrap_or_default(),
+        place: drawing.place(part.key),
+        is_open: drawing.is_open(part.key),
+    };
+    (cluster.parts, cluster.wires) = (parts.iter().map(part).collect(), wires.collect());
 }
 
 /// `design` is what runs, as it is drawn now.

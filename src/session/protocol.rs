@@ -41,7 +41,8 @@ pub enum ToWorker {
         scenario: String,
     },
     /// The same while a design is drawn: what was done to the run is done again, where it still hits something, and the
-    /// new one goes to the moment where the old one was. Where only the drawing differs, the run goes on.
+    /// new one goes to the moment where the old one was. Where only the drawing differs, the run goes on. So it does
+    /// where the drawing cannot run: that becomes its [draft](crate::scenario::draft).
     Redraw {
         scenario: String,
     },
@@ -150,11 +151,12 @@ pub enum FromWorker {
     /// The run goes on, and its designs are drawn otherwise.
     Redrawn(Box<Layout>),
     /// Follows [`Opened`](FromWorker::Opened) once the page has asked for anything that takes
-    /// [`Extras`](super::extras::Extras): the scenario of the run, every field of it, as JSON.
+    /// [`Extras`](super::extras::Extras): the scenario of the run, every field of it but its draft, as JSON.
     Scenario {
         running: String,
         /// As it was before it was redesigned.
         as_opened: String,
+        kept: Kept,
     },
     Frame(Box<Frame>),
     /// Follows [`Opened`](FromWorker::Opened) where there is something to know about that run. In words for the user.
@@ -192,6 +194,17 @@ pub enum FromWorker {
     },
     /// A lane's answer to [`Follow`](ToWorker::Follow); empty if it could not.
     Followed(Vec<u8>),
+}
+
+/// What it takes to have a board again, with all that does not run yet.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Kept {
+    /// The scenario with its [draft](crate::scenario::draft), as JSON.
+    pub scenario: String,
+    /// The same with seed and commands, as the part of an address after `#`; none if no link can hold the run.
+    pub link: Option<String>,
+    /// Why the draft can't be run: field and problem, as in [`RedesignRefused`](FromWorker::RedesignRefused).
+    pub refusal: Option<(String, String)>,
 }
 
 /// What came of a run so far, and what it takes to have the very same run again.

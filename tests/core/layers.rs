@@ -56,7 +56,8 @@ const MAY_NAME: [(&str, &[&str]); 26] = [
         ],
     ),
 ];
-const MIDDLE: [&str; 13] = [
+const MIDDLE: [&str; 14] = [
+    "board",
     "event_log",
     "texts",
     "engine",

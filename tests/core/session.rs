@@ -259,7 +259,7 @@ impl Page {
                 FromWorker::Frame(frame) => self.frames.push(*frame),
                 FromWorker::Refused(why) => self.refused.push(why),
                 FromWorker::Link(link) => self.links.push(link),
-                FromWorker::Scenario { running, as_opened } => self.scenarios.push([running, as_opened]),
+                FromWorker::Scenario { running, as_opened, .. } => self.scenarios.push([running, as_opened]),
                 FromWorker::RedesignRefused { field, problem } => self.blamed.push([field, problem]),
                 _ => {}
             }

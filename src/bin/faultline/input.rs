@@ -2,13 +2,16 @@
 
 use super::right_size::cluster_of;
 use super::{Traffic, WhichRun};
+use faultline::board::Kind;
 use faultline::check::import::{self, ImportError};
 use faultline::file_kind::{Content, content};
 use faultline::learn::mistake::Mistake;
 use faultline::report::history_check::CheckError;
+use faultline::scenario::design::as_drawn;
 use faultline::scenario::error::UnknownName;
 use faultline::scenario::limits::TEXT_BYTES_MAX;
 use faultline::scenario::presets::{self, PRESETS, Preset};
+use faultline::scenario::schema::DesignSection;
 use faultline::scenario::{self, Scenario, ScenarioError};
 use faultline::session::Session;
 use faultline::session::behaviour::remark_on;
@@ -40,6 +43,8 @@ pub enum Unusable {
     Unreadable { path: PathBuf, error: io::Error },
     #[error("{}: {error}", path.display())]
     Scenario { path: PathBuf, error: ScenarioError },
+    #[error("nothing on this board runs yet: {why}")]
+    NothingRuns { why: String },
     #[error("{error}")]
     Link { error: LinkError },
     #[error("{0}")]
@@ -132,8 +137,13 @@ fn unknown(name: &str) -> Box<UnknownName> {
     ))
 }
 
-/// A scenario by name, or else from a file.
+/// What runs of a scenario by name, or else from a file.
 pub fn scenario(name_or_file: &str) -> Result<Scenario, Unusable> {
+    what_runs(scenario_with_draft(name_or_file)?)
+}
+
+/// All of it.
+pub fn scenario_with_draft(name_or_file: &str) -> Result<Scenario, Unusable> {
     let path = PathBuf::from(name_or_file);
     let parsed = match presets::find(name_or_file) {
         Some(preset) => preset.scenario(),
@@ -143,6 +153,38 @@ pub fn scenario(name_or_file: &str) -> Result<Scenario, Unusable> {
         None => scenario::parse(&text(&path)?),
     };
     parsed.map_err(|error| Unusable::Scenario { path, error })
+}
+
+/// A scenario without its draft. Says on standard error what is left idle.
+fn what_runs(scenario: Scenario) -> Result<Scenario, Unusable> {
+    if let Some(note) = note_on_draft(&scenario)? {
+        eprintln!("{note}");
+    }
+    Ok(scenario.without_draft())
+}
+
+/// What of a scenario's board does not run, and why; none if all of it does. It is an error if nothing does.
+pub fn note_on_draft(scenario: &Scenario) -> Result<Option<String>, Unusable> {
+    let Some(draft) = &scenario.draft else { return Ok(None) };
+    let why = scenario.draft_error().map_or_else(
+        || "it stands in `draft`; open it on the page, or move its fields into the scenario".to_string(),
+        |error| error.to_string(),
+    );
+    let designs: Vec<DesignSection> = scenario.clusters.iter().map(as_drawn).collect();
+    if !designs.iter().flat_map(|design| design.parts.values()).any(|part| part.kind() == Kind::Users) {
+        return Err(Unusable::NothingRuns { why });
+    }
+    let mut note =
+        format!("the drawing does not run yet: {why}\nthe last drawing that could run takes its place");
+    for (design, drawing) in designs.iter().zip(draft.drawings()) {
+        let idle = drawing.parts().into_iter().filter(|part| !design.parts.contains_key(part.key));
+        let idle: Vec<String> =
+            idle.map(|part| format!("{} ({})", drawing.name(part.key), part.key)).collect();
+        if !idle.is_empty() {
+            note.push_str(&format!("\nleft idle in {}: {}", design.name, idle.join(", ")));
+        }
+    }
+    Ok(Some(note))
 }
 
 /// A run that is asked for: a scenario by name or from a file, or what a share link holds, with or without the address
@@ -157,7 +199,7 @@ pub fn run(asked: &str) -> Result<ShareLink, Unusable> {
     if let Some(remark) = remark_on(behaviour) {
         eprintln!("{remark}");
     }
-    Ok(run)
+    Ok(ShareLink { scenario: what_runs(run.scenario)?, ..run })
 }
 
 /// A run that is over, and the one cluster of it that is asked for, if one is.

@@ -51,13 +51,13 @@ pub fn entries() -> Vec<Value> {
 
 pub fn show(options: &ShowOptions) -> Result<ExitCode, Unusable> {
     if options.as_design {
-        let mut scenario = input::scenario(&options.name)?;
+        let mut scenario = input::scenario_with_draft(&options.name)?;
         draw(&mut scenario);
         output::print_json(&scenario)?;
     } else {
         match input::preset(&options.name) {
             Err(_) if input::exists(options.name.as_ref()) => {
-                output::print_json(&input::scenario(&options.name)?)?
+                output::print_json(&input::scenario_with_draft(&options.name)?)?
             }
             preset => output::print(preset?.json)?,
         }

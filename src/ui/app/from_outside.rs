@@ -118,6 +118,7 @@ impl App {
         self.challenge = None;
         self.is_interviewed = false;
         self.boards = Boards::default();
+        self.redrawn_at = None;
         self.changed = 0;
         // Who only looked at the first minute and closed the tab gets it again.
         if self.page == Page::First {

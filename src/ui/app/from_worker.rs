@@ -26,8 +26,8 @@ impl App {
                 }
                 true
             }
-            FromWorker::Scenario { running, as_opened } => {
-                self.described(running, as_opened);
+            FromWorker::Scenario { running, as_opened, kept } => {
+                self.described(running, as_opened, kept);
                 if let Some(cluster) = self.sizes_next.take() {
                     self.right_size(cluster);
                 }

@@ -261,6 +261,8 @@ pub struct App {
     files: u32,
     running: Shared<Running>,
     boards: Boards,
+    /// The address at which a design was changed last. It follows the board from then on.
+    redrawn_at: Option<String>,
     /// Settings that the run has otherwise than its scenario.
     changed: usize,
     sizing: Option<Box<dyn AnySizing>>,
@@ -328,6 +330,7 @@ impl Component for App {
             files: 0,
             running: Shared::new(Running::default()),
             boards: Boards::default(),
+            redrawn_at: None,
             changed: 0,
             sizing: None,
             sizes_next: None,

@@ -3,9 +3,10 @@
 use super::{App, Popup};
 use crate::scenario::document::parse_tree;
 use crate::session::frame::Layout;
-use crate::session::protocol::ToWorker;
+use crate::session::protocol::{Kept, ToWorker};
 use crate::texts::text;
 use crate::ui::board::Boards;
+use crate::ui::route::{self, Route};
 use crate::ui::running::Running;
 use crate::ui::shared::Shared;
 use serde_json::{Map, Value};
@@ -17,6 +18,7 @@ impl App {
     pub(super) fn redraw(&mut self, layout: Shared<Layout>, scenario: String) -> bool {
         let Some(run) = &mut self.player.run else { return false };
         run.layout = layout;
+        self.redrawn_at = Some(route::hash());
         self.tell(ToWorker::Redraw { scenario });
         true
     }
@@ -48,10 +50,30 @@ impl App {
     }
 
     /// The worker says what runs.
-    pub(super) fn described(&mut self, text: String, as_opened: String) {
+    pub(super) fn described(&mut self, text: String, as_opened: String, kept: Kept) {
+        let Kept { scenario, link, refusal } = kept;
         let answers = self.running.answers + 1;
         let (text, as_opened) = (Rc::new(text), Rc::new(as_opened));
-        self.running = Shared::new(Running { text, as_opened, refusal: None, answers });
+        self.running = Shared::new(Running { text, kept: Rc::new(scenario), as_opened, refusal, answers });
+        // Only a board says why a draft does not run.
+        if let Some(run) =
+            self.player.run.as_ref().filter(|_| self.running.has_draft() && !self.boards.are_there)
+        {
+            self.boards = Boards::open(&run.layout, 0, None);
+        }
+        if let Some(link) = link {
+            self.keep_in_address(&link);
+        }
+    }
+
+    /// Lets a reload bring back a changed board whose address names a run. The browser's storage keeps all other boards.
+    fn keep_in_address(&mut self, link: &str) {
+        let names_run = matches!(Route::current(), Route::Start | Route::Scenario(_) | Route::Link(_));
+        // Somebody may have gone elsewhere meanwhile.
+        if names_run && self.redrawn_at == Some(route::hash()) {
+            route::replace_with_link(link);
+            self.redrawn_at = Some(route::hash());
+        }
     }
 
     /// The worker says why a change can't be run.
@@ -69,7 +91,7 @@ impl App {
 
     /// Runs the same scenario anew with another price of an item, or with the sheet's if none was typed.
     pub(super) fn set_price(&mut self, item: &str, usd: Option<f64>) -> bool {
-        let mut scenario = parse_tree(&self.running.text).unwrap_or_default();
+        let mut scenario = parse_tree(&self.running.kept).unwrap_or_default();
         let Value::Object(fields) = &mut scenario else { return false };
         let mut own = match fields.remove("price_overrides") {
             Some(Value::Array(own)) => own,

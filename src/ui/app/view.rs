@@ -136,7 +136,7 @@ impl App {
                 }
                 <aside class="rail" aria-label={text!("app.rail")}>
                     if let Some(name) = &self.challenge {
-                        { later!(board, ChallengePanel { name: name.clone(), running: self.running.clone() }) }
+                        { later!(board, ChallengePanel { name: name.clone(), running: self.running.clone(), send: self.send.clone() }) }
                     }
                     if self.is_interviewed { { self.interview() } }
                     <button class="breaker" aria-haspopup="dialog" onclick={self.send.reform(|_| Message::OpenPopup(Popup::Breaking, None))}>

@@ -27,7 +27,7 @@ mod requests;
 mod run;
 mod saving;
 mod scenario;
-mod start;
+pub mod start;
 mod state;
 mod systems;
 

@@ -6,11 +6,15 @@ use super::state::{Editor, designs, text_of};
 use super::{BoardEditor, BoardEditors, start};
 use crate::board::{Drawing, Kind};
 use crate::scenario::alike::run_alike;
-use crate::session::frame::{ClusterLayout, Layout, PartLayout};
+use crate::scenario::document::parse_tree;
+use crate::scenario::draft::as_on_board;
+use crate::session::frame::Layout;
+use crate::session::layout::lay_out;
 use crate::session::protocol::ToWorker;
 use crate::texts::text;
 use crate::ui::app::Message;
 use crate::ui::design::{self, Change, Design};
+use crate::ui::route::Route;
 use crate::ui::shared::Shared;
 use serde_json::Value;
 use std::rc::Rc;
@@ -61,37 +65,53 @@ impl Editor {
         Shared::new(layout)
     }
 
-    /// The worker says what runs now, or why the drawing can't.
+    /// The worker says what runs now, and why the drawing can't if that is another one.
     pub(super) fn hear(&mut self, all: &BoardEditors, answers: u32) {
+        let is_changed = self.awaited > 0;
         self.awaited = self.awaited.saturating_sub(answers);
         if self.awaited > 0 {
             return;
         }
-        if let Some((field, problem)) = &all.running.refusal {
-            // Prices are changed elsewhere, and refused there.
-            if all.boards.open.is_some() {
-                self.refused(all, field, problem);
-            }
-            return;
+        // A challenge that was only looked at begins as its file says, also after that file has changed.
+        if is_changed || self.home == Route::Build {
+            start::keep(&self.home, &all.running.kept);
         }
         self.read(all);
         // There may be fewer designs than before.
         self.touch(self.touched.min(designs(&self.design.draft).len().saturating_sub(1) as u8));
+        self.say_refusal(all);
         for act in std::mem::take(&mut self.too_early) {
             self.act.emit(act);
         }
-        if self.is_kept {
-            start::keep(&all.running.text);
-        }
     }
 
-    /// Reads what runs.
+    /// Reads what runs, and the draft beside it.
     pub(super) fn read(&mut self, all: &BoardEditors) {
         let written_out = |text: &str| start::written_out(text).unwrap_or_default();
         let (running, as_opened) = (&all.running.text, &all.running.as_opened);
         let mut design = (*self.design).clone();
         design.change(Change::Opened { running: written_out(running), as_opened: written_out(as_opened) });
+        if !all.running.has_draft() || design.running_text == self.design.running_text {
+            return self.know(&all.send, design);
+        }
+        if self.design.draft.is_null() {
+            // Whoever opens a draft can go back to what runs.
+            self.history.keep(text_of(&design.running));
+        }
+        let draft = as_on_board(&parse_tree(&written_out(&all.running.kept)).unwrap_or_default());
+        design.change(Change::Drafted(draft.clone()));
         self.know(&all.send, design);
+        // Its file was mended by hand, or the traffic is another one by now.
+        if all.running.refusal.is_none() {
+            self.run(&all.one(self.touched), draft, String::new());
+        }
+    }
+
+    pub(super) fn say_refusal(&mut self, all: &BoardEditors) {
+        // Prices are changed elsewhere, and refused there.
+        if let Some((field, problem)) = all.running.refusal.as_ref().filter(|_| all.boards.open.is_some()) {
+            self.refused(all, field, problem);
+        }
     }
 
     fn refused(&mut self, all: &BoardEditors, field: &str, problem: &str) {
@@ -119,6 +139,7 @@ impl Editor {
         if self.said.as_ref().is_some_and(|said| said.is_refusal) && !is_setting {
             return;
         }
+        let has_figures = designs(&self.design.running).get(usize::from(cluster)).is_some_and(has_users);
         self.said = Some(match key {
             "" if field.contains(".steps[") => {
                 // As people write it on the board.
@@ -127,7 +148,7 @@ impl Editor {
             }
             "" => Said::refusal(cluster, "", text!("board.cannot-run", problem)),
             _ if is_setting => Said::refusal(cluster, key, text!("board.setting-refused", part)),
-            _ if props.figures.invoked == 0 => Said::refusal(cluster, key, format!("{part} {problem}.")),
+            _ if !has_figures => Said::refusal(cluster, key, format!("{part} {problem}.")),
             _ => Said::refusal(cluster, key, text!("board.part-refused", part, problem)),
         });
         if is_setting {
@@ -135,23 +156,6 @@ impl Editor {
             self.selected = Some(key.to_string());
         }
     }
-}
-
-/// Lays a cluster out as it is drawn: its parts have the nodes that they had in the run.
-fn lay_out(cluster: &mut ClusterLayout, drawing: &Drawing) {
-    let parts = drawing.parts();
-    let place = |key: &str| parts.iter().position(|part| part.key == key).map(|place| place as u8);
-    let wires = drawing.wires().into_iter().filter_map(|(from, to)| Some((place(from)?, place(to)?)));
-    let nodes = |key: &str| cluster.parts.iter().find(|part| part.key == key).map(|part| part.nodes.clone());
-    let part = |part: &crate::board::Part| PartLayout {
-        key: part.key.to_string(),
-        kind: part.kind.name().to_string(),
-        name: drawing.name(part.key),
-        nodes: nodes(part.key).unwrap_or_default(),
-        place: drawing.place(part.key),
-        is_open: drawing.is_open(part.key),
-    };
-    (cluster.parts, cluster.wires) = (parts.iter().map(part).collect(), wires.collect());
 }
 
 /// Whether there is somebody who asks.

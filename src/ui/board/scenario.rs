@@ -8,6 +8,7 @@ use super::state::{Act, Editor};
 use crate::session::frame::Layout;
 use crate::texts::text;
 use crate::ui::design::{self, Change, Design, SettingRows, Switch};
+use crate::ui::route::Route;
 use crate::ui::shared::Shared;
 use crate::ui::view::{View, draw};
 use web_sys::{HtmlInputElement, MouseEvent};
@@ -35,7 +36,7 @@ impl Editor {
             layout: props.layout.clone(),
             design: self.design.clone(),
             is_as_opened: self.is_as_opened,
-            is_folded: self.is_kept,
+            is_folded: self.home == Route::Build,
             act: self.act.clone(),
             change: self.change.clone(),
         })

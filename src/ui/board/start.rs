@@ -27,17 +27,30 @@ const RING: &[Kind] = &[Kind::Users, Kind::Ring];
 
 /// Opens the board that was kept, or an empty one.
 pub fn begin(send: Callback<Message>) {
-    let kept = storage().and_then(|storage| storage.get_item(KEPT).ok().flatten());
-    let kept = kept.filter(|text| scenario::parse(text).is_ok());
-    open(&send, kept.unwrap_or_else(|| empty().to_string()));
+    open(&send, kept(&Route::Build).unwrap_or_else(|| empty().to_string()));
 }
 
-pub fn keep(scenario: &str) {
+/// The entry of the browser's storage for the board at an address. An interview keeps its own, and the address all others.
+fn entry(route: &Route) -> Option<String> {
+    match route {
+        Route::Build => Some(KEPT.to_string()),
+        Route::Challenge(name) => Some(format!("{KEPT}-challenge-{name}")),
+        _ => None,
+    }
+}
+
+/// The scenario that was last on the board at an address.
+pub fn kept(route: &Route) -> Option<String> {
+    let text = storage()?.get_item(&entry(route)?).ok()??;
+    scenario::parse(&text).is_ok().then_some(text)
+}
+
+pub fn keep(route: &Route, scenario: &str) {
     if scenario.len() <= KEPT_BYTES_MAX
-        && let Some(storage) = storage()
+        && let Some((storage, entry)) = storage().zip(entry(route))
     {
         // Where there is no room, the last one stays.
-        let _ = storage.set_item(KEPT, scenario);
+        let _ = storage.set_item(&entry, scenario);
     }
 }
 

@@ -137,8 +137,8 @@ pub struct Editor {
     pub scenarios: Vec<String>,
     /// Whether it runs like the scenario that was opened.
     pub is_as_opened: bool,
-    /// Whether the browser keeps what is drawn here.
-    pub is_kept: bool,
+    /// Where the board was opened: that decides where it is kept. Sharing changes the address, and not this.
+    pub home: route::Route,
     _on_key: Option<EventListener>,
 }
 
@@ -185,7 +185,7 @@ impl Component for Editor {
             said_ends: None,
             scenarios: Vec::new(),
             is_as_opened: true,
-            is_kept: route::Route::current() == route::Route::Build,
+            home: route::Route::current(),
             _on_key: on_key,
         };
         if !props.running.text.is_empty() {
@@ -293,10 +293,17 @@ impl Component for Editor {
             Act::RenameDesign(name) => self.rename_design(props, &name),
             Act::Undo => self.take(all, History::undo, text!("board.undone")),
             Act::Redo => self.take(all, History::redo, text!("board.redone")),
+            Act::Set(change @ Change::Loaded(_)) => {
+                self.set(props, change);
+                // The setting that keeps a draft from running can be found only now.
+                if self.awaited == 0 {
+                    self.say_refusal(all);
+                }
+            }
             Act::Set(change) => self.set(props, change),
             Act::LeadTo(place) => self.lead_to(all, place),
             Act::SaveScenario => {
-                if saving::save_scenario(&props.layout.scenario_name, &props.running.text).is_none() {
+                if saving::save_scenario(&props.layout.scenario_name, &props.running.kept).is_none() {
                     self.said = Some(Said::refusal(self.touched, "", text!("files.not-saved").to_string()));
                 }
             }
@@ -463,20 +470,23 @@ impl Editor {
         }
     }
 
-    /// Goes back or forth in the history. What has more designs or fewer must be able to run, or nobody knows how it is laid
-    /// out: so it may take several steps.
+    /// Goes back or forth in the history. A draft stands beside a run with as many designs. So where a drawing has more designs
+    /// or fewer and cannot run, the nearest one that can is run first.
     fn take(&mut self, all: &BoardEditors, step: fn(&mut History, String) -> Option<String>, what: &str) {
-        let count = designs(&self.design.draft).len();
-        let mut now = text_of(&self.design.draft);
-        while let Some(text) = step(&mut self.history, now) {
-            let draft = parse_tree(&text).unwrap_or_default();
-            if designs(&draft).len() == count || parse(&text).is_ok() {
-                let last = designs(&draft).len().saturating_sub(1) as u8;
-                self.show(all, changed(&self.design.draft, &draft).unwrap_or(self.touched).min(last));
-                return self.run(&all.one(self.touched), draft, what.to_string());
+        let Some(text) = step(&mut self.history, text_of(&self.design.draft)) else { return };
+        let draft = parse_tree(&text).unwrap_or_default();
+        let count = designs(&draft).len();
+        let touched = changed(&self.design.draft, &draft).unwrap_or(self.touched);
+        self.show(all, touched.min(count.saturating_sub(1) as u8));
+        let props = &all.one(self.touched);
+        if count != designs(&self.design.draft).len() && parse(&text).is_err() {
+            let mut further = self.history.clone();
+            let mut steps = std::iter::successors(Some(text), |now| step(&mut further, now.clone()));
+            if let Some(runs) = steps.find(|text| parse(text).is_ok()) {
+                self.run(props, parse_tree(&runs).unwrap_or_default(), String::new());
             }
-            now = text;
         }
+        self.run(props, draft, what.to_string());
     }
 
     fn set(&mut self, props: &BoardEditor, change: Change) {

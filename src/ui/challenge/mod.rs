@@ -9,6 +9,7 @@ mod panel;
 mod won;
 
 use super::app::Message;
+use super::board::start::kept;
 use super::route::Route;
 use super::running::Running;
 use super::shared::Shared;
@@ -36,6 +37,7 @@ impl View for ChallengeList {
 pub struct ChallengePanel {
     pub name: AttrValue,
     pub running: Shared<Running>,
+    pub send: Callback<Message>,
 }
 
 impl View for ChallengePanel {
@@ -44,7 +46,7 @@ impl View for ChallengePanel {
     }
 }
 
-/// Opens the design that a challenge begins with.
+/// Opens the board of a challenge as it was left, or with the design that it begins with.
 pub type Begin = fn(String, Callback<Message>);
 
 #[wasm_split(board, fallible)]
@@ -52,8 +54,7 @@ pub fn load_challenges() -> Result<Begin, SplitLoaderError> {
     Ok(|name, send| {
         yew::platform::spawn_local(async move {
             let opened = read(&name).await.and_then(|(_, challenge)| {
-                let scenario = challenge.opening().map_err(|error| error.to_string())?;
-                serde_json::to_string(&scenario).map_err(|error| error.to_string())
+                kept(&Route::Challenge(name.clone())).map_or_else(|| opening(&challenge), Ok)
             });
             send.emit(match opened {
                 Ok(scenario) => Message::OpenChallenge { name, scenario },
@@ -61,6 +62,12 @@ pub fn load_challenges() -> Result<Begin, SplitLoaderError> {
             });
         });
     })
+}
+
+/// The scenario (JSON) that a challenge begins with.
+fn opening(challenge: &Challenge) -> Result<String, String> {
+    let scenario = challenge.opening().map_err(|error| error.to_string())?;
+    serde_json::to_string(&scenario).map_err(|error| error.to_string())
 }
 
 /// A challenge of the site, as text and as what it says.

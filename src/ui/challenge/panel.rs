@@ -1,11 +1,13 @@
 //! What a challenge asks, and what the worker says of the design that is drawn.
 
-use super::{ChallengePanel, read, won};
+use super::{ChallengePanel, opening, read, won};
 use crate::challenge::file::{Challenge, Goal};
 use crate::challenge::verdict::{Judged, Verdict, asked};
 use crate::session::protocol::FromWorker;
 use crate::session::question::{Answer, Question};
 use crate::texts::text;
+use crate::ui::app::Message;
+use crate::ui::board::Boards;
 use crate::ui::errand::Errand;
 use crate::ui::icon::icon;
 use std::rc::Rc;
@@ -14,6 +16,8 @@ use yew::prelude::*;
 pub enum Act {
     Loaded(Result<(String, Challenge), String>),
     Hint,
+    /// Puts the design that the challenge begins with on the board. Undo takes that back.
+    StartOver,
     Judge,
     Cancel,
     Heard(FromWorker),
@@ -58,6 +62,12 @@ impl Component for Panel {
             Act::Loaded(Ok(challenge)) => self.challenge = Some(challenge),
             Act::Loaded(Err(why)) => self.failure = Some(why),
             Act::Hint => self.hints += 1,
+            Act::StartOver => {
+                let Some((_, challenge)) = &self.challenge else { return false };
+                let proposed = opening(challenge).ok().map(AttrValue::from);
+                let boards = Boards { proposed, are_beside: true, ..Boards::one(Some(0), None) };
+                context.props().send.emit(Message::ShowBoards(boards));
+            }
             Act::Judge => {
                 let Some((text, _)) = &self.challenge else { return false };
                 self.judged = Rc::clone(&context.props().running.text);
@@ -97,7 +107,9 @@ impl Component for Panel {
             context.link().callback(|_: MouseEvent| Act::Judge),
             context.link().callback(|_: MouseEvent| Act::Cancel),
         );
-        let has_changed = self.verdict.is_some() && self.judged != context.props().running.text;
+        let start_over = context.link().callback(|_: MouseEvent| Act::StartOver);
+        let running = &context.props().running;
+        let has_changed = self.verdict.is_some() && self.judged != running.kept;
         html! {
             <section class="challenge" aria-label={text!("challenge.one")}>
                 <div class="section-head"><h2>{ challenge.title.clone() }</h2><a href="#/challenges">{ text!("challenge.all") }</a></div>
@@ -115,13 +127,15 @@ impl Component for Panel {
                         } }</p>
                         <button onclick={cancel}>{ text!("challenge.cancel") }</button>
                     } else {
-                        <button class="primary" onclick={judge} disabled={context.props().running.text.is_empty()}>{ icon("task") }{ text!("challenge.judge") }</button>
+                        <button class="primary" onclick={judge} disabled={running.text.is_empty() || running.has_draft()}>{ icon("task") }{ text!("challenge.judge") }</button>
                     }
                     if self.hints < challenge.hints.len() {
                         <button onclick={hint}>{ if self.hints == 0 { text!("challenge.hint") } else { text!("challenge.next-hint") } }</button>
                     }
+                    <button onclick={start_over}>{ text!("challenge.start-over") }</button>
                 </div>
                 <div role="status">
+                    if running.has_draft() { <p class="hint">{ text!("room.board-refused") }</p> }
                     if let Some(verdict) = &self.verdict { { said(verdict) } }
                     if has_changed { <p class="hint">{ text!("challenge.changed-since") }</p> }
                 </div>

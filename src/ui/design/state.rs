@@ -56,6 +56,8 @@ pub enum Change {
         running: String,
         as_opened: String,
     },
+    /// A scenario was opened with this on its board.
+    Drafted(Value),
     /// The draft can't be run: which field (`clusters[0].sharded_sql.replicas`), and how its sentence goes on.
     Refused {
         field: String,
@@ -82,6 +84,7 @@ impl Design {
                 section.into_iter().for_each(|section| system.set(section));
             }
             Change::Opened { running, as_opened } => self.opened(running, &as_opened),
+            Change::Drafted(draft) => self.draft = Rc::new(draft),
             Change::Refused { field, problem } => self.refused(&field, &problem),
         }
         self.count();

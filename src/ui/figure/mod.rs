@@ -326,7 +326,7 @@ impl LiveFigure {
     fn hear(&mut self, props: &Props, said: FromWorker) {
         match said {
             FromWorker::Opened(layout) => self.opened(props, *layout),
-            FromWorker::Scenario { running, as_opened } => {
+            FromWorker::Scenario { running, as_opened, .. } => {
                 // A run that is taken up again was opened as it had become.
                 if self.as_opened.is_empty() {
                     self.as_opened = as_opened;

@@ -3,7 +3,7 @@
 //! Going to the board and back makes a new room. So the sitting is [`kept`] at every change, and results outlive the room.
 
 use super::kept;
-use crate::interview::brief::{Brief, drawing_in};
+use crate::interview::brief::Brief;
 use crate::interview::exam::{Exam, admitted};
 use crate::interview::follow_up::{FollowUp, follow_ups};
 use crate::interview::hearing::Hearing;
@@ -143,17 +143,21 @@ impl Component for Room {
     }
 
     fn changed(&mut self, context: &Context<Self>, old: &Props) -> bool {
-        let text = |props: &Props| props.board.as_ref().map(|board| board.text.clone());
+        let text = |props: &Props| props.board.as_ref().map(|board| board.kept.clone());
         let drawn = text(context.props()).filter(|new| Some(new) != text(old).as_ref());
-        if let Some(drawing) = drawn.and_then(|text| drawing_in(&parse_tree(&text).ok()?))
+        if let Some(scenario) = drawn.and_then(|text| parse_tree(&text).ok())
             && let Some(sitting) = &mut self.sitting
-            && sitting.last_drawing() != drawing
         {
-            sitting.draw(drawing);
-            (self.is_kept, self.is_checking) = (kept::keep(sitting), false);
+            let before = sitting.last_drawing();
+            sitting.keep_board(scenario);
+            self.is_kept = kept::keep(sitting);
+            let is_another = sitting.last_drawing() != before;
             // The board's first drawing is the one that was objected to, written out.
             self.refusal.take_if(|_| text(old).is_some_and(|text| !text.is_empty()));
-            self.judge();
+            if is_another {
+                self.is_checking = false;
+                self.judge();
+            }
         }
         true
     }
@@ -224,7 +228,7 @@ impl Room {
             }
             (Act::Anew(begins_anew), _) => (self.begins_anew, self.has_moved) = (begins_anew, true),
             (Act::Ask(typed), Some(sitting)) => {
-                let board = |sitting: &Sitting| sitting.told(&self.question).board(&sitting.last_drawing());
+                let board = |sitting: &Sitting| sitting.on_board(&self.question);
                 let before = board(sitting);
                 sitting.ask(&self.hearing, &typed);
                 self.has_asked = true;
@@ -316,8 +320,7 @@ impl Room {
         match (self.sitting.as_ref().filter(|sitting| sitting.phase.is_at_board()), &props.board) {
             (Some(sitting), None) => {
                 let brief = sitting.told(&self.question);
-                // A twist can make a design impossible, and so can a question's file that has changed.
-                let board = brief.board(&sitting.last_drawing()).or_else(|error| {
+                let board = sitting.on_board(&self.question).or_else(|error| {
                     props.send.emit(Message::Refuse(text!("room.board-emptied", error)));
                     brief.board(&Sitting::default().first_drawing())
                 });

@@ -31,6 +31,12 @@ pub struct Asked(Value);
 impl Asked {
     /// The run that is meant. The server has replaced an id by its link.
     pub fn open(self, work: &mut Work) -> Result<ShareLink, Refusal> {
+        let run = self.read(work)?;
+        work.notes.extend(input::note_on_draft(&run.scenario)?);
+        Ok(ShareLink { scenario: run.scenario.without_draft(), ..run })
+    }
+
+    fn read(self, work: &mut Work) -> Result<ShareLink, Refusal> {
         let scenario = match self.0 {
             Value::Object(fields) if fields.contains_key("parts") || fields.contains_key("design") => {
                 let whole = r#"{"workload": {"rate_per_s": 100}, "clusters": [{"design": {"parts": ..., "wires": ...}}]}"#;
@@ -48,7 +54,7 @@ impl Asked {
             Value::String(text) if text.trim_start().starts_with('{') => {
                 let tree = parse_tree(&text)
                     .map_err(|error| format!("scenario: it is not readable as JSON: {error}"))?;
-                return Asked(tree).open(work);
+                return Asked(tree).read(work);
             }
             Value::String(text) => match text.trim().split_once('#') {
                 Some((_, link)) => {

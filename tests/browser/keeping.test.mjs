@@ -1,0 +1,184 @@
+// Whatever is on the board is kept, shared and saved, whether it runs or not.
+
+import assert from "node:assert/strict";
+import { after, afterEach, before, test } from "node:test";
+import { setTimeout as delay } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
+
+import { launchBrowser, openPage, screens, settings } from "./harness.mjs";
+
+let browser;
+before(async () => (browser = await launchBrowser()));
+after(() => browser.close());
+afterEach(async () => {
+  for (const context of browser.contexts()) await context.close();
+});
+
+const LAPTOP = { viewport: { width: 1280, height: 720 } };
+
+const open = (hash, screen = LAPTOP) => openPage(browser, { url: settings.url + hash, screen });
+const press = (within, name) => within.getByRole("button", { name, exact: true }).click();
+const part = (page, name) => page.getByRole("button", { name: `${name}: settings`, exact: true });
+const isKept = (page, key, words) => page.waitForFunction(([key, words]) => localStorage[key]?.includes(words), [key, words]);
+
+async function add(page, ...names) {
+  for (const name of names) {
+    await press(page.locator(".board-palette"), name);
+    await part(page, name).first().waitFor();
+  }
+}
+
+/** Adds a part without any wire. */
+async function addAlone(page, name) {
+  await page.keyboard.press("Escape");
+  await add(page, name);
+  await page.locator(".board-sentence").waitFor();
+}
+
+/** Waits until the boards have these parts, and so many of them do not run. */
+async function shows(page, parts, idle) {
+  const seen = () =>
+    page.evaluate(() => ({
+      parts: [...document.querySelectorAll(".grip .hold")].map((hold) => hold.ariaLabel.replace(": settings", "")).sort(),
+      idle: [...document.querySelectorAll(".stage text")].filter((text) => text.textContent === "not running yet").length,
+    }));
+  for (const deadline = Date.now() + 20_000; Date.now() < deadline; await delay(50)) {
+    if (isDeepStrictEqual(await seen(), { parts, idle })) return;
+  }
+  assert.deepEqual(await seen(), { parts, idle });
+}
+
+async function saved(page, button) {
+  const [download] = await Promise.all([page.waitForEvent("download"), button.click()]);
+  return download.path();
+}
+
+test("an unfinished drawing comes back after a reload, from its link and from its files", async () => {
+  const opened = await open("#/build");
+  const { page } = opened;
+  await add(page, "Users", "Database");
+  await addAlone(page, "Service");
+  await press(page.locator(".board-part"), "More");
+  await page.getByLabel("Name of the part").fill("Checkout");
+  await page.keyboard.press("Enter");
+  await part(page, "Checkout").press("ArrowDown");
+  await press(page, "Add a note");
+  await isKept(page, "faultline-board", '"notes"');
+  const place = (page) => page.locator(".grip", { has: part(page, "Checkout") }).getAttribute("transform");
+  const where = await place(page);
+  const isTheSame = async (page) => {
+    await shows(page, ["Checkout", "Database", "Users"], 1);
+    await page.getByRole("alert").filter({ hasText: "Checkout has nowhere to keep data" }).waitFor();
+    assert.equal(await page.locator(".board-note").count(), 1);
+  };
+
+  await page.reload();
+  await isTheSame(page);
+  assert.equal(await place(page), where);
+  await opened.takeScreenshot("keeping-laptop");
+  await page.locator(".board-folded > summary").click();
+  const files = [await saved(page, page.getByRole("button", { name: "Save as a file" }))];
+  await press(page, "Save");
+  files.push(await saved(page, page.getByRole("button", { name: /^This run/ })));
+  await page.keyboard.press("Escape");
+  await press(page, "Share");
+  await page.waitForFunction(() => location.hash.startsWith("#1."));
+
+  const other = await open(new URL(page.url()).hash, screens.phone);
+  await isTheSame(other.page);
+  await other.takeScreenshot("keeping-phone");
+  await press(other.page, "Undo");
+  await shows(other.page, ["Database", "Users"], 0);
+  other.assertNoProblems();
+  await other.close();
+
+  for (const file of files) {
+    await page.goto(`${settings.url}#/`);
+    const [chooser] = await Promise.all([page.waitForEvent("filechooser"), page.getByRole("button", { name: "Open a file" }).first().click()]);
+    await chooser.setFiles(file);
+    await isTheSame(page);
+  }
+  // It is finished where it was opened, and the address follows.
+  const link = page.url();
+  await part(page, "Checkout").press("Enter");
+  await page.locator(".board-part output", { hasText: /^2$/ }).waitFor();
+  await page.getByLabel("Wire to …").selectOption("db");
+  await page.waitForURL((url) => url.href !== link);
+  await page.reload();
+  await shows(page, ["Checkout", "Database", "Users"], 0);
+  opened.assertNoProblems();
+});
+
+test("a board on which nothing runs is kept, and undo brings back an unfinished design", async () => {
+  const opened = await open("#/build");
+  const { page } = opened;
+  await addAlone(page, "Users");
+  await page.reload();
+  await page.getByRole("alert").filter({ hasText: "Users reach nothing" }).waitFor();
+  await part(page, "Users").press("Enter");
+  await add(page, "Database");
+  await press(page, "Duplicate the design");
+  await page.getByText("Parts go to My design 2").waitFor();
+  await addAlone(page, "Service");
+  await press(page, "Remove My design 2");
+  await shows(page, ["Database", "Users"], 0);
+  await press(page, "Undo");
+  const both = ["Database", "Database", "Service", "Users", "Users"];
+  await shows(page, both, 1);
+  await isKept(page, "faultline-board", '"draft"');
+  await page.reload();
+  await shows(page, both, 1);
+  opened.assertNoProblems();
+});
+
+test("a bundled scenario keeps a setting that it cannot run with", async () => {
+  const opened = await open("#/s/video-views");
+  const { page } = opened;
+  await page.locator(".cluster").first().waitFor();
+  await page.keyboard.press("d");
+  const reads = page.getByRole("spinbutton", { name: "Share of reads" });
+  await reads.fill("7");
+  await page.keyboard.press("Enter");
+  await page.waitForFunction(() => location.hash.startsWith("#1."));
+  await page.reload();
+  await page.locator(".board-part").getByRole("alert").filter({ hasText: "must be" }).waitFor();
+  assert.equal(await reads.inputValue(), "7");
+  opened.assertNoProblems();
+});
+
+test("a challenge keeps an unfinished drawing, does not judge it, and can be started over", async () => {
+  const opened = await open("#/challenge/one-is-too-small");
+  const { page } = opened;
+  await part(page, "Service").waitFor();
+  const first = (await page.locator(".grip .hold").evaluateAll((holds) => holds.map((hold) => hold.ariaLabel.replace(": settings", "")))).sort();
+  await addAlone(page, "Service");
+  await page.reload();
+  await shows(page, [...first, "Service"].sort(), 1);
+  assert.ok(await page.getByRole("button", { name: "Judge my design" }).isDisabled());
+  await opened.takeScreenshot("keeping-challenge");
+  await press(page, "Start over");
+  await shows(page, first, 0);
+  opened.assertNoProblems();
+});
+
+test("an interview keeps an unfinished drawing, also when an answer changes its load", async () => {
+  const opened = await open("#/interview/url-shortener");
+  const { page } = opened;
+  for (const name of ["Begin a mock interview", "Go on to the estimates", "Go on to the board"]) await press(page, name);
+  await page.locator(".board-start").waitFor();
+  await add(page, "Users", "Service", "Database");
+  await addAlone(page, "Load balancer");
+  await page.keyboard.press("Escape");
+  await page.locator("details", { has: page.getByLabel("Your question") }).locator("> summary").click();
+  await page.getByLabel("Your question").fill("how many requests per second");
+  await page.keyboard.press("Enter");
+  await page.getByRole("log").getByText("clicks and").waitFor();
+  const parts = ["Database", "Load balancer", "Service", "Users"];
+  await shows(page, parts, 1);
+  await page.reload();
+  await shows(page, parts, 1);
+  await press(page, "Hand in the design");
+  await page.getByText("Your last change cannot run").waitFor();
+  await opened.takeScreenshot("keeping-interview");
+  opened.assertNoProblems();
+});
