@@ -1,0 +1,114 @@
+// The tests that run in other engines than Chromium's: the first minute, a lesson, the board, the trace hash, and the
+// saved picture. They press and type as people do. All else about the page is tested in Chromium alone.
+
+import assert from "node:assert/strict";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { after, afterEach, before, describe, test } from "node:test";
+import { fileURLToPath } from "node:url";
+
+import { runCommandLine, screens } from "../harness.mjs";
+import { serve } from "../host.mjs";
+import { Visit } from "./visit.mjs";
+
+/** A lesson of the tests' own, so that those of the site can be rewritten. */
+const LESSON = fileURLToPath(new URL("../two-answers.md", import.meta.url));
+
+/**
+ * Declares all tests for one engine. They share a browser, which is slow to start.
+ *
+ * @param {string} engine
+ * @param {import("./visit.mjs").Launch} launch
+ */
+export function testEngine(engine, launch) {
+  describe(engine, () => {
+    let folder;
+    let driver;
+    let visit;
+    before(async () => {
+      folder = await mkdtemp(path.join(tmpdir(), "faultline-engine-"));
+      driver = await launch({ folder, viewport: screens.desktop.viewport });
+      visit = new Visit(driver, { downloads: folder, name: engine.toLowerCase() });
+    });
+    // Also of a test that has failed.
+    afterEach(({ name }) => visit?.keepPicture(name.slice(0, name.indexOf(":")).replaceAll(" ", "-")));
+    after(async () => {
+      await driver?.close();
+      await rm(folder, { recursive: true, maxRetries: 5 });
+    });
+
+    const inBrowser = (name, steps) =>
+      test(name, async (context) => {
+        // Another port is another origin, whose storage is empty. No host is stopped, so no port comes twice.
+        const { url } = await serve({ pages: { "/static/lessons/two-answers.md": await readFile(LESSON, "utf8") } });
+        await steps(visit, url, folder).catch(async (error) => {
+          context.diagnostic(`problems of the page: ${await visit.problems().catch(String)}`);
+          throw error;
+        });
+        await visit.assertNoProblems();
+      });
+    inBrowser("first minute: a newcomer breaks a database, mends it, and stands in the playground", firstMinute);
+    inBrowser("lesson: a prediction and a task are done, handed in, and graded by the command line", lesson);
+    inBrowser("board: two parts answer, and are there after a reload", board);
+    inBrowser("trace hash: the page's run is the command line's", traceHash);
+  });
+}
+
+async function firstMinute(visit, site) {
+  await visit.open(site);
+  await visit.press("button", "Pull the plug on the database");
+  await visit.waitFor("h1", /^[1-9]\d* comments are gone/);
+  await visit.press("button", "Wait for the copy before saying “saved”");
+  await visit.waitFor("h1", /^0 comments are lost/);
+  await visit.press("button", "Open both in the playground");
+  await visit.waitFor("section.cluster", "Saved when the copy has it");
+}
+
+async function lesson(visit, site, folder) {
+  await visit.open(`${site}#/learn/two-answers`);
+  await visit.press("label", "An old row");
+  await visit.press("button", "That is what I expect");
+  await visit.waitFor("[role=status]", /You said “An old row”/);
+  await visit.fill(".expectation input[type=text]", undefined, "1200\n");
+  // A figure runs only while it is seen.
+  await visit.waitFor(".live", undefined, (figure) => (figure.scrollIntoView(), true));
+  await visit.waitFor("[role=status]", /You were right\. ?You said “An old row”/);
+  for (const quorum of ["R, read quorum", "W, write quorum"]) await visit.fill("[role=spinbutton]", quorum, "2\n");
+  await visit.waitFor("p", /2 of 2 predictions were right, 1 of 1 tasks are reached/);
+
+  await visit.fill("input[autocomplete=name]", undefined, "Ada Lovelace\n");
+  const { name, content } = await visit.takeDownload(".json", isJson);
+  assert.equal(name, "two-answers-ada-lovelace.json");
+  const handIn = path.join(folder, "hand-in");
+  await writeFile(handIn, content);
+  assert.match(await runCommandLine("grade", "--lesson", LESSON, handIn), /Ada Lovelace +two-answers +3 of 3/);
+}
+
+function isJson(content) {
+  try {
+    return Boolean(JSON.parse(content));
+  } catch {
+    return false;
+  }
+}
+
+async function board(visit, site) {
+  await visit.open(`${site}#/build`);
+  for (const part of ["Users", "Database"]) {
+    await visit.press(".board-palette button", part);
+    await visit.waitFor("[role=button]", `${part}: settings`);
+  }
+  await visit.waitFor(".board-toast", /^It answers \d+\/s/);
+  await visit.assertNoProblems();
+  await visit.open(`${site}#/build`);
+  await visit.waitFor("[role=button]", "Database: settings");
+}
+
+async function traceHash(visit, site) {
+  const native = JSON.parse(await runCommandLine("run", "video-views", "--json"));
+  await visit.open(`${site}#/s/video-views`);
+  await visit.press("button", "Run to the end");
+  await visit.waitFor("button", "Play again from the start");
+  assert.equal(await visit.waitFor("code[data-trace]", undefined, (code) => code.dataset.trace), native.trace_hash);
+}
