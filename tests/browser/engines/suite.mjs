@@ -50,7 +50,7 @@ export function testEngine(engine, launch) {
       });
     inBrowser("first minute: a newcomer breaks a database, mends it, and stands in the playground", firstMinute);
     inBrowser("lesson: a prediction and a task are done, handed in, and graded by the command line", lesson);
-    inBrowser("board: two parts answer, and are there after a reload", board);
+    inBrowser("board: two parts answer below one heading, and are there after a reload", board);
     inBrowser("trace hash: the page's run is the command line's", traceHash);
   });
 }
@@ -100,9 +100,17 @@ async function board(visit, site) {
     await visit.waitFor("[role=button]", `${part}: settings`);
   }
   await visit.waitFor(".board-toast", /^It answers \d+\/s/);
+  assert.deepEqual(await visit.evaluate(visibleHeadings), ["My design"], "the design's name is seen once");
   await visit.assertNoProblems();
   await visit.open(`${site}#/build`);
   await visit.waitFor("[role=button]", "Database: settings");
+}
+
+/** The names that can be seen above a design: in the field that changes it, and as a heading. Runs in the page. */
+function visibleHeadings() {
+  const names = [...document.querySelectorAll(".cluster-head :is(input, h2)")];
+  // What is kept for screen readers is one pixel wide.
+  return names.filter((name) => name.getBoundingClientRect().width > 1).map((name) => name.value ?? name.textContent);
 }
 
 async function traceHash(visit, site) {
