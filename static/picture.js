@@ -10,12 +10,32 @@ async function save() {
   const { backgroundColor } = getComputedStyle(document.body);
   const { run } = document.documentElement.dataset;
   // The system's fonts are there in pictures too.
-  const blob = marked(await domToBlob(page, { backgroundColor, filter: isPartOfPage, font: false, scale: 2 }), run);
+  const options = { backgroundColor, filter: isPartOfPage, font: false, scale: 2, onCloneEachNode: mend };
+  const blob = marked(await domToBlob(page, options), run);
   const link = document.createElement("a");
   link.href = URL.createObjectURL(blob);
   link.download = `${document.title}.png`;
   link.click();
   setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+}
+
+/** Gives the copy of a node what Firefox would lose in the picture. */
+function mend(copy) {
+  if (!(copy instanceof HTMLElement)) return;
+  if (copy.matches("input[type=range]")) drawTrack(copy);
+  // A copy lacks the styles that equal the defaults. Firefox measures those in quirks mode, where these have no margins.
+  if (copy.matches("h1, h2, h3, p, dl, ul, ol")) {
+    copy.style.marginTop ||= "0";
+    copy.style.marginBottom ||= "0";
+  }
+}
+
+/** The picture is drawn as an SVG image, where Firefox has no native controls: a slider's track must be a background. */
+function drawTrack({ style, min, max, value }) {
+  const filled = `${(100 * (value - min)) / (max - min)}%`;
+  const rest = getComputedStyle(document.body).getPropertyValue("--line");
+  style.appearance = "none";
+  style.background = `linear-gradient(to right, ${style.accentColor} ${filled}, ${rest} ${filled}) center / 100% 6px no-repeat`;
 }
 
 /** Bytes at the beginning of every PNG: its signature and its head. */

@@ -52,6 +52,7 @@ export function testEngine(engine, launch) {
     inBrowser("lesson: a prediction and a task are done, handed in, and graded by the command line", lesson);
     inBrowser("board: two parts answer below one heading, and are there after a reload", board);
     inBrowser("trace hash: the page's run is the command line's", traceHash);
+    inBrowser("picture: the saved PNG has the track of the speed slider, and the heading in its place", picture);
   });
 }
 
@@ -119,4 +120,42 @@ async function traceHash(visit, site) {
   await visit.press("button", "Run to the end");
   await visit.waitFor("button", "Play again from the start");
   assert.equal(await visit.waitFor("code[data-trace]", undefined, (code) => code.dataset.trace), native.trace_hash);
+}
+
+async function picture(visit, site) {
+  await visit.open(`${site}#/s/primary-crash`);
+  await visit.press("button", "Pause");
+  await visit.waitFor("button", "Play");
+  await visit.press("button", "Save");
+  await visit.press("dialog button", /PNG/);
+  const { content } = await visit.takeDownload(".png", (png) => png.subarray(-8, -4).toString() === "IEND");
+  await visit.keepPicture("saved", content);
+  const isDrawn = await visit.evaluate(drawnIn, content.toString("base64"), {
+    // The thumb stands between these two.
+    trackBefore: [".speed input", { left: 0.1, top: 0, width: 0.1, height: 1 }],
+    trackBehind: [".speed input", { left: 0.8, top: 0, width: 0.1, height: 1 }],
+    topOfHeading: ["h1", { left: 0, top: 0, width: 1, height: 0.45 }],
+  });
+  assert.deepEqual(isDrawn, { trackBefore: true, trackBehind: true, topOfHeading: true });
+}
+
+/**
+ * Says of each area whether a picture of the page has more than one colour there. An area is a selector, and a part of
+ * that element in shares of its size. Runs in the page.
+ */
+async function drawnIn(base64, areas) {
+  const image = new Image();
+  image.src = `data:image/png;base64,${base64}`;
+  await image.decode();
+  const context = new OffscreenCanvas(image.width, image.height).getContext("2d");
+  context.drawImage(image, 0, 0);
+  const page = document.querySelector(".app").getBoundingClientRect();
+  const scale = image.width / page.width;
+  const isDrawn = ([selector, { left, top, width, height }]) => {
+    const box = document.querySelector(selector).getBoundingClientRect();
+    const area = [box.x - page.x + left * box.width, box.y - page.y + top * box.height, width * box.width, height * box.height];
+    const { data } = context.getImageData(...area.map((length) => Math.round(length * scale)));
+    return new Set(new Uint32Array(data.buffer)).size > 1;
+  };
+  return Object.fromEntries(Object.entries(areas).map(([name, area]) => [name, isDrawn(area)]));
 }
