@@ -26,9 +26,13 @@ export async function launchWebKit({ folder, viewport }) {
     const send = (method, command, body) => server.send(method, `/session/${sessionId}${command}`, body);
     const evaluate = (expression) => send("POST", "/execute/sync", { script: `return ${expression}`, args: [] });
     const perform = (source) => send("POST", "/actions", { actions: [source] });
-    // The window's size includes its toolbar.
-    const toolbarHeight = await evaluate("outerHeight - innerHeight");
-    await send("POST", "/window/rect", { width: viewport.width, height: viewport.height + toolbarHeight });
+    // The window's size includes its toolbar, whose height is not known until the window is laid out.
+    await until("the window to have its size", async () => {
+      const [width, height, toolbarHeight] = await evaluate("[innerWidth, innerHeight, outerHeight - innerHeight]");
+      if (width === viewport.width && height === viewport.height) return true;
+      await send("POST", "/window/rect", { width: viewport.width, height: viewport.height + Math.max(toolbarHeight, 0) });
+      return false;
+    });
     return {
       goto: (url) => send("POST", "/url", { url }),
       evaluate,
