@@ -1,19 +1,17 @@
-//! Makes the English texts of `static/texts/en.json` known to the compiler, so that each stands in the program where it
-//! is said, and one that is missing is an error. See `src/texts.rs`. And builds the site for a program that is being installed.
+//! Builds the site for a program that is being installed, and tells the linker what the page's module needs.
 
-use std::collections::BTreeMap;
-use std::fmt::Write;
 use std::process::Command;
-use std::{env, fs, path::Path};
-
-const TEXTS: &str = "static/texts/en.json";
+use std::{env, path::Path};
 
 /// `yes` builds the site into the program, `no` leaves it out. Without it, only `cargo install --git` builds it.
 const WITH_PAGE: &str = "FAULTLINE_WITH_PAGE";
 const BROWSER: &str = "wasm32-unknown-unknown";
 
 fn main() {
-    write_texts();
+    if env::var_os("CARGO_FEATURE_SPLIT").is_some() && told("TARGET") == BROWSER {
+        // By its relocations the module is cut into parts.
+        println!("cargo::rustc-link-arg-bins=--emit-relocs");
+    }
     println!("cargo::rerun-if-env-changed={WITH_PAGE}");
     // Cargo leaves this file in what it has fetched. In a developer's checkout, every changed line would cost minutes.
     let is_wanted =
@@ -33,7 +31,7 @@ fn build_site() {
         Command::new(told("RUSTC")).args(["--print", "target-libdir", "--target", BROWSER]).output();
     let library =
         library.map(|said| String::from_utf8_lossy(&said.stdout).trim().to_owned()).unwrap_or_default();
-    for source in ["src", "static", "index.html", "xtask/src", &library] {
+    for source in ["src", "crates", "static", "index.html", "xtask/src", &library] {
         println!("cargo::rerun-if-changed={source}");
     }
     if !Path::new(&library).is_dir() {
@@ -61,24 +59,4 @@ fn build_site() {
     );
     println!("cargo::rustc-cfg=site_inside");
     println!("cargo::rustc-env=FAULTLINE_SITE_ZIP={}", folder.join("site.zip").display());
-}
-
-fn write_texts() {
-    println!("cargo::rerun-if-changed={TEXTS}");
-    let texts = fs::read_to_string(TEXTS).unwrap_or_else(|error| panic!("{TEXTS}: {error}"));
-    let texts: BTreeMap<String, String> = serde_json::from_str(&texts)
-        .unwrap_or_else(|error| panic!("{TEXTS} must be one object, a text for each key: {error}"));
-    let mut arms = String::new();
-    for (key, text) in texts {
-        writeln!(arms, "    ({key:?}) => {{ {text:?} }};").expect("a string takes everything");
-    }
-    // Without it, a missing text would be a rule that the compiler does not find.
-    writeln!(
-        arms,
-        "    ($key:tt) => {{ compile_error!(concat!(\"{TEXTS} has no text \", stringify!($key))) }};"
-    )
-    .expect("a string takes everything");
-    let folder = told("OUT_DIR");
-    let rules = format!("macro_rules! english {{\n{arms}}}\n");
-    fs::write(Path::new(&folder).join("english.rs"), rules).expect("the folder can be written to");
 }

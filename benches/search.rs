@@ -4,8 +4,8 @@
 //! counts, so they are the same on every machine.
 
 #[cfg(not(target_arch = "wasm32"))]
-#[path = "../tests/core/known_designs.rs"]
-mod known_designs;
+#[path = "../crates/search/tests/suite/known_designs.rs"]
+pub mod known_designs;
 
 #[cfg(target_arch = "wasm32")]
 fn main() {}

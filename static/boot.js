@@ -52,21 +52,17 @@ async function start() {
     const page = import(siteUrl("faultline-ui.js"));
     // Its failure is handled below; here, only not reported twice.
     page.catch(() => {});
-    let playing;
     // A figure begins its own when somebody sees it.
     if (document.documentElement.dataset.page !== "embed") {
-      playing = beginWorker();
+      beginWorker();
       askForFirstScenario().catch(() => {});
     }
-    const { compile, prepare } = await import(siteUrl("web-assembly.js"));
-    partsNeededAtOnce().forEach(prepare);
+    const { compile } = await import(siteUrl("web-assembly.js"));
     const webAssembly = await compile("faultline-ui_bg.wasm.xz", "The simulation");
-    const { default: startPage, loadColdCode } = await page;
+    const { default: startPage } = await page;
     // In a course, the student's earlier work has to be there first: see scorm.js.
     await globalThis.faultline_ready;
     await startPage({ module_or_path: webAssembly });
-    // The page works without it.
-    playing?.then(async (worker) => (await import(siteUrl("fast.js"))).speedUp(worker, webAssembly, loadColdCode)).catch(() => {});
   } catch (error) {
     if (error.name === "CannotLoad") {
       fail(error.message, String(error.cause));
@@ -79,29 +75,13 @@ async function start() {
 
 /**
  * Begins the worker that the page will run its simulation in: so its files come while the WebAssembly does. If it fails, the
- * page begins another one, and hears why that fails. Resolves to the worker a second after its first word, when the first page has all it needs.
+ * page begins another one, and hears why that fails. Its name tells it how many workers it may start: see src/worker/crew.rs.
  */
 function beginWorker() {
-  const worker = new Worker(siteUrl("worker-boot.js"), { type: "module" });
+  const name = `playground, cores: ${navigator.hardwareConcurrency || 1}`;
+  const worker = new Worker(siteUrl("worker-boot.js"), { type: "module", name });
   worker.onerror = () => delete globalThis.faultline_worker;
   globalThis.faultline_worker = worker;
-  return new Promise((resolve) => worker.addEventListener("message", () => setTimeout(resolve, 1_000, worker), { once: true }));
-}
-
-/** The files that this address needs besides the first module: they come beside it, and not after it. See xtask/src/parts.rs. */
-function partsNeededAtOnce() {
-  const isStart = location.hash.length <= 1;
-  if (isStart ? isNewHere() : location.hash === "#/first") return ["early.wasm.xz"];
-  return isStart ? [] : ["early.wasm.xz", "cold.wasm.xz"];
-}
-
-/** Whether the first minute will be shown: see src/ui/app/from_outside.rs. */
-function isNewHere() {
-  try {
-    return localStorage.getItem("faultline-visited") === null;
-  } catch {
-    return false;
-  }
 }
 
 /** Asks for what the page will read first, by name: see src/ui/site.rs, which asks again where this fails. */

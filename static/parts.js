@@ -9,15 +9,15 @@ const loaded = new Map();
 
 /**
  * A function that loads `files`, for WebAssembly to call: then `whenDone`, a place in the table of functions, is
- * called with `data` and whether all are there. A part that `needsCold` may call cold code (src/cold), and waits for that too.
+ * called with `data` and whether all are there.
  */
-function loader(files, needsCold) {
+function loader(files) {
   return async (whenDone, data) => {
     // It was initialised long ago, and is only given back.
     const first = initSync();
     let isThere = true;
     try {
-      [isThere] = await Promise.all([!needsCold || loadColdCode(), ...files.map((file) => load(file, first))]);
+      await Promise.all(files.map((file) => load(file, first)));
     } catch (error) {
       console.error(error);
       isThere = false;

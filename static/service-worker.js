@@ -24,8 +24,6 @@ const PATIENCE_MAX = 20_000;
 const LISTING = ["lessons", "scenarios", "interviews", "challenges", "incidents", "texts"].map((name) => `static/${name}/`);
 /** The most files that are kept because they are listed or named. */
 const LISTED_MAX = 2_000;
-/** The page works without this file, which is a third of the site. It is kept only once a page asks for it (fast.js). */
-const FAST = "faultline-fast_bg.wasm.xz";
 
 self.addEventListener("install", (event) => event.waitUntil(install()));
 self.addEventListener("activate", (event) => event.waitUntil(takeOver()));
@@ -47,7 +45,7 @@ self.addEventListener("fetch", (event) => {
 async function install() {
   const cache = await caches.open(CACHE);
   // Many hosts refuse to give out serve.py, or try to run it. No page needs it.
-  const files = SITE.files.filter(([name]) => name !== "serve.py" && name !== FAST);
+  const files = SITE.files.filter(([name]) => name !== "serve.py");
   await inTurns(files, async (file) => {
     const response = (await cache.match(file[0])) ? undefined : await right(file);
     if (response) await cache.put(file[0], response);
@@ -162,7 +160,6 @@ async function answer(event, url) {
   const name = path === "" ? "index.html" : path;
   const version = url.searchParams.get("v") ?? SITE.version;
   const kept = await caches.match(name, { cacheName: OWN + version });
-  if (name === FAST && version === SITE.version) return kept ?? keptFromNow(name);
   if (!isContent(name) || version !== SITE.version) return kept ?? fetch(event.request);
   const ofHost = refreshed(name);
   // A host that is slow keeps nobody waiting. What it then has is offered by changes.js, which prefers to wait.
@@ -170,13 +167,6 @@ async function answer(event, url) {
   const patienceMs = event.request.headers.has("Prefer") ? PATIENCE_MAX : PATIENCE;
   const patience = new Promise((resolve) => kept && setTimeout(resolve, patienceMs));
   return (await Promise.race([ofHost, patience])) ?? kept ?? fetch(event.request);
-}
-
-/** Fetches and keeps a file that nobody depends on. The answer is empty where that fails. */
-async function keptFromNow(name) {
-  const response = await right(SITE.files.find(([other]) => other === name)).catch(() => undefined);
-  if (response && (await caches.has(CACHE))) await (await caches.open(CACHE)).put(name, response.clone()).catch(() => {});
-  return response ?? new Response("");
 }
 
 /** What the host has now, where it can be reached and has this version. That is kept; what the host no longer has is forgotten. */

@@ -1,12 +1,10 @@
 // Fetches the site's WebAssembly, for the page's start (boot.js) and for its later parts (parts.js), in the page
 // and in its workers.
 //
-// It is sorted into streams (streams.js) and compressed with xz (xtask/src/compress.rs), which browsers can't undo: the decoder is bundled into this
+// It is compressed with xz (xtask/src/compress.rs), which browsers can't undo: the decoder is bundled into this
 // file (xtask/src/bundle.rs).
 
 import { XzReadableStream } from "xz-decompress";
-
-import { BEGINNING as STREAMS_BEGINNING, join } from "./streams.js";
 
 /** What every xz file begins with. */
 const XZ_BEGINNING = [0xfd, 0x37, 0x7a, 0x58, 0x5a, 0x00];
@@ -20,19 +18,8 @@ class CannotLoad extends Error {
   name = "CannotLoad";
 }
 
-/** What was begun before anybody asked for it, by name. */
-const prepared = new Map();
-
-/** Begins to fetch and compile a later part that is known to be needed. Whoever asks for it first hears how that went. */
-export function prepare(name) {
-  prepared.set(name, compile(name, "A part of the page"));
-  prepared.get(name).catch(() => {});
-}
-
 /** The compiled module of a compressed file of the site. `what` it is begins the sentence that says why not. */
 export async function compile(name, what) {
-  const begun = prepared.get(name);
-  if (prepared.delete(name)) return begun;
   // In the site's own version, which stands in this file's URL.
   const url = new URL(name + new URL(import.meta.url).search, import.meta.url);
   const where = url.origin + url.pathname;
@@ -49,8 +36,7 @@ export async function compile(name, what) {
   }
   try {
     const bytes = await new Response(await decompressed(response.body, what, where)).arrayBuffer();
-    const isSorted = STREAMS_BEGINNING.every((byte, index) => new Uint8Array(bytes)[index] === byte);
-    return await WebAssembly.compile(isSorted ? join(bytes) : bytes);
+    return await WebAssembly.compile(bytes);
   } catch (cause) {
     if (cause instanceof CannotLoad) throw cause;
     // A damaged file may decompress for a while, to what is no WebAssembly.
@@ -71,9 +57,9 @@ async function decompressed(stream, what, where) {
   const first = await firstBytes(beginning, XZ_BEGINNING.length);
   const beginsWith = (bytes) => bytes.every((byte, index) => first[index] === byte);
   if (beginsWith(XZ_BEGINNING)) return new XzReadableStream(whole);
-  // A site that was built by `cargo install` has gzip in place of xz.
+  // A site that was built without Node.js has gzip in place of xz.
   if (beginsWith([0x1f, 0x8b])) return whole.pipeThrough(new DecompressionStream("gzip"));
-  if (beginsWith(WEB_ASSEMBLY_BEGINNING) || beginsWith(STREAMS_BEGINNING)) return whole;
+  if (beginsWith(WEB_ASSEMBLY_BEGINNING)) return whole;
   const hexadecimal = first.map((byte) => byte.toString(16).padStart(2, "0")).join(" ");
   throw new CannotLoad(`${what} could not be read: ${where} is something else. ${RELOAD}`, {
     cause: `its first bytes are ${hexadecimal || "none"}`,

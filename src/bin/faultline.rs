@@ -1,4 +1,4 @@
-//! The command line (native). The page's programs are `src/main.rs` and `src/fast.rs`.
+//! The command line (native). The page's program is `src/main.rs`.
 
 #[cfg(not(target_arch = "wasm32"))]
 #[path = "faultline/command_line.rs"]

@@ -4,30 +4,19 @@ use super::{Worker, clock, post, resume};
 use faultline::session::driver::Driver;
 use faultline::session::lanes::{Leader, Post};
 use faultline::session::protocol::{FromWorker, ToWorker};
-use js_sys::{Array, Uint8Array};
+use js_sys::Uint8Array;
 use std::cell::RefCell;
-use std::rc::{Rc, Weak};
+use std::rc::Weak;
+use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
-use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{DedicatedWorkerGlobalScope, Event, MessageEvent, WorkerOptions, WorkerType};
 
-/// A crew, as the first page knows it: without its code.
-pub trait AnyCrew {
-    fn is_waiting(&self) -> bool;
-    fn hear_page(&mut self, driver: &mut Driver, message: ToWorker) -> Option<ToWorker>;
-    /// False if a lane could not be started.
-    fn hear_driver(&mut self, driver: &mut Driver, answers: Vec<FromWorker>) -> bool;
-    /// False if the lane has failed.
-    fn hear_lane(&mut self, driver: &mut Driver, lane: usize, event: &Event) -> bool;
-    fn give_up(self: Box<Self>, driver: &mut Driver);
-}
+/// How `static/boot.js` names the playground's worker: this, and then the number of cores.
+const NAME_PREFIX: &str = "playground, cores: ";
 
-struct Crew {
+pub struct Crew {
     leader: Leader,
     lanes: Vec<Lane>,
-    /// The compiled module that lanes run, and the name of its program.
-    module: JsValue,
-    program: String,
     /// The message that makes a lane speak the page's language.
     language: Option<Vec<u8>>,
     scope: DedicatedWorkerGlobalScope,
@@ -45,41 +34,42 @@ struct Lane {
     _listener: Closure<dyn FnMut(Event)>,
 }
 
-/// Takes what `static/fast.js` offers: a module, its program's name, and the number of cores.
-pub fn hire(owner: &Rc<RefCell<Worker>>, offer: &Array) {
-    let mut worker = owner.borrow_mut();
-    worker.crew = Some(Box::new(Crew {
-        leader: Leader::new(offer.get(2).as_f64().unwrap_or(1.0) as usize),
-        lanes: Vec::new(),
-        module: offer.get(0),
-        program: offer.get(1).as_string().unwrap_or_default(),
-        language: worker.language.take(),
-        scope: worker.scope.clone(),
-        owner: Rc::downgrade(owner),
-        opens_another: false,
-        owed: 0,
-    }));
-    worker.answer(Vec::new());
-}
+impl Crew {
+    /// None unless this is the playground's worker.
+    pub fn hire(scope: &DedicatedWorkerGlobalScope, owner: &Weak<RefCell<Worker>>) -> Option<Crew> {
+        let cores = scope.name().strip_prefix(NAME_PREFIX)?.parse().ok()?;
+        Some(Crew {
+            leader: Leader::new(cores),
+            lanes: Vec::new(),
+            language: None,
+            scope: scope.clone(),
+            owner: owner.clone(),
+            opens_another: false,
+            owed: 0,
+        })
+    }
 
-impl AnyCrew for Crew {
-    fn is_waiting(&self) -> bool {
+    pub fn is_waiting(&self) -> bool {
         self.leader.is_waiting()
     }
 
-    fn hear_page(&mut self, driver: &mut Driver, message: ToWorker) -> Option<ToWorker> {
+    pub fn hear_page(&mut self, driver: &mut Driver, message: ToWorker) -> Option<ToWorker> {
+        if matches!(message, ToWorker::Speak { .. }) {
+            self.language = postcard::to_allocvec(&message).ok();
+        }
         self.opens_another = matches!(message, ToWorker::Open { .. } | ToWorker::OpenLink { .. });
         self.leader.hear_page(driver, message, &mut clock(&self.scope))
     }
 
-    fn hear_driver(&mut self, driver: &mut Driver, answers: Vec<FromWorker>) -> bool {
+    /// False if a lane could not be started.
+    pub fn hear_driver(&mut self, driver: &mut Driver, answers: Vec<FromWorker>) -> bool {
         // Only a worker that ends gives its memory back, so another scenario gets new ones.
         if self.opens_another && self.owed == 0 && matches!(answers.first(), Some(FromWorker::Opened(_))) {
             self.lanes.clear();
         }
         self.leader.hear_driver(driver, answers, &mut clock(&self.scope));
-        if let Some(lanes) = self.leader.lanes().filter(|_| self.owed == 0) {
-            self.lanes.truncate(lanes);
+        if self.owed == 0 {
+            self.lanes.truncate(self.leader.lanes().unwrap_or(0));
         }
         let mut is_well = true;
         for next in self.leader.take_posts() {
@@ -92,6 +82,7 @@ impl AnyCrew for Crew {
         is_well
     }
 
+    /// False if the lane has failed.
     fn hear_lane(&mut self, driver: &mut Driver, lane: usize, event: &Event) -> bool {
         // An error of a lane is none of the page's.
         event.prevent_default();
@@ -109,13 +100,11 @@ impl AnyCrew for Crew {
         }
     }
 
-    fn give_up(self: Box<Self>, driver: &mut Driver) {
+    pub fn give_up(self, driver: &mut Driver) {
         web_sys::console::warn_1(&"A worker has failed. The run goes on in one worker, more slowly.".into());
         self.leader.give_up(driver);
     }
-}
 
-impl Crew {
     fn send(&mut self, lane: usize, message: &ToWorker) -> Option<()> {
         if lane == self.lanes.len() {
             self.lanes.push(self.start(lane)?);
@@ -127,9 +116,8 @@ impl Crew {
     fn start(&self, lane: usize) -> Option<Lane> {
         let options = WorkerOptions::new();
         options.set_type(WorkerType::Module);
-        options.set_name(&self.program);
         let worker = web_sys::Worker::new_with_options(&self.scope.location().href(), &options).ok()?;
-        worker.post_message(&self.module).ok()?;
+        worker.post_message(&wasm_bindgen::module()).ok()?;
         let owner = self.owner.clone();
         let listener = Closure::<dyn FnMut(Event)>::new(move |event: Event| {
             let Some(owner) = owner.upgrade() else { return };

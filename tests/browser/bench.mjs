@@ -11,30 +11,29 @@ const site = await serve({ folder: SITE });
 process.env.FAULTLINE_URL = process.env.FAULTLINE_DEEP_URL = site.url;
 const { launchBrowser, openPage, runCommandLine, withCores } = await import("./harness.mjs");
 
+const SHARE_OF_NATIVE_MIN = 0.7;
+
 const browser = await launchBrowser();
 const cores = availableParallelism();
 const WAYS = [
-  ...(before ? [{ way: "the earlier site", url: (await serve({ folder: path.resolve(before) })).url }] : []),
-  { way: "small module, one worker", url: site.url, cores: 1, engine: "small" },
-  { way: "fast module, one worker", url: site.url, cores: 1, engine: "fast" },
-  { way: "fast module, a worker a design", url: site.url, cores, engine: "fast" },
+  ...(before ? [{ way: "the site to compare with", url: (await serve({ folder: path.resolve(before) })).url }] : []),
+  { way: "one worker", url: site.url, cores: 1 },
+  { way: "a worker for each design", url: site.url, cores },
 ];
 const median = (values) => values.toSorted((left, right) => left - right)[values.length >> 1];
 const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
 
 console.log(`${cores} cores, Chromium ${browser.version()}, median of ${rounds} rounds`);
-for (const scenario of ["video-views", "count-views"]) await compare(scenario);
+const share = await compare("video-views");
+await compare("count-views");
 await searches();
 await browser.close();
-process.exit();
+if (share < SHARE_OF_NATIVE_MIN) console.error(`video-views has to keep ${100 * SHARE_OF_NATIVE_MIN} % of native speed on one worker.`);
+process.exit(share < SHARE_OF_NATIVE_MIN ? 1 : 0);
 
-async function open(scenario, { url, cores, engine }) {
-  const prepare = async (page) => {
-    if (cores) await withCores(cores)(page);
-    if (engine === "small") await page.addInitScript(() => Object.defineProperty(navigator, "connection", { value: { saveData: true } }));
-  };
+async function open(scenario, { url, cores }) {
+  const prepare = cores && withCores(cores);
   const { page } = await openPage(browser, { url: `${url}#/s/${scenario}`, keepsFiles: true, reducedMotion: "no-preference", prepare });
-  if (engine) await page.locator(`[data-engine=${engine}]`).waitFor();
   await press(page, "Pause");
   return page;
 }
@@ -54,6 +53,7 @@ async function run(page, hash) {
   }, hash);
 }
 
+/** Prints a table, and returns the page's speed on one worker as a share of the command line's. */
 async function compare(scenario) {
   const pages = [];
   for (const way of WAYS) pages.push(await open(scenario, way));
@@ -78,29 +78,28 @@ async function compare(scenario) {
     await writeFile(path.join(profile, `${scenario}.json`), await browser.stopTracing());
   }
   for (const page of pages) await page.context().close();
+  return median(times[0]) / median(times.at(-2));
 }
 
 /** The time from the press that starts a search until its first worker is ready, and until its first run is over. */
 async function searches() {
   const rows = {};
   for (const [opens, starts] of [["Can it be broken?", "Try to break it"], ["Right-size Gossip ring", "Start"]]) {
-    for (const engine of ["small", "fast"]) {
-      const page = await open("video-views", { url: site.url, cores, engine });
-      await press(page, opens);
-      const [ready, over] = await page.getByRole("button", { name: starts, exact: true }).evaluate((button) => new Promise((resolve) => {
-        const began = performance.now();
-        globalThis.Worker = class extends Worker {
-          constructor(...given) {
-            super(...given);
-            const heard = [];
-            this.addEventListener("message", () => heard.push(Math.round(performance.now() - began)) === 2 && resolve(heard));
-          }
-        };
-        button.click();
-      }));
-      rows[`${opens}, ${engine} module`] = { "ms until a worker is ready": ready, "ms until its first run is over": over };
-      await page.context().close();
-    }
+    const page = await open("video-views", { url: site.url, cores });
+    await press(page, opens);
+    const [ready, over] = await page.getByRole("button", { name: starts, exact: true }).evaluate((button) => new Promise((resolve) => {
+      const began = performance.now();
+      globalThis.Worker = class extends Worker {
+        constructor(...given) {
+          super(...given);
+          const heard = [];
+          this.addEventListener("message", () => heard.push(Math.round(performance.now() - began)) === 2 && resolve(heard));
+        }
+      };
+      button.click();
+    }));
+    rows[opens] = { "ms until a worker is ready": ready, "ms until its first run is over": over };
+    await page.context().close();
   }
   console.table(rows);
 }

@@ -44,7 +44,7 @@ const CHROMIUM_FLAGS = [
 ];
 
 /** What the page loads behind its start, at a moment of its own. A test that leaves the page just then cancels it. */
-const BEHIND = /\/(fast\.js|faultline-fast|worker-boot|web-assembly|split_lanes|chunk_|small\.|cold\.|early\.)/;
+const BEHIND = /\/(worker-boot\.js|faultline-ui\.js|web-assembly|split_reports|chunk_|small\.)/;
 
 /** A page that is open, and what was noticed about it. */
 export class OpenPage {
@@ -204,8 +204,8 @@ export async function openPage(browser, options = {}) {
   return opened;
 }
 
-/** For `answers`: the page fetches nothing behind its start, unless a press needs it. It has to play without. */
-export const NOTHING_BEHIND = { "fast.js": () => {} };
+/** The options of a test that only `cargo xtask test --long` runs: it is slow, or it measures the site for hosts. */
+export const long = { skip: !process.env.FAULTLINE_LONG && "cargo xtask test --long site" };
 
 /** For `prepare`: the page believes that it has this many cores. */
 export const withCores = (cores) => (page) =>

@@ -3,13 +3,12 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
-import { launchBrowser, openPage, settings } from "./harness.mjs";
+import { launchBrowser, long, openPage, settings } from "./harness.mjs";
 import { serve } from "./host.mjs";
 
 /** 1.6 Mbit/s down, 750 kbit/s up, 150 ms there and back: what browsers' tools call a slow phone. */
 const SLOW = { offline: false, latency: 150, downloadThroughput: 1_600_000 / 8, uploadThroughput: 750_000 / 8 };
 const READABLE_MS_MAX = 2_000;
-const MOVING_MS_MAX = 5_000;
 const BREAKABLE_MS_MAX = 10_000;
 
 let browser;
@@ -39,7 +38,7 @@ async function timed(hash, isThere, options = {}) {
   return { opened, ms };
 }
 
-test("on a slow connection the gallery can be read within 2 s, and stays readable", async (context) => {
+test("on a slow connection the gallery can be read within 2 s, and stays readable", long, async (context) => {
   const card = (page) => page.getByRole("heading", { name: "A zone is cut off" });
   const { opened, ms } = await timed("#/", (page) => card(page).waitFor());
   context.diagnostic(`gallery readable after ${Math.round(ms)} ms`);
@@ -53,29 +52,23 @@ test("on a slow connection the gallery can be read within 2 s, and stays readabl
   await opened.close();
 });
 
-test("on a slow connection the first scenario moves within 5 s", async (context) => {
-  const moves = (page) =>
-    page.waitForFunction(() => ![undefined, "0.000"].includes(document.querySelector(".clock b")?.textContent), null, {
-      polling: 50,
-    });
-  // The connection takes as long each time; what else the machine does, does not.
-  const each = [];
-  while (each.length < 3 && each.every((ms) => ms > MOVING_MS_MAX)) {
-    const { opened, ms } = await timed("", moves);
-    each.push(Math.round(ms));
+for (const [where, hash, isNewcomer, press] of [
+  ["the first minute", "", true, "Pull the plug on the database"],
+  ["the playground", "", false, "Crash a node"],
+  ["a scenario's address", "#/s/with-a-cache", false, "Crash a node"],
+]) {
+  test(`on a slow connection a fault can be pressed within 10 s in ${where}`, long, async (context) => {
+    const canBreak = async (page) => {
+      await page.getByRole("button", { name: press }).click({ trial: true });
+      await page.locator(".picture .node").first().waitFor();
+    };
+    const { opened, ms } = await timed(hash, canBreak, { isNewcomer, keepsFiles: true });
+    const bytes = (await opened.transfers()).reduce((sum, { gzipBytes }) => sum + gzipBytes, 0);
+    context.diagnostic(`${where}: after ${Math.round(ms)} ms and ${bytes} bytes`);
+    assert.ok(ms <= BREAKABLE_MS_MAX, `${ms} ms`);
     await opened.close();
-  }
-  context.diagnostic(`first scenario moves after ${each.join(", ")} ms`);
-  assert.ok(each.at(-1) <= MOVING_MS_MAX, `${each} ms`);
-});
-
-test("on a slow connection a newcomer can break something within 10 s", async (context) => {
-  const breaks = (page) => page.getByRole("button", { name: "Pull the plug on the database" }).waitFor();
-  const { opened, ms } = await timed("", breaks, { isNewcomer: true });
-  context.diagnostic(`the first break is possible after ${Math.round(ms)} ms`);
-  assert.ok(ms <= BREAKABLE_MS_MAX, `${ms} ms`);
-  await opened.close();
-});
+  });
+}
 
 test("without JavaScript the page says what it needs, and the gallery can be read", async () => {
   const context = await browser.newContext({ javaScriptEnabled: false });

@@ -1,11 +1,9 @@
-// A run that began in the small module goes on in the fast one, with a worker for each design, and stays the same run.
+// Each design of a run has a worker of its own, and the run stays the same.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
 import { launchBrowser, openPage, runCommandLine, runToTheEnd, settings, withCores } from "./harness.mjs";
-
-const FAST = "faultline-fast_bg.wasm.xz";
 
 let browser;
 before(async () => (browser = await launchBrowser()));
@@ -13,24 +11,20 @@ after(() => browser.close());
 
 const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
 
-/** Crashes a node while the fast module is on its way, then lets `answer` say what comes of it. Returns the two lanes too. */
-async function crashAndHandOver(answer) {
-  let release;
-  const crashed = new Promise((resolve) => (release = resolve));
-  const answers = { [FAST]: (route) => crashed.then(() => answer(route)) };
-  const opened = await openPage(browser, { url: `${settings.url}#/s/video-views`, prepare: withCores(4), answers });
+/** Opens two designs and crashes a node. Returns the two lanes too. */
+async function crash() {
+  const opened = await openPage(browser, { url: `${settings.url}#/s/video-views`, prepare: withCores(4) });
   const { page } = opened;
   await press(page, "Crash a node");
   await press(page, "Break it");
-  release();
   const simulating = () => page.workers().filter((worker) => worker.url().includes("worker-boot.js"));
   while (simulating().length < 3) await page.waitForEvent("worker");
   const lanes = simulating().slice(1);
-  // Lanes that have taken over get an order for every frame.
+  // Lanes get an order for every frame.
   await lanes[1].evaluate(async () => {
     for (let order = 0; order < 20; order++) await new Promise((resolve) => addEventListener("message", resolve, { once: true }));
   });
-  return { opened, lanes, programs: await Promise.all(lanes.map((lane) => lane.evaluate(() => self.name))) };
+  return { opened, lanes };
 }
 
 async function assertSameAsNative(opened) {
@@ -43,9 +37,8 @@ async function assertSameAsNative(opened) {
   await opened.close();
 }
 
-test("two fast workers take over a run that was broken before they came", async () => {
-  const { opened, programs } = await crashAndHandOver((route) => route.continue());
-  assert.deepEqual(programs, ["faultline-fast", "faultline-fast"]);
+test("a run on two workers has the command line's trace hash", async () => {
+  const { opened } = await crash();
   await press(opened.page, "Cut the network");
   await press(opened.page, "Break it");
   await assertSameAsNative(opened);
@@ -53,7 +46,7 @@ test("two fast workers take over a run that was broken before they came", async 
 });
 
 test("lanes end when the playground is left, and the next run gets new ones", async () => {
-  const { opened, lanes } = await crashAndHandOver((route) => route.continue());
+  const { opened, lanes } = await crash();
   const ended = Promise.all(lanes.map((lane) => new Promise((resolve) => lane.once("close", resolve))));
   await opened.page.getByRole("link", { name: "Scenarios", exact: true }).click();
   await ended;
@@ -67,9 +60,8 @@ test("lanes end when the playground is left, and the next run gets new ones", as
   opened.assertNoProblems();
 });
 
-test("without the fast module designs still get a worker each, and the run outlives one that fails", async () => {
-  const { opened, lanes, programs } = await crashAndHandOver((route) => route.abort("connectionfailed"));
-  assert.deepEqual(programs, ["", ""]);
+test("the run outlives a worker that fails", async () => {
+  const { opened, lanes } = await crash();
   const ended = new Promise((resolve) => lanes[0].once("close", resolve));
   await lanes[1].evaluate(() => setTimeout(() => reportError(new Error("out of memory")), 50));
   await ended;

@@ -6,7 +6,7 @@ import { after, before, test } from "node:test";
 
 import xz from "xz-decompress";
 
-import { NOTHING_BEHIND, launchBrowser, openPage, settings } from "./harness.mjs";
+import { launchBrowser, openPage, settings } from "./harness.mjs";
 
 const MODULE = "faultline-ui_bg.wasm.xz";
 const LATER = "split_panels.wasm.xz";
@@ -41,7 +41,7 @@ async function failure(answer) {
 }
 
 test("the page starts from the compressed file alone; what is opened by a press is loaded then, and once", async () => {
-  const opened = await openPage(browser, { url: settings.deepUrl, answers: NOTHING_BEHIND });
+  const opened = await openPage(browser, { url: settings.deepUrl });
   await runs(opened);
   assert.deepEqual(await modules(opened), [MODULE]);
   await opened.page.keyboard.press("?");
@@ -123,4 +123,27 @@ test("another file in its place is said to be something else", async () => {
 test("a connection that fails is asked about", async () => {
   const text = await failure((route) => route.abort("connectionfailed"));
   assert.match(text, /could not be fetched from http:.*\/faultline-ui_bg\.wasm\.xz\. Is there a connection\?/);
+});
+
+test("where reports can't be fetched, the worker says so, and the next press asks again", async () => {
+  let isConnected = false;
+  const answers = { "split_reports.wasm.xz": (route) => (isConnected ? route.continue() : route.abort("connectionfailed")) };
+  const opened = await openPage(browser, { answers });
+  const save = () => opened.page.getByRole("button", { name: "Save", exact: true }).click();
+  await runs(opened);
+  await save();
+  await opened.page.getByRole("alert").filter({ hasText: "could not be loaded. Is there a connection?" }).waitFor();
+  isConnected = true;
+  await opened.page.keyboard.press("Escape");
+  await save();
+  await Promise.all([opened.page.waitForEvent("download"), opened.page.getByRole("button", { name: /^This run/ }).click()]);
+  await opened.close();
+});
+
+test("a default scenario that was changed on the host is checked like any other", async () => {
+  const text = await (await fetch(`${settings.url}static/scenarios/video-views.json`)).text();
+  const changed = (route) => route.fulfill({ body: text.replace('"reads": 0.9', '"reads": 9.0') });
+  const opened = await openPage(browser, { answers: { "video-views.json": changed } });
+  await opened.page.getByRole("alert").filter({ hasText: "workload.reads" }).waitFor();
+  await opened.close();
 });

@@ -1,4 +1,4 @@
-// A page that is used for long stays small. `cargo xtask test --long` plays for an hour; otherwise there is one short round.
+// A page that is used for long stays small. `cargo xtask test --long hour` plays for an hour, or for FAULTLINE_MINUTES.
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
@@ -28,7 +28,6 @@ async function playFutures(opened, name) {
   const slider = page.getByRole("slider", { name: "Time" });
   await page.goto(`${settings.url}#/s/${name}`);
   await page.getByRole("button", { name: "Pause", exact: true }).waitFor();
-  await page.locator("[data-engine]").waitFor();
   if (MINUTES > 0) await page.waitForTimeout(30_000);
   else await runToTheEnd(opened);
   for (let future = 2; future <= FUTURES; future++) {

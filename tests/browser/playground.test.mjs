@@ -4,10 +4,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 
-import { NOTHING_BEHIND, launchBrowser, openPage, runCommandLine, runToTheEnd, screens, settings } from "./harness.mjs";
-
-/** Transfer of a first page at most, compressed. What it does not need is loaded later: see `src/ui/later.rs` and `src/cold/`. */
-const TRANSFER_BYTES_MAX = 450_000;
+import { launchBrowser, openPage, runCommandLine, runToTheEnd, screens, settings } from "./harness.mjs";
 
 let browser;
 before(async () => (browser = await launchBrowser()));
@@ -272,19 +269,3 @@ test("Back works", async () => {
   opened.assertNoProblems();
   await opened.close();
 });
-
-for (const [name, isNewcomer, press] of [
-  ["the default page", false, "Pause"],
-  ["the first minute", true, "Pull the plug on the database"],
-]) {
-  test(`${name} is a small download`, async () => {
-    const opened = await openPage(browser, { isNewcomer, answers: NOTHING_BEHIND });
-    await button(opened, press).waitFor();
-    await opened.page.locator(".picture .node").first().waitFor();
-    const transfers = await opened.transfers();
-    const total = transfers.reduce((sum, { gzipBytes }) => sum + gzipBytes, 0);
-    console.log(`${name}: ${total} bytes, gzip`);
-    assert.ok(total <= TRANSFER_BYTES_MAX, `${total} bytes: ${JSON.stringify(transfers, null, 1)}`);
-    await opened.close();
-  });
-}

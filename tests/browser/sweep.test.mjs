@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
 
-import { NOTHING_BEHIND, launchBrowser, openPage, runCommandLine, screens } from "./harness.mjs";
+import { launchBrowser, openPage, runCommandLine, screens } from "./harness.mjs";
 
 /** Small enough that a search is over in seconds. */
 const small = {
@@ -108,8 +108,8 @@ test("a search under recorded traffic says what it left out, and its points repl
 
 test("cancelling ends a search at once, and it can be started again", async () => {
   const long = { ...small, duration_ms: 600_000 };
-  // Workers are counted below, so the run gets no more of them.
-  const opened = await openSizing(long, "Sharded SQL", { answers: NOTHING_BEHIND });
+  const opened = await openSizing(long, "Sharded SQL");
+  const playing = opened.page.workers().length;
   await button(opened, "Start").click();
   await button(opened, "Cancel").waitFor();
   assert.ok(await field(opened, "Runs at most").isDisabled());
@@ -118,8 +118,8 @@ test("cancelling ends a search at once, and it can be started again", async () =
   await button(opened, "Start").waitFor({ timeout: 2_000 });
   assert.match(await status(opened).innerText(), /^Cancelled\./);
   // The browser ends workers in its own time.
-  for (let tries = 0; opened.page.workers().length > 1 && tries < 50; tries += 1) await opened.page.waitForTimeout(100);
-  assert.equal(opened.page.workers().length, 1, "only the one that plays is left");
+  for (let tries = 0; opened.page.workers().length > playing && tries < 50; tries += 1) await opened.page.waitForTimeout(100);
+  assert.equal(opened.page.workers().length, playing, "only those that play are left");
   await button(opened, "Start").click();
   await button(opened, "Cancel").click();
   await opened.page.getByRole("link", { name: "Back to the run" }).click();

@@ -5,20 +5,20 @@ use std::fmt;
 use lexopt::Arg::{Long, Short, Value};
 
 use crate::compile::For;
+use crate::long_tests::{PARTS, Part};
 
 /// Where `play` serves the site when no `--port` is given.
 pub const DEFAULT_PORT: u16 = 8080;
 
-/// What `cargo xtask` prints when it is asked for nothing else.
-pub const HELP: &str = "\
+const HELP: &str = "\
 Faultline: set up, build, serve and test.
 
 Usage: cargo xtask COMMAND
 
   play [--open] [--port N]    build the site and serve it on http://127.0.0.1:8080;
                               --open also opens it in the browser
-  test [--no-browser|--long]  run the tests; --no-browser leaves out those that need Chromium,
-                              --long adds those that take an hour and more
+  test [--no-browser]         run the lints and the quick tests; --no-browser leaves out the page's
+  test --long [PART ...]      run the long tests: all parts (hours), or those that are named
   build [--quick]             build the static site into dist/, small, for a host; --quick
                               builds it as play does: soon, and three times as large;
                               --to-install as `cargo install` does: without Node.js
@@ -28,24 +28,48 @@ Usage: cargo xtask COMMAND
   swarm --runs N [--seed S]   run N random simulations, the first from seed S (default 1)
   help                        print this
 
-Whatever a command needs and the machine lacks is set up first, which takes minutes, once.
+Whatever a command needs and the machine lacks is set up first, once. Before a command changes
+anything outside the checkout and your caches, it asks; --yes agrees beforehand. Without a
+terminal, play stops there, and the other commands go on.
 
 Environment:
-  FAULTLINE_TOOLS             where the tools that were set up are kept
-                              (default: faultline-tools in the user's cache folder)
-  FAULTLINE_KEEP_NAMES        if set, build keeps the names of the fast module's functions, for a profiler
-  FAULTLINE_CHROMIUM          the Chromium or Chrome that the browser's tests run in";
+  FAULTLINE_CHROMIUM, FAULTLINE_FIREFOX, FAULTLINE_WEBKIT_DRIVER
+                              the browsers that the page's tests run in
+
+Parts of test --long:";
+
+/// What `cargo xtask` prints when it is asked for nothing else.
+pub fn help() -> String {
+    PARTS.iter().fold(HELP.to_owned(), |help, part| {
+        format!(
+            "{help}
+  {:28}{}",
+            part.name, part.about
+        )
+    })
+}
 
 /// One understood command line.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Debug, PartialEq)]
 pub enum Command {
     Help,
-    Play { open: bool, port: u16 },
-    Test { browser: bool, long: bool },
+    Play {
+        open: bool,
+        port: u16,
+    },
+    Test {
+        browser: bool,
+    },
+    LongTest(Vec<&'static Part>),
+    /// The hook of `Trunk.toml`.
+    AfterTrunk,
     Build(For),
     Package,
     Bench,
-    Swarm { runs: u64, seed: u64 },
+    Swarm {
+        runs: u64,
+        seed: u64,
+    },
 }
 
 /// Why a command line was not understood, and what would have been right. Nothing was done.
@@ -81,15 +105,40 @@ pub fn parse(mut parser: lexopt::Parser) -> Result<Command, NotUnderstood> {
             None => Command::Help,
         }),
         "play" => parse_play(parser),
-        "test" => Ok(match flags(parser, &name, ["no-browser", "long"])? {
-            Some([no_browser, long]) => Command::Test { browser: !no_browser, long },
-            None => Command::Help,
-        }),
+        "test" => parse_test(parser),
+        "after-trunk" => without_options(parser, &name, Command::AfterTrunk),
         "swarm" => parse_swarm(parser),
         _ => Err(NotUnderstood(format!(
             "there is no command `{name}`; there are play, test, build, swarm, bench, package and help"
         ))),
     }
+}
+
+fn parse_test(mut parser: lexopt::Parser) -> Result<Command, NotUnderstood> {
+    let (mut browser, mut long, mut parts) = (true, false, Vec::new());
+    while let Some(argument) = next(&mut parser)? {
+        match argument {
+            Long("no-browser") => browser = false,
+            Long("long") => long = true,
+            Long("help") | Short('h') => return Ok(Command::Help),
+            Value(name) if long => {
+                parts.push(PARTS.iter().find(|part| name == part.name).ok_or_else(|| {
+                    let names: Vec<&str> = PARTS.iter().map(|part| part.name).collect();
+                    unknown(
+                        "test --long",
+                        &name.to_string_lossy(),
+                        &format!("the parts {}", names.join(", ")),
+                    )
+                })?)
+            }
+            other => return Err(unknown("test", &spelled(&other), "--no-browser and --long [PART ...]")),
+        }
+    }
+    if parts.is_empty() {
+        parts.extend(&PARTS);
+    }
+    parts.retain(|part| browser || !part.needs_browser);
+    Ok(if long { Command::LongTest(parts) } else { Command::Test { browser } })
 }
 
 fn parse_play(mut parser: lexopt::Parser) -> Result<Command, NotUnderstood> {
@@ -197,10 +246,12 @@ mod tests {
         assert_eq!(parsed("test --help"), Ok(Command::Help));
         assert_eq!(parsed("play"), Ok(Command::Play { open: false, port: 8080 }));
         assert_eq!(parsed("play --open --port 9000"), Ok(Command::Play { open: true, port: 9000 }));
-        assert_eq!(parsed("test"), Ok(Command::Test { browser: true, long: false }));
-        assert_eq!(parsed("test --long"), Ok(Command::Test { browser: true, long: true }));
+        assert_eq!(parsed("test"), Ok(Command::Test { browser: true }));
+        assert_eq!(parsed("test --long"), Ok(Command::LongTest(PARTS.iter().collect())));
+        assert_eq!(parsed("test --long site content"), Ok(Command::LongTest(vec![&PARTS[2], &PARTS[0]])));
+        assert_eq!(parsed("test --long --no-browser"), Ok(Command::LongTest(vec![&PARTS[0], &PARTS[1]])));
         assert_eq!(parsed("package"), Ok(Command::Package));
-        assert_eq!(parsed("test --no-browser"), Ok(Command::Test { browser: false, long: false }));
+        assert_eq!(parsed("test --no-browser"), Ok(Command::Test { browser: false }));
         assert_eq!(parsed("build"), Ok(Command::Build(For::Hosts)));
         assert_eq!(parsed("build --quick"), Ok(Command::Build(For::ThisMachine)));
         assert_eq!(parsed("swarm --runs 5 --seed=7"), Ok(Command::Swarm { runs: 5, seed: 7 }));
@@ -216,6 +267,7 @@ mod tests {
             ("play --port 0", "a port from 1 to 65535"),
             ("play --port 70000", "a port from 1 to 65535"),
             ("test browser", "--no-browser"),
+            ("test --long seed", "content, seeds, site"),
             ("build --fast", "--quick"),
             ("build=1", "play, test, build, swarm"),
             ("test --no-browser=yes", "yes"),

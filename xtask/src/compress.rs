@@ -5,55 +5,53 @@
 
 use std::fs;
 use std::io::Write;
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::PathBuf;
 
 use anyhow::{Context, Result};
-use flate2::{Compression, write::GzEncoder};
+use flate2::write::GzEncoder;
 use lzma_rust2::{CheckType, XzOptions, XzWriter};
 
-use crate::{checkout, process};
-
-/// How far back a repetition is looked for. The page has to hold as much while it decompresses, and a module
-/// is not larger than this.
-const DICTIONARY_BYTES: u32 = 2 << 20;
+/// How far back a repetition is looked for. The page has to hold as much while it decompresses.
+const DICTIONARY_BYTES: u32 = 4 << 20;
 
 /// Of xz's levels, the one that takes least time and the one that gives least bytes.
 const FASTEST: u32 = 0;
 const SMALLEST: u32 = 9;
 
-/// Sorts the bytes of `modules` in place, by the script that undoes it in the page: `static/streams.js`.
-pub fn sort_into_streams(modules: &[PathBuf]) -> Result<()> {
-    const EACH: &str = "import fs from 'node:fs'; for (const file of process.argv.slice(1)) { \
-        const module = fs.readFileSync(file), sorted = split(module); \
-        if (!module.equals(join(sorted.buffer))) throw new Error(`${file} does not come back the same`); \
-        fs.writeFileSync(file, sorted); }";
-    let script = fs::read_to_string(checkout::root().join("static/streams.js"))? + EACH;
-    process::run(Command::new("node").args(["--input-type=module", "-e", &script]).args(modules))
-        .context("sorting WebAssembly into streams")
+/// How the site's WebAssembly is compressed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Compression {
+    SmallestXz,
+    FastestXz,
+    /// For a site that is built without npm, which has the decoder of xz. Browsers undo gzip themselves.
+    Gzip,
 }
 
-/// Replaces `file` by its compressed self, which has `.xz` behind its name.
-pub fn run(file: &Path, as_small_as_it_gets: bool) -> Result<()> {
-    let module = fs::read(file).with_context(|| format!("reading {}", file.display()))?;
-    let level = if as_small_as_it_gets { SMALLEST } else { FASTEST };
-    let compressed = compressed(&module, level).with_context(|| format!("compressing {}", file.display()))?;
-    let name = file.file_name().unwrap_or_default().to_string_lossy();
-    println!("{name}.xz: {} KB, {} KB after xz", module.len() / 1000, compressed.len() / 1000);
-    fs::write(file.with_file_name(format!("{name}.xz")), compressed)?;
-    fs::remove_file(file)?;
+/// Replaces each module by its compressed self, which has `.xz` or `.gz` behind its name.
+pub fn run(modules: &[PathBuf], compression: Compression) -> Result<()> {
+    for file in modules {
+        let module = fs::read(file).with_context(|| format!("reading {}", file.display()))?;
+        let (extension, packed) = match compression {
+            Compression::SmallestXz => ("wasm.xz", compressed(&module, SMALLEST)?),
+            Compression::FastestXz => ("wasm.xz", compressed(&module, FASTEST)?),
+            Compression::Gzip => {
+                let mut writer = GzEncoder::new(Vec::new(), flate2::Compression::best());
+                writer.write_all(&module)?;
+                ("wasm.gz", writer.finish()?)
+            }
+        };
+        if compression == Compression::SmallestXz {
+            let name = file.file_name().unwrap_or_default().to_string_lossy();
+            println!("{name}: {} KB, {} KB after xz", module.len() / 1000, packed.len() / 1000);
+        }
+        fs::write(file.with_extension(extension), packed)?;
+        fs::remove_file(file)?;
+    }
     Ok(())
 }
 
-/// For a site that is built without npm, which has the decoder of xz: compresses `modules` with gzip, which browsers undo
-/// themselves, and tells the scripts and pages that load them.
-pub fn by_gzip(modules: &[PathBuf], loaders: &[PathBuf]) -> Result<()> {
-    for module in modules {
-        let mut writer = GzEncoder::new(Vec::new(), Compression::best());
-        writer.write_all(&fs::read(module)?)?;
-        fs::write(module.with_extension("wasm.gz"), writer.finish()?)?;
-        fs::remove_file(module)?;
-    }
+/// Tells the scripts and pages that load modules that these are compressed with gzip.
+pub fn ask_for_gzip(loaders: &[PathBuf]) -> Result<()> {
     for file in loaders {
         let text = fs::read_to_string(file)?.replace(".wasm.xz", ".wasm.gz");
         let lines: Vec<&str> =

@@ -6,7 +6,7 @@ use std::sync::Once;
 
 use anyhow::{Context, Result, bail};
 
-use crate::process;
+use crate::{consent, process};
 
 /// How long to wait for another apt that is at work, in seconds.
 const LOCK_TIMEOUT_S: u32 = 300;
@@ -19,20 +19,22 @@ pub fn is_debian() -> bool {
 /// Installs `packages`, which must be wanted for `purpose`.
 pub fn install(packages: &[&str], purpose: &str) -> Result<()> {
     let by_hand = format!("by hand: apt-get install --no-install-recommends {}", packages.join(" "));
+    consent::ask(&format!("install {} with apt-get, as root, for {purpose}", packages.join(", ")))?;
     println!("Installing Debian packages for {purpose}: {} (about a minute) ...", packages.join(", "));
     update_once();
     apt_get(&["install", "--yes", "--quiet", "--no-install-recommends"], packages)
         .with_context(|| format!("{purpose} could not be installed; {by_hand}"))
 }
 
-/// A command that runs `program` as root, where we are root or may become so without a password.
+/// A command that runs `program` as root, where we are root or may become so. The caller has asked for consent.
 pub fn as_root(program: &str) -> Result<Command> {
     if process::answer(Command::new("id").arg("-u")).as_deref() == Some("0") {
         return Ok(Command::new(program));
     }
-    if process::answer(Command::new("sudo").args(["-n", "true"])).is_some() {
+    // Where somebody is there, sudo may ask for a password.
+    if consent::is_anybody_there() || process::answer(Command::new("sudo").args(["-n", "true"])).is_some() {
         let mut command = Command::new("sudo");
-        command.args(["-n", program]);
+        command.arg(program);
         return Ok(command);
     }
     bail!("this needs root: run it as root, or with a sudo that asks for no password")

@@ -9,9 +9,9 @@ use zip::ZipArchive;
 use crate::{checkout, package, process};
 
 /// Unpacks a package of the site that is built. Returns the program.
-pub fn from_package(profile: &str) -> Result<PathBuf> {
+pub fn from_package() -> Result<PathBuf> {
     let folder = checkout::target().join("installed/package");
-    let package = package::write(profile, &folder)?;
+    let package = package::write(&folder)?;
     ZipArchive::new(File::open(package)?)?.extract(folder.join("unpacked"))?;
     Ok(folder.join("unpacked").join(package::program()))
 }

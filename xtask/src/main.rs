@@ -11,20 +11,19 @@
 //! | [`process`] | running another program, and what to say when it fails |
 //! | [`checkout`] | where things stand in this checkout |
 //! | [`fingerprint`] | telling contents apart by a hash |
-//! | [`debian`] | installing Debian packages |
+//! | [`consent`], [`debian`] | asking before the machine is changed, and installing Debian packages |
 //! | [`wasm_target`] | a Rust that compiles for `wasm32-unknown-unknown` |
-//! | [`compile`] | compiling the page, small or soon |
-//! | [`trunk`], [`stand_in`] | what `index.html` and `Trunk.toml` ask for, by Trunk or without |
+//! | [`compile`] | compiling the page |
 //! | [`node`] | Node.js and the packages of `tests/browser/` |
-//! | [`chromium`] | the browser that the browser's tests run in |
 //! | [`site`] | the static site in `dist/` |
-//! | [`parts`], [`cold`] | what of the site's WebAssembly is loaded at first, and what later |
+//! | [`assets`] | what `index.html` and `Trunk.toml` ask for, without Trunk |
+//! | [`parts`] | what of the site's WebAssembly is loaded at first, and what later |
 //! | [`scheduler`] | that the page draws what an event caused before the next one comes |
-//! | [`binary`] | how a module holds numbers and blocks |
-//! | [`fast`] | the simulation once more, compiled for speed |
-//! | [`wasm_opt`], [`import_names`], [`compress`], [`bundle`], [`content_version`] | the finishing steps of the site |
-//! | [`pages`], [`offline`] | what is written into its pages, and what is kept of it without a network |
+//! | [`wasm_opt`], [`compress`], [`bundle`], [`content_version`] | the finishing steps of the site |
+//! | [`pages`], [`model_cards`], [`offline`] | what is written into the site, and what is kept of it without a network |
 //! | [`package`], [`installing`] | the program with the site inside, and installing it as users do |
+//! | [`quick_tests`], [`long_tests`] | the two tiers of tests |
+//! | [`browsers`], [`browser_tests`], [`trunk`] | the page's tests, and what they run in |
 //! | [`commands`] | what each command does with all these |
 
 // The lists in clippy.toml keep wall clocks and hash maps out of the simulation; this crate is not part of
@@ -32,20 +31,20 @@
 #![allow(clippy::disallowed_methods, clippy::disallowed_types)]
 
 mod arguments;
-mod binary;
+mod assets;
+mod browser_tests;
+mod browsers;
 mod bundle;
 mod checkout;
-mod chromium;
-mod cold;
 mod commands;
 mod compile;
 mod compress;
+mod consent;
 mod content_version;
 mod debian;
-mod fast;
 mod fingerprint;
-mod import_names;
 mod installing;
+mod long_tests;
 mod meanwhile;
 mod model_cards;
 mod node;
@@ -54,9 +53,9 @@ mod package;
 mod pages;
 mod parts;
 mod process;
+mod quick_tests;
 mod scheduler;
 mod site;
-mod stand_in;
 mod steps;
 mod trunk;
 mod wasm_opt;
@@ -70,21 +69,20 @@ const FAILED: u8 = 1;
 const NOT_UNDERSTOOD: u8 = 2;
 
 fn main() -> ExitCode {
-    if stand_in::is_asked_for() {
-        return exit_code(stand_in::answer(std::env::args().skip(1)));
-    }
-    let command = match arguments::parse(lexopt::Parser::from_env()) {
+    let (yes, words): (Vec<_>, Vec<_>) = std::env::args_os().skip(1).partition(|word| word == "--yes");
+    let command = match arguments::parse(lexopt::Parser::from_args(words)) {
         Ok(command) => command,
         Err(error) => {
             eprintln!("error: {error}\n\n`cargo xtask help` lists the commands.");
             return ExitCode::from(NOT_UNDERSTOOD);
         }
     };
-    exit_code(commands::run(command))
-}
-
-fn exit_code(result: anyhow::Result<()>) -> ExitCode {
-    match result {
+    // A script that builds or tests has asked for all that this takes. Whoever only wants to play has not.
+    if !yes.is_empty() || !consent::is_anybody_there() && !matches!(command, arguments::Command::Play { .. })
+    {
+        consent::give();
+    }
+    match commands::run(command) {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             eprintln!("\nerror: {error:#}");

@@ -12,24 +12,24 @@ use crate::checkout;
 /// Role name and the module whose doc is its model card.
 const CARDS: [(&str, &str); 17] = [
     // Of no role: the search shows it.
-    ("fault-model", "src/scenario/fault_model.rs"),
-    ("client", "src/workload/client/mod.rs"),
-    ("query-proxy", "src/sql/query_proxy/mod.rs"),
-    ("config", "src/sql/config_service/mod.rs"),
-    ("backup-store", "src/sql/backup_store.rs"),
-    ("shard-proxy", "src/sql/shard_proxy/mod.rs"),
-    ("mysql", "src/sql/mysql/mod.rs"),
-    ("ring-node", "src/ring/ring_node/mod.rs"),
-    ("collector", "src/service/collector.rs"),
-    ("broker", "src/event_log/mod.rs"),
-    ("worker", "src/service/worker/mod.rs"),
-    ("reader", "src/service/reader/mod.rs"),
-    ("object-store", "src/service/object_store.rs"),
-    ("load-balancer", "src/front/balancer.rs"),
-    ("service", "src/front/application/mod.rs"),
-    ("cache", "src/front/cache.rs"),
+    ("fault-model", "crates/scenario/src/fault_model.rs"),
+    ("client", "crates/workload/src/client/mod.rs"),
+    ("query-proxy", "crates/sql/src/query_proxy/mod.rs"),
+    ("config", "crates/sql/src/config_service/mod.rs"),
+    ("backup-store", "crates/sql/src/backup_store.rs"),
+    ("shard-proxy", "crates/sql/src/shard_proxy/mod.rs"),
+    ("mysql", "crates/sql/src/mysql/mod.rs"),
+    ("ring-node", "crates/ring/src/ring_node/mod.rs"),
+    ("collector", "crates/service/src/collector.rs"),
+    ("broker", "crates/event_log/src/lib.rs"),
+    ("worker", "crates/service/src/worker/mod.rs"),
+    ("reader", "crates/service/src/reader/mod.rs"),
+    ("object-store", "crates/service/src/object_store.rs"),
+    ("load-balancer", "crates/front/src/balancer.rs"),
+    ("service", "crates/front/src/application/mod.rs"),
+    ("cache", "crates/front/src/cache.rs"),
     // Of a worker where nobody counts views.
-    ("consumer", "src/front/consumer.rs"),
+    ("consumer", "crates/front/src/consumer.rs"),
 ];
 
 /// Writes one file for each role into a folder.

@@ -24,7 +24,7 @@ pub fn set_up() -> Result<()> {
         return Ok(());
     }
     check_node()?;
-    println!("Installing the Node packages of tests/browser/ (about 10 s) ...");
+    println!("Installing the Node packages of tests/browser/ (under a minute) ...");
     process::run(npm().current_dir(&folder).args(["ci", "--no-audit", "--no-fund"]))
         .context("by hand: npm ci, in tests/browser/")?;
     fs::write(installed_lock_hash, lock_hash)?;
@@ -57,7 +57,7 @@ fn parse_version(answer: &str) -> Option<(u32, u32)> {
 }
 
 /// npm, which is a script on Windows and must be named as such.
-fn npm() -> Command {
+pub fn npm() -> Command {
     Command::new(if cfg!(windows) { "npm.cmd" } else { "npm" })
 }
 

@@ -26,17 +26,18 @@ pub fn program() -> String {
     format!("faultline{EXE_SUFFIX}")
 }
 
-/// Packs the site that is built, and a program of `profile` around it, into an emptied `folder`. Returns the program's zip.
-pub fn write(profile: &str, folder: &Path) -> Result<PathBuf> {
+/// Packs the site that is built, and a release build of the program around it, into an emptied `folder`. Returns the program's zip.
+pub fn write(folder: &Path) -> Result<PathBuf> {
     process::empty(folder)?;
     let name = format!("faultline-{}", checkout::locked_version("faultline")?);
     let site = folder.join(format!("{name}-site.zip"));
     zip(&checkout::dist(), &site)?;
     // Only the program's own crate hears of the site: the library is not compiled again.
-    let compile = ["rustc", "--bin", "faultline", "--profile", profile, "--", "--cfg", "site_inside"];
+    let compile =
+        ["rustc", "--package", "faultline", "--bin", "faultline", "--release", "--", "--cfg", "site_inside"];
     process::run(process::native_cargo(&compile).env("FAULTLINE_SITE_ZIP", &site))?;
     let content = folder.join("content");
-    lay_out(&checkout::target().join(profile).join(program()), &content)?;
+    lay_out(&checkout::target().join("release").join(program()), &content)?;
     let package = folder.join(format!("{name}-{ARCH}-{OS}.zip"));
     zip(&content, &package)?;
     fs::remove_dir_all(content)?;

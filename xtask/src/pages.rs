@@ -102,7 +102,8 @@ mod tests {
         let embedded = embedded(&page("index.html")).expect("index.html is as it is expected");
         assert!(embedded.contains("<div id=\"app\" data-page=\"embed\">"));
         assert!(embedded.contains("src=\"embed.js\"") && embedded.contains("Content-Security-Policy"));
-        for left_out in ["offline.js\"></script>", "rel=\"manifest\"", "class=\"gallery"] {
+        for left_out in ["src=\"afterwards.js\"", "rel=\"manifest\"", GALLERY] {
+            assert!(page("index.html").contains(left_out), "index.html has no {left_out} to leave out");
             assert!(!embedded.contains(left_out), "{left_out}");
         }
     }

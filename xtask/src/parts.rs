@@ -1,6 +1,6 @@
 //! Cutting the site's WebAssembly into parts: what the first page needs, and what is loaded when it is first needed.
 //!
-//! The functions that a later part is entered by are marked in the source (`src/ui/later.rs`). What else goes there
+//! The functions that a later part is entered by are marked in the source (`crates/page/src/later.rs`). What else goes there
 //! follows from who calls and reads what: all that the first page can't reach without them. The linker is asked to
 //! leave in the module what that is known by, its relocations; so the cut comes before wasm-bindgen, which makes the
 //! JavaScript of the first part alone. Later parts ask nothing of the browser but through the first.
@@ -14,8 +14,7 @@ use anyhow::{Context, Result, anyhow};
 use wasm_bindgen_cli_support::Bindgen;
 use wasm_split_cli_support::{Options, transform};
 
-use crate::binary::write_block;
-use crate::{checkout, cold, compile};
+use crate::{checkout, compile};
 
 /// The script from which the first part imports what loads the others, as `static/parts.js` says.
 pub const LOADERS: &str = "./parts.js";
@@ -25,22 +24,11 @@ pub const LOADERS: &str = "./parts.js";
 const SMALL_BYTES_MAX: u64 = 8 << 10;
 /// The name of that file.
 const SMALL: &str = "small";
-/// The part that has [cold](crate::cold) code, and the file in which all of that travels.
-const COLD: &str = "cold";
-/// Parts that may be needed before anything is seen. They never reach cold code, and do not wait for it.
-const EARLY_PARTS: [&str; 2] = ["first", "language"];
-/// The file in which they travel.
-const EARLY: &str = "early";
-
-/// Modules that travel together, by the name of their file.
-pub type Packs = BTreeMap<&'static str, Vec<String>>;
 
 /// Puts the parts of the compiled module into `site`, and the script between the first one and the browser. Returns the
 /// modules that have to be [`pack`]ed.
-pub fn cut(site: &Path) -> Result<Packs> {
-    let linked = compile::module();
-    let module = fs::read(&linked).with_context(|| format!("reading {}", linked.display()))?;
-    let module = cold::set_apart(&module).context("setting cold code apart")?;
+pub fn cut(linked: &Path, site: &Path) -> Result<BTreeSet<String>> {
+    let module = fs::read(linked).with_context(|| format!("reading {}", linked.display()))?;
     let folder = checkout::target().join("parts");
     let first = folder.join(format!("{}.wasm", compile::PROGRAM));
     let mut options = Options::new(&module);
@@ -58,45 +46,35 @@ pub fn cut(site: &Path) -> Result<Packs> {
         fs::copy(part, site.join(name)).with_context(|| format!("copying {}", part.display()))?;
     }
     let mut files_of: BTreeMap<String, Vec<String>> = parts.prefetch_map.into_iter().collect();
-    let packs =
-        plan_packs(&mut files_of, |module| fs::metadata(file(site, module)).map_or(0, |file| file.len()));
+    let small =
+        gather_small(&mut files_of, |module| fs::metadata(file(site, module)).map_or(0, |file| file.len()));
     write_loaders(files_of, site)?;
-    Ok(packs)
+    Ok(small)
 }
 
-/// Says which modules travel together, and names their packs in place of them in each part's list of files.
-fn plan_packs(files_of: &mut BTreeMap<String, Vec<String>>, bytes: impl Fn(&str) -> u64) -> Packs {
-    let needs = |part: &str, module: &String| files_of.get(part).is_some_and(|files| files.contains(module));
-    let pack_of = |module: &String| match module {
-        _ if EARLY_PARTS.iter().any(|part| needs(part, module)) => Some(EARLY),
-        _ if needs(COLD, module) => Some(COLD),
-        _ if module.starts_with("chunk") && bytes(module) <= SMALL_BYTES_MAX => Some(SMALL),
-        _ => None,
-    };
-    let modules = files_of.values().flatten();
-    let packed: BTreeMap<String, &str> =
-        modules.filter_map(|module| Some((module.clone(), pack_of(module)?))).collect();
+/// Returns the modules that travel together, and names their file in place of them in each part's list of files.
+fn gather_small(
+    files_of: &mut BTreeMap<String, Vec<String>>,
+    bytes: impl Fn(&str) -> u64,
+) -> BTreeSet<String> {
+    let is_small = |module: &&String| module.starts_with("chunk") && bytes(module) <= SMALL_BYTES_MAX;
+    let small: BTreeSet<String> = files_of.values().flatten().filter(is_small).cloned().collect();
     for files in files_of.values_mut() {
-        let travelling = files.iter().map(|file| packed.get(file).copied().unwrap_or(file).to_string());
+        let travelling = files.iter().map(|file| if small.contains(file) { SMALL } else { file }.to_string());
         *files = travelling.collect::<BTreeSet<String>>().into_iter().collect();
     }
-    let mut packs = Packs::new();
-    packed.into_iter().for_each(|(module, pack)| packs.entry(pack).or_default().push(module));
-    packs
+    small
 }
 
-/// Replaces the modules of each pack by one empty module that has each of them as a custom section without a name.
-pub fn pack(packs: &Packs, site: &Path) -> Result<()> {
-    for (name, modules) in packs {
-        let mut packed = b"\0asm\x01\0\0\0".to_vec();
-        for module in modules {
-            packed.push(0);
-            write_block(&mut packed, &[&[0][..], &fs::read(file(site, module))?].concat());
-            fs::remove_file(file(site, module))?;
-        }
-        fs::write(file(site, name), packed)?;
+/// Replaces `modules` by one empty module that has each of them as a custom section without a name.
+pub fn pack(modules: &BTreeSet<String>, site: &Path) -> Result<()> {
+    let mut packed = wasm_encoder::Module::new();
+    for module in modules {
+        let data = fs::read(file(site, module))?.into();
+        packed.section(&wasm_encoder::CustomSection { name: "".into(), data });
+        fs::remove_file(file(site, module))?;
     }
-    Ok(())
+    Ok(fs::write(file(site, SMALL), packed.finish())?)
 }
 
 fn file(site: &Path, module: &str) -> PathBuf {
@@ -110,8 +88,7 @@ fn write_loaders(files_of: BTreeMap<String, Vec<String>>, site: &Path) -> Result
     script += "const loaders = {};\n";
     for (part, files) in files_of {
         let files: Vec<String> = files.iter().map(|file| format!("\"{file}.wasm.xz\"")).collect();
-        let needs_cold = part != COLD && !EARLY_PARTS.contains(&part.as_str());
-        writeln!(script, "loaders.__wasm_split_load_{part} = loader([{}], {needs_cold});", files.join(", "))?;
+        writeln!(script, "loaders.__wasm_split_load_{part} = loader([{}]);", files.join(", "))?;
     }
     let bound = site.join(compile::PROGRAM).with_extension("js");
     for line in fs::read_to_string(&bound)?.lines() {
@@ -130,21 +107,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_comes_early_is_packed_apart_from_cold_code_and_each_module_travels_once() {
+    fn small_shared_modules_travel_together_and_each_of_them_once() {
         let list = |names: &str| names.split(' ').map(str::to_string).collect::<Vec<_>>();
-        let parts = |lists: [&str; 3]| {
-            ["board", "cold", "first"].map(str::to_string).into_iter().zip(lists.map(list)).collect()
+        let parts = |lists: [&str; 2]| {
+            ["board", "first"].map(str::to_string).into_iter().zip(lists.map(list)).collect()
         };
-        let mut files_of = parts([
-            "chunk_1 chunk_2 chunk_3 chunk_big split_board",
-            "chunk_0 chunk_1 split_cold",
-            "chunk_0 split_first",
-        ]);
-        let packs =
-            plan_packs(&mut files_of, |module| if module == "chunk_big" { SMALL_BYTES_MAX + 1 } else { 1 });
-        assert_eq!(files_of, parts(["chunk_big cold small split_board", "cold early", "early"]));
-        let expected =
-            [(COLD, "chunk_1 split_cold"), (EARLY, "chunk_0 split_first"), (SMALL, "chunk_2 chunk_3")];
-        assert_eq!(packs, expected.map(|(pack, modules)| (pack, list(modules))).into());
+        let mut files_of = parts(["chunk_1 chunk_2 chunk_big split_board", "chunk_1 split_first"]);
+        let small =
+            gather_small(&mut files_of, |module| if module == "chunk_big" { SMALL_BYTES_MAX + 1 } else { 1 });
+        assert_eq!(files_of, parts(["chunk_big small split_board", "small split_first"]));
+        assert_eq!(Vec::from_iter(small), list("chunk_1 chunk_2"));
     }
 }

@@ -1,70 +1,83 @@
 //! The static site in `dist/`.
 //!
-//! The page, which is its own worker, is compiled and the static files are put beside it, as `index.html` and `Trunk.toml` say.
-//! Then the WebAssembly is cut into what is loaded at first and what later; it is optimised, what it imports gets short
-//! names, and it is compressed; JavaScript and styles are bundled and minified, model cards are taken from the module docs,
-//! `embed.html` is made of `index.html`, pages are told the version of all they load, and the service worker what there is to be kept.
-//! The result loads everything by relative URL: it can be put at any path of any server of static files.
+//! [`build`] compiles the page, which is its own worker, puts the static files beside it, and cuts the WebAssembly into what
+//! is loaded at first and what later. Plain Trunk does the first two, and its hook calls [`after_trunk`]. Both then [`finish`]
+//! the site in the same way. The result loads everything by relative URL, so it works at any path of any static host.
 
-use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::{env, fs};
 
 use anyhow::{Context, Result};
 
-use crate::compile::{Compiling, For};
+use crate::compile::{Compiling, For, PROGRAM};
+use crate::compress::Compression;
 use crate::{
-    bundle, checkout, compress, content_version, fast, import_names, model_cards, node, offline, pages,
-    parts, scheduler, trunk, wasm_opt,
+    assets, bundle, checkout, compress, content_version, model_cards, node, offline, pages, parts, scheduler,
+    wasm_opt,
 };
 
 /// Builds the site.
 pub fn build(compiling: &Compiling) -> Result<()> {
-    let has_node = compiling.page_is_for != For::Installing;
-    if has_node {
+    let compression = match compiling.page_is_for {
+        For::Hosts => Compression::SmallestXz,
+        For::ThisMachine => Compression::FastestXz,
+        For::Installing => Compression::Gzip,
+    };
+    if compression != Compression::Gzip {
         // A missing Node.js is reported before the minutes of compiling.
         node::set_up()?;
     }
-    trunk::build(compiling)?;
+    let module = compiling.run()?;
     let site = checkout::dist();
-    let packs = parts::cut(&site)?;
-    scheduler::keep_order(&site.join("faultline-ui.js"))?;
-    let is_for_hosts = compiling.page_is_for == For::Hosts;
-    if is_for_hosts {
-        // Each takes minutes of one core.
-        let modules = files_of(&["wasm"])?;
-        std::thread::scope(|scope| {
-            let optimising = scope.spawn(|| wasm_opt::run(&modules));
-            fast::add(compiling, &site)?;
-            optimising.join().expect("it reports its failures")
-        })?;
-        import_names::shorten(&site.join("faultline-ui_bg.wasm"), &site.join("faultline-ui.js"))?;
-    } else {
-        fast::leave_out(&site)?;
+    assets::lay_out(&site)?;
+    let small = parts::cut(&module, &site)?;
+    if compiling.page_is_for == For::Hosts {
+        wasm_opt::run(&files_of(&site, &["wasm"])?)?;
     }
-    parts::pack(&packs, &site)?;
-    if is_for_hosts {
-        compress::sort_into_streams(&files_of(&["wasm"])?)?;
-    }
-    if has_node {
-        for module in files_of(&["wasm"])? {
-            compress::run(&module, is_for_hosts)?;
-        }
-        bundle::run(&files_of(&["js", "css"])?)?;
-    } else {
-        compress::by_gzip(&files_of(&["wasm"])?, &files_of(&["js", "html"])?)?;
-    }
-    model_cards::write(&site.join("static/model-cards"))?;
-    pages::write(&site)?;
-    let version = content_version::stamp(&site)?;
-    offline::write(&site, &version)?;
+    parts::pack(&small, &site)?;
+    let version = finish(&site, compression)?;
     println!("The site is in {} (version {version}).", site.display());
     Ok(())
 }
 
-/// The files of `dist/` itself with one of these extensions.
-fn files_of(extensions: &[&str]) -> Result<Vec<PathBuf>> {
+/// Finishes the site that Trunk is about to publish.
+pub fn after_trunk() -> Result<()> {
+    let site = env::var_os("TRUNK_STAGING_DIR").map(PathBuf::from).context(
+        "after-trunk is the hook that Trunk.toml names; run `trunk serve`, `trunk build --release` or `cargo xtask build`",
+    )?;
+    let is_release = env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release");
+    let compression = match node::set_up() {
+        Ok(()) if is_release => Compression::SmallestXz,
+        Ok(()) => Compression::FastestXz,
+        Err(error) => {
+            println!("This site is larger than it could be, and cannot save pictures: {error:#}");
+            Compression::Gzip
+        }
+    };
+    finish(&site, compression).map(drop)
+}
+
+/// Patches Yew's timer, compresses the WebAssembly, bundles scripts and styles, and writes what is made of other files: model
+/// cards, `embed.html`, and the service worker's list. Returns the site's version, which every page is told.
+fn finish(site: &Path, compression: Compression) -> Result<String> {
+    scheduler::keep_order(&site.join(PROGRAM).with_extension("js"))?;
+    compress::run(&files_of(site, &["wasm"])?, compression)?;
+    if compression == Compression::Gzip {
+        compress::ask_for_gzip(&files_of(site, &["js", "html"])?)?;
+    } else {
+        bundle::run(&files_of(site, &["js", "css"])?)?;
+    }
+    model_cards::write(&site.join("static/model-cards"))?;
+    pages::write(site)?;
+    let version = content_version::stamp(site)?;
+    offline::write(site, &version)?;
+    Ok(version)
+}
+
+/// The files of `site` itself with one of these extensions.
+fn files_of(site: &Path, extensions: &[&str]) -> Result<Vec<PathBuf>> {
     let mut files = Vec::new();
-    for entry in fs::read_dir(checkout::dist()).context("reading dist")? {
+    for entry in fs::read_dir(site).with_context(|| format!("reading {}", site.display()))? {
         let path = entry?.path();
         let extension = path.extension().and_then(|extension| extension.to_str()).unwrap_or_default();
         if extensions.contains(&extension) {

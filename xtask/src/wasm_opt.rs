@@ -15,7 +15,6 @@ const OPTIMISE: &str = include_str!("wasm_opt.js");
 /// A module, and its entry in the cache.
 struct Module<'a> {
     file: &'a Path,
-    size: usize,
     entry: PathBuf,
 }
 
@@ -28,13 +27,11 @@ pub fn run(files: &[PathBuf]) -> Result<()> {
     for file in files {
         let input = fs::read(file)?;
         let entry = fingerprint::of([OPTIMISE.as_bytes(), &binaryen, &input]);
-        modules.push(Module { file, size: input.len(), entry: cache.join(entry).with_extension("wasm") });
+        modules.push(Module { file, entry: cache.join(entry).with_extension("wasm") });
     }
     optimise(&modules)?;
-    for Module { file, size, entry } in &modules {
-        let output_size = fs::copy(entry, file)?;
-        let name = file.file_name().unwrap_or_default().to_string_lossy();
-        println!("{name}: {} KB, {} KB optimised", size / 1000, output_size / 1000);
+    for Module { file, entry } in &modules {
+        fs::copy(entry, file)?;
     }
     forget_all_but(&modules, &cache)
 }

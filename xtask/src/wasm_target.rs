@@ -18,7 +18,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
 
-use crate::{checkout, debian, process};
+use crate::{checkout, consent, debian, process};
 
 const TARGET: &str = "wasm32-unknown-unknown";
 
@@ -111,6 +111,7 @@ pub fn set_up() -> Result<WasmRust> {
     if let Some(found) = [WasmRust::Rustup, WasmRust::Debian].into_iter().find(|rust| rust.works(&probe)) {
         return Ok(found);
     }
+    consent::ask(&format!("run `rustup target add {TARGET}`, so that Rust compiles for the browser"))?;
     println!("Adding the {TARGET} target to Rust (under a minute) ...");
     let mut rustup = Command::new("rustup");
     rustup.args(["target", "add", TARGET]).stdin(Stdio::null());
@@ -133,6 +134,7 @@ pub fn set_up() -> Result<WasmRust> {
 }
 
 fn set_up_debian(scratch: &Path) -> Result<()> {
+    consent::ask(&format!("put a standard library for the browser into {DEBIAN_TARGET_LIBRARY}, as root"))?;
     debian::install(&DEBIAN_PACKAGES, "compiling for the browser")?;
     println!("Building the wasm32 standard library (one to two minutes) ...");
     let libraries = build_standard_library(&scratch.join("standard-library"))?;

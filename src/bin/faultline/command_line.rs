@@ -49,7 +49,7 @@ const VIOLATED: u8 = 1;
 const UNUSABLE: u8 = 2;
 const UNKNOWN: u8 = 3;
 
-/// Breaks a sharded SQL cluster and a gossip ring on purpose, under the same traffic and faults.
+/// Simulates a data system, breaks it on purpose, and shows what that costs in consistency, latency and money.
 #[derive(Parser)]
 #[command(name = "faultline", version, max_term_width = 100)]
 #[command(

@@ -2,6 +2,7 @@
 
 use super::right_size::cluster_of;
 use super::{Traffic, WhichRun};
+use faultline::board::Drawing;
 use faultline::board::Kind;
 use faultline::check::import::{self, ImportError};
 use faultline::file_kind::{Content, content};
@@ -176,7 +177,7 @@ pub fn note_on_draft(scenario: &Scenario) -> Result<Option<String>, Unusable> {
     }
     let mut note =
         format!("the drawing does not run yet: {why}\nthe last drawing that could run takes its place");
-    for (design, drawing) in designs.iter().zip(draft.drawings()) {
+    for (design, drawing) in designs.iter().zip(draft.designs().cloned().map(Drawing::new)) {
         let idle = drawing.parts().into_iter().filter(|part| !design.parts.contains_key(part.key));
         let idle: Vec<String> =
             idle.map(|part| format!("{} ({})", drawing.name(part.key), part.key)).collect();

@@ -5,27 +5,14 @@ use faultline::scenario::error::UnknownName;
 use serde_json::Value;
 use std::path::Path;
 
-macro_rules! questions {
-    ($($name:literal),+ $(,)?) => {
-        &[$(($name, include_str!(concat!("../../../static/interviews/", $name, ".json")))),+]
+macro_rules! pair {
+    ($name:literal, $text:expr) => {
+        ($name, $text)
     };
 }
 
 /// The name and the text of each.
-const QUESTIONS: &[(&str, &str)] = questions![
-    "booking-seats",
-    "chat",
-    "count-video-views",
-    "leaderboard",
-    "metrics-storage",
-    "nearby-drivers",
-    "news-feed",
-    "payment",
-    "rate-limiter",
-    "shopping-cart",
-    "unique-visitors",
-    "url-shortener",
-];
+const QUESTIONS: &[(&str, &str)] = faultline_content::interviews!(pair);
 
 /// The entries of the site's list, easy questions first.
 pub fn entries() -> Vec<Value> {

@@ -1,4 +1,7 @@
 //! The table of tools. The arguments of each are a type, whose doc comments are what the assistant reads.
+//!
+//! **To add a tool for assistants.** A type of arguments that implements `Tool` in `src/bin/faultline/mcp`, its line in
+//! `tools.rs` there, its row in `docs/assistants.md`. Test: `tests/program/assistants.rs`.
 
 use super::call::{Outcome, Refusal, Work};
 use super::{designs, format, runs, search};

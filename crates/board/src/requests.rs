@@ -1,0 +1,98 @@
+//! Kinds of requests, as people write them on the board: a line for each.
+//!
+//! ```text
+//! 3 look: read seats
+//! book: read seats, write if unchanged seats, append payments
+//! ```
+//!
+//! A number says how many there are beside the others. Kinds of data that a line names need not be named anywhere else.
+
+use super::data::{kind, know_kinds};
+use super::drawing::{fields, inner};
+use faultline_quantity::typed::{Field, Reading};
+use faultline_workload::steps::Act;
+use serde_json::{Map, Value, json};
+
+/// The name of one that has none.
+const UNNAMED: &str = "request";
+
+/// What is written there; nothing where each request is one read or write.
+pub fn requests_of(scenario: &Value) -> String {
+    let kinds = scenario["workload"]["requests"].as_object();
+    let share = |kind: &Value| match kind["share"].as_str() {
+        // No number yet.
+        Some(typed) => typed.to_string(),
+        None => kind["share"].as_f64().unwrap_or(1.0).to_string(),
+    };
+    // Numbers stand on all lines or on none.
+    let has_shares = kinds.is_some_and(|kinds| kinds.values().any(|kind| share(kind) != "1"));
+    let line = |(name, kind): (&String, &Value)| {
+        let steps = kind["steps"].as_array().into_iter().flatten().filter_map(Value::as_str);
+        let steps: Vec<String> = steps.map(|step| step.replace('_', " ")).collect();
+        let share = if has_shares { format!("{} ", share(kind)) } else { String::new() };
+        format!("{share}{name}: {}", steps.join(", "))
+    };
+    kinds.into_iter().flatten().map(line).collect::<Vec<String>>().join("\n")
+}
+
+/// The first word of a title and the rest. A space between thousands, as in `1 000 watch`, does not end the word.
+fn share_and_name(title: &str) -> (&str, &str) {
+    let is_thousands = |word: &&str| word.len() == 3 && word.bytes().all(|byte| byte.is_ascii_digit());
+    let mut words = title.split(' ');
+    let end = words.next().map_or(0, str::len) + " 000".len() * words.take_while(is_thousands).count();
+    (&title[..end], title[end..].trim_start())
+}
+
+/// Lets requests be what is written. A step that cannot be read stays as it is, for whoever says what is wrong with it.
+pub fn write_requests(scenario: &mut Value, written: &str) {
+    let mut kinds = Map::new();
+    for line in written.lines().filter(|line| !line.trim().is_empty()) {
+        let (title, steps) = line.split_once(':').unwrap_or(("", line));
+        let (first, rest) = share_and_name(title.trim());
+        let (share, title) = match Field::called("").read(first) {
+            Reading::Number(share) => (json!(share), rest),
+            // Whoever typed `1,000` has to say which number that is.
+            Reading::Either(_) => (json!(first), rest),
+            Reading::Nothing | Reading::Wrong(_) => (json!(1.0), title),
+        };
+        let mut name = kind(title);
+        if name.is_empty() {
+            name = UNNAMED.to_string();
+        }
+        while kinds.contains_key(&name) {
+            name.push('2');
+        }
+        let steps: Vec<String> = steps.split(',').map(step).filter(|step| !step.is_empty()).collect();
+        let kind =
+            if share == 1.0 { json!({"steps": steps}) } else { json!({"share": share, "steps": steps}) };
+        kinds.insert(name, kind);
+    }
+    let workload = fields(inner(scenario, "workload"));
+    match kinds.is_empty() {
+        true => drop(workload.remove("requests")),
+        false => drop(workload.insert("requests".to_string(), Value::Object(kinds))),
+    }
+    know_kinds(scenario);
+}
+
+/// As a scenario writes it: `Write if unchanged Seats` is `write_if_unchanged seats`.
+fn step(written: &str) -> String {
+    let words: Vec<&str> = written.split(|letter: char| letter.is_whitespace() || letter == '_').collect();
+    let words = words.into_iter().filter(|word| !word.is_empty()).collect::<Vec<&str>>().join(" ");
+    let lower = words.to_ascii_lowercase();
+    let data_of = |act: Act| Some((act.name(), lower.strip_prefix(&act.name().replace('_', " "))?));
+    // Of two that begin alike, the longer one is meant.
+    let found = Act::ALL.into_iter().filter_map(data_of).max_by_key(|(act, _)| act.len());
+    match found.filter(|(_, data)| data.is_empty() || data.starts_with(' ')) {
+        Some((act, data)) => format!("{act} {}", kind(data)).trim_end().to_string(),
+        None => words,
+    }
+}
+
+/// The kinds of data that requests name.
+pub(super) fn data_of_requests(scenario: &Value) -> Vec<String> {
+    let kinds = scenario["workload"]["requests"].as_object().into_iter().flatten();
+    let steps = kinds.flat_map(|(_, kind)| kind["steps"].as_array().into_iter().flatten());
+    let data = steps.filter_map(|step| Some(step.as_str()?.split_once(' ')?.1.to_string()));
+    data.filter(|data| kind(data) == *data).collect()
+}

@@ -1,0 +1,77 @@
+//! Who may call whom, and why somebody else may not.
+
+use super::drawing::Drawing;
+use super::kind::Kind;
+pub use faultline_scenario::kind::may_call;
+use faultline_texts::text;
+
+/// Whether users may have both of these wires. They ask in one place, but for a counting service: there they report views to
+/// collectors, and ask readers.
+pub fn go_together(one: Kind, other: Kind) -> bool {
+    matches!((one, other), (Kind::Collectors, Kind::Readers) | (Kind::Readers, Kind::Collectors))
+}
+
+/// Whether a wire is drawn from an event log to workers, as events go: it is the workers that ask.
+pub fn is_way_of_events(drawing: &Drawing, from: &str, to: &str) -> bool {
+    (drawing.kind(from), drawing.kind(to)) == (Some(Kind::EventLog), Some(Kind::Workers))
+}
+
+/// Why there can be no wire from one part to another, in a sentence; none if there can be one.
+pub fn why_not(drawing: &Drawing, from: &str, to: &str) -> Option<String> {
+    if is_way_of_events(drawing, from, to) {
+        return why_not(drawing, to, from);
+    }
+    let (Some(caller), Some(called)) = (drawing.kind(from), drawing.kind(to)) else {
+        return Some(text!("board.no-such-part").to_string());
+    };
+    let (caller_name, called_name) = (drawing.name(from), drawing.name(to));
+    if from == to {
+        return Some(text!("board.no-wire-to-itself").to_string());
+    }
+    if !may_call(caller, called) {
+        return Some(why_never(caller, called, &caller_name));
+    }
+    if drawing.has_wire(from, to) {
+        return Some(text!("board.wired-already", from = caller_name, to = called_name));
+    }
+    if leads(drawing, to, from) {
+        return Some(text!("board.no-circle", from = caller_name, to = called_name));
+    }
+    let is_cache = |called: &&str| drawing.kind(called) == Some(Kind::Cache);
+    let cache = drawing.called(from).into_iter().find(is_cache).filter(|_| called == Kind::Cache);
+    cache.map(|cache| text!("board.one-cache", service = caller_name, cache = drawing.name(cache)))
+}
+
+/// Why no part of one kind calls any of another.
+fn why_never(from: Kind, to: Kind, caller: &str) -> String {
+    use Kind::*;
+    let why = match (from, to) {
+        (_, Users) => text!("board.no-wire-to-users"),
+        (Users, Cache) => text!("board.no-wire-users-cache"),
+        (Users, _) => text!("board.no-wire-users-inside"),
+        (LoadBalancer, _) => text!("board.no-wire-balancer"),
+        (Service, _) => text!("board.no-wire-service"),
+        (Cache, _) => text!("board.no-wire-cache"),
+        (Collectors, _) => text!("board.no-wire-collectors"),
+        (Workers, _) => text!("board.no-wire-workers"),
+        (Readers, _) => text!("board.no-wire-readers"),
+        _ => return text!("board.no-wire-from-store", part = caller),
+    };
+    why.to_string()
+}
+
+/// Whether wires lead from one part to another, whichever way round.
+fn leads(drawing: &Drawing, from: &str, to: &str) -> bool {
+    let wires = drawing.wires();
+    let mut reached = vec![from];
+    let mut next = 0;
+    while let Some(part) = reached.get(next).copied() {
+        next += 1;
+        for (_, called) in wires.iter().filter(|(caller, _)| *caller == part) {
+            if !reached.contains(called) {
+                reached.push(called);
+            }
+        }
+    }
+    reached.contains(&to)
+}

@@ -1,0 +1,179 @@
+//! Puts a player's design into the world of a challenge, and runs it there.
+
+use super::file::{Challenge, Run};
+use super::rules::Rules;
+use super::verdict::{Judged, Verdict};
+use faultline_report::run_report::RunReport;
+use faultline_scenario::design::Design;
+use faultline_scenario::document::parse_tree;
+use faultline_scenario::draft::as_on_board;
+use faultline_scenario::limits::TEXT_BYTES_MAX;
+use faultline_scenario::names::node_names;
+use faultline_scenario::{Scenario, ScenarioError};
+use faultline_search::Alone;
+use faultline_session::Session;
+use serde_json::{Value, json};
+
+/// The design in a player's file: a scenario with one, an object with a `design`, or the design itself.
+pub fn design_in(text: &str) -> Result<Value, ScenarioError> {
+    if text.len() > TEXT_BYTES_MAX {
+        return Err(ScenarioError::TooLarge { bytes: text.len() });
+    }
+    let tree = parse_tree(text.trim_start_matches('\u{feff}')).map_err(|error| {
+        ScenarioError::Unreadable { problem: error.to_string(), line: error.line(), column: error.column() }
+    })?;
+    // An unfinished drawing is the attempt, not the design that ran before it.
+    let tree = as_on_board(&tree);
+    let found = match &tree["clusters"] {
+        Value::Array(clusters) if clusters.len() == 1 => &clusters[0]["design"],
+        Value::Array(clusters) => {
+            let problem = format!("has {} entries; an attempt is one design: leave one", clusters.len());
+            return Err(ScenarioError::wrong("clusters", problem));
+        }
+        _ if tree["design"].is_object() => &tree["design"],
+        _ => &tree,
+    };
+    if found["parts"].is_object() {
+        return Ok(found.clone());
+    }
+    let problem =
+        "holds no design; it must have `parts` and `wires`, by themselves or in a scenario's `clusters`";
+    Err(ScenarioError::wrong("", problem))
+}
+
+impl Challenge {
+    /// Runs a design and judges it.
+    pub fn judge(&self, design: &Value) -> Result<Verdict, ScenarioError> {
+        let mut attempt = Attempt::new(self.clone(), design)?;
+        loop {
+            if let Some(verdict) = attempt.run_next()? {
+                return Ok(verdict);
+            }
+        }
+    }
+
+    /// The design to begin with, as a scenario to play with: that of the first run.
+    pub fn opening(&self) -> Result<Scenario, ScenarioError> {
+        let mut scenario = self.scenarios(&self.start)?.swap_remove(0);
+        scenario.question = self.about.clone();
+        Ok(scenario)
+    }
+
+    /// What is run to judge a design, in the order of `runs`.
+    pub fn scenarios(&self, design: &Value) -> Result<Vec<Scenario>, ScenarioError> {
+        let Challenge { name, title, world, facts, passes, .. } = self;
+        let rules = Rules { name, title, world, facts, passes: passes.as_deref() };
+        let calm = rules.admit(design)?;
+        let built = Design::of(&calm.clusters[0]);
+        let names: Vec<String> =
+            node_names(&built, &calm.workload).into_iter().map(|(name, _)| name).collect();
+        let run = |(number, run): (usize, &Run)| {
+            let mut faults = run.faults.clone();
+            faults.iter_mut().for_each(|fault| name_nodes(fault, &names, number));
+            rules.scenario(design, run.seed, &faults)
+        };
+        self.runs.iter().enumerate().map(run).collect()
+    }
+}
+
+/// A design on the way to its verdict, one run after the other.
+pub struct Attempt {
+    challenge: Challenge,
+    /// The last comes first.
+    to_run: Vec<Scenario>,
+    reports: Vec<Value>,
+    /// The scenario of the first run: searches begin with it.
+    first: Scenario,
+    search: Option<Alone>,
+    searched: Vec<Judged>,
+    runs: usize,
+}
+
+impl Attempt {
+    pub fn new(challenge: Challenge, design: &Value) -> Result<Attempt, ScenarioError> {
+        let mut to_run = challenge.scenarios(design)?;
+        let first = to_run[0].clone();
+        to_run.reverse();
+        Ok(Attempt {
+            challenge,
+            to_run,
+            reports: Vec::new(),
+            first,
+            search: None,
+            searched: Vec::new(),
+            runs: 0,
+        })
+    }
+
+    /// Runs that are over.
+    pub fn runs(&self) -> usize {
+        self.runs
+    }
+
+    /// Takes one more run, and judges all after the last one.
+    pub fn run_next(&mut self) -> Result<Option<Verdict>, ScenarioError> {
+        self.runs += 1;
+        match self.to_run.pop() {
+            Some(scenario) => self.reports.push(report(scenario)?),
+            None => self.search_on(),
+        }
+        let searches = self.challenge.goals.iter().filter(|goal| goal.survives.is_some()).count();
+        if !self.to_run.is_empty() || self.searched.len() < searches {
+            return Ok(None);
+        }
+        let verdict = Verdict::of(&self.challenge, &self.reports, &self.searched);
+        verdict.map(Some).map_err(|error| ScenarioError::wrong("goals", error.to_string()))
+    }
+
+    /// Takes one run of the first search that is not over.
+    fn search_on(&mut self) {
+        let mut attacks =
+            self.challenge.goals.iter().filter_map(|goal| Some((goal, goal.survives.as_ref()?)));
+        let Some((goal, attack)) = attacks.nth(self.searched.len()) else { return };
+        let mut search = self.search.take().map_or_else(|| Alone::new(attack.on(self.first.clone(), 0)), Ok);
+        if search.as_mut().is_ok_and(Alone::step) {
+            self.search = search.ok();
+        } else {
+            self.searched.push(Judged::searched(
+                goal,
+                self.first.seed,
+                search.map(|alone| alone.search.finding()),
+            ));
+        }
+    }
+}
+
+/// Runs a scenario to its end; its report as JSON.
+fn report(scenario: Scenario) -> Result<Value, ScenarioError> {
+    let mut session = Session::open(scenario, None, Vec::new(), None)?;
+    session.without_checkpoints();
+    session.run_until(session.end());
+    Ok(json!(RunReport::of(&session, None, None)))
+}
+
+/// Puts one of the player's nodes in place of names that begin with `*-`. Where several fit, each run has another one: a
+/// design with two such parts must do without either. Where none fits, a name that nobody has says that the fault hits
+/// nothing.
+fn name_nodes(fault: &mut Value, names: &[String], run: usize) {
+    match fault {
+        Value::Array(entries) => {
+            let endings: Vec<String> = entries.iter().filter_map(ending).map(str::to_string).collect();
+            entries.retain(|entry| ending(entry).is_none());
+            if let Some(first) = endings.first() {
+                let fits = |name: &&String| endings.iter().any(|ending| name.ends_with(ending));
+                let fits: Vec<&String> = names.iter().filter(fits).collect();
+                let hit =
+                    if fits.is_empty() { format!("gone{first}") } else { fits[run % fits.len()].clone() };
+                entries.push(hit.into());
+            }
+            entries.iter_mut().for_each(|entry| name_nodes(entry, names, run));
+        }
+        Value::Object(fields) => fields.values_mut().for_each(|field| name_nodes(field, names, run)),
+        _ => {}
+    }
+}
+
+/// What the name of a node must end with, if any part may have it.
+fn ending(entry: &Value) -> Option<&str> {
+    entry.as_str()?.strip_prefix('*')
+}

@@ -1,0 +1,30 @@
+//! The challenges that come with the program, for the command line and the tests, in the order in which they are played.
+
+use super::file::Challenge;
+use faultline_scenario::ScenarioError;
+
+/// A challenge by its name, as text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Bundled {
+    pub name: &'static str,
+    pub text: &'static str,
+}
+
+macro_rules! bundled {
+    ($name:literal, $text:expr) => {
+        Bundled { name: $name, text: $text }
+    };
+}
+
+pub const CHALLENGES: &[Bundled] = faultline_content::challenges!(bundled);
+
+/// The challenge with this name.
+pub fn find(name: &str) -> Option<Bundled> {
+    CHALLENGES.iter().copied().find(|challenge| challenge.name == name)
+}
+
+impl Bundled {
+    pub fn challenge(&self) -> Result<Challenge, ScenarioError> {
+        Challenge::parse(self.text)
+    }
+}

@@ -1,0 +1,130 @@
+//! Holds the goals of a challenge against what its runs measured, in words for the player.
+
+use super::file::{Challenge, Goal};
+use faultline_report::expression::{Expression, ExpressionError};
+use faultline_search::{Finding, QuestError};
+use faultline_texts::text;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+/// What became of an attempt.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Verdict {
+    pub challenge: String,
+    pub is_won: bool,
+    pub goals: Vec<Judged>,
+    /// What the challenge was about; only after winning.
+    pub idea: Option<String>,
+}
+
+/// A goal with what every run measured of it.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Judged {
+    pub name: String,
+    pub label: String,
+    /// Such as `at least 99 %`.
+    pub asked: String,
+    pub is_met: bool,
+    pub runs: Vec<Measured>,
+    /// What a missed goal means for the people who use the system.
+    pub missed: Option<String>,
+    /// The address of the run in which a search broke the goal.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub address: Option<String>,
+}
+
+/// What one run has of a goal.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Measured {
+    pub seed: u64,
+    pub is_met: bool,
+    /// None where there was none of it, such as the latency of no reads.
+    pub number: Option<f64>,
+    /// The same in words.
+    pub said: String,
+}
+
+impl Verdict {
+    /// Of the reports of all runs, in their order: each a [`RunReport`](faultline_report::run_report::RunReport) as JSON.
+    /// `searched` are the goals that a search has judged.
+    pub fn of(
+        challenge: &Challenge,
+        reports: &[Value],
+        searched: &[Judged],
+    ) -> Result<Verdict, ExpressionError> {
+        let facts: Vec<Value> = reports.iter().map(|report| json!({"it": report["clusters"][0]})).collect();
+        let judged = |goal: &Goal| match searched.iter().find(|judged| judged.name == goal.name) {
+            Some(judged) => Ok(judged.clone()),
+            None => Judged::of(challenge, goal, &facts),
+        };
+        let goals = challenge.goals.iter().map(judged).collect::<Result<Vec<Judged>, _>>()?;
+        let is_won = goals.iter().all(|goal| goal.is_met);
+        let idea = is_won.then(|| challenge.idea.clone());
+        Ok(Verdict { challenge: challenge.name.clone(), is_won, goals, idea })
+    }
+
+    /// Names of the goals that were missed.
+    pub fn missed(&self) -> impl Iterator<Item = &str> {
+        self.goals.iter().filter(|goal| !goal.is_met).map(|goal| goal.name.as_str())
+    }
+}
+
+impl Judged {
+    fn of(challenge: &Challenge, goal: &Goal, facts: &[Value]) -> Result<Judged, ExpressionError> {
+        let figure = Expression::parse(&goal.figure)?;
+        let mut runs = Vec::new();
+        for (run, facts) in challenge.runs.iter().zip(facts) {
+            let number = figure.number(facts)?;
+            let is_met = goal.is_kept(number);
+            runs.push(Measured { seed: run.seed, is_met, number, said: said(goal, number, is_met) });
+        }
+        Ok(Judged::by(goal, runs, None))
+    }
+
+    /// By what a search found. A design that cannot make the promise misses the goal.
+    pub(super) fn searched(goal: &Goal, seed: u64, found: Result<Finding, QuestError>) -> Judged {
+        let said = found.as_ref().map_or_else(ToString::to_string, Finding::sentence);
+        let is_met = found.as_ref().is_ok_and(Finding::has_held);
+        let broken = found.ok().and_then(|finding| finding.broken);
+        let number = broken.as_ref().map(|broken| broken.amount);
+        let measured = Measured { seed, is_met, number, said: said.trim_end_matches('.').to_string() };
+        Judged::by(goal, vec![measured], broken.and_then(|broken| broken.address))
+    }
+
+    fn by(goal: &Goal, runs: Vec<Measured>, address: Option<String>) -> Judged {
+        let is_met = !runs.is_empty() && runs.iter().all(|run| run.is_met);
+        let missed = (!is_met).then(|| goal.missed.clone());
+        Judged {
+            name: goal.name.clone(),
+            label: goal.label.clone(),
+            asked: asked(goal),
+            is_met,
+            runs,
+            missed,
+            address,
+        }
+    }
+}
+
+/// What a goal asks for, such as `at least 99 %`.
+pub fn asked(goal: &Goal) -> String {
+    if let Some(attack) = &goal.survives {
+        return text!("challenge.survives", count = attack.schedules);
+    }
+    match (goal.at_most, goal.at_least) {
+        (Some(most), _) => text!("challenge.at-most", number = goal.unit.written(most)),
+        (None, least) => text!("challenge.at-least", number = goal.unit.written(least.unwrap_or_default())),
+    }
+}
+
+/// A measured number. One that misses its goal by less than its digits show must not read like the goal.
+fn said(goal: &Goal, number: Option<f64>, is_met: bool) -> String {
+    let Some(number) = number else { return text!("challenge.nothing-measured").to_string() };
+    let written = goal.unit.written(number);
+    let is_the_same = |asked: Option<f64>| asked.is_some_and(|asked| goal.unit.written(asked) == written);
+    match is_met {
+        false if is_the_same(goal.at_most) => text!("challenge.a-little-more", number = written),
+        false if is_the_same(goal.at_least) => text!("challenge.a-little-less", number = written),
+        _ => written,
+    }
+}

@@ -1,0 +1,58 @@
+//! Jepsen's events as JSON, as tests in other languages write them: objects one after the other, or in one list.
+//!
+//! ```text
+//! {"process": 0, "type": "invoke", "f": "write", "value": 3}
+//! ```
+
+use super::ImportError;
+use super::events::{Event, FUNCTIONS, KINDS, Kind, Operations, name};
+use crate::calls::{Call, Value};
+use serde_json::{Deserializer, Value as Json};
+
+pub fn read(text: &str) -> Result<Vec<Call>, ImportError> {
+    let mut operations = Operations::default();
+    let (mut rest, mut line) = (text, 1);
+    loop {
+        let begin = rest.trim_start_matches(|letter: char| letter.is_whitespace() || "[],".contains(letter));
+        line += rest[..rest.len() - begin.len()].matches('\n').count();
+        let mut objects = Deserializer::from_str(begin).into_iter::<Json>();
+        let Some(object) = objects.next() else { return Ok(operations.finish()) };
+        let object = object.map_err(|error| {
+            ImportError::unexpected(line + error.line().saturating_sub(1), "this is no JSON", "an event")
+        })?;
+        if let Some(process) = object["process"].as_i64() {
+            operations.take(event(&object, process, line)?)?;
+        }
+        let (read, after) = begin.split_at(objects.byte_offset());
+        (rest, line) = (after, line + read.matches('\n').count());
+    }
+}
+
+fn event(object: &Json, process: i64, line: usize) -> Result<Event, ImportError> {
+    let word = |field: &str| object[field].as_str().map(|word| word.trim_start_matches(':'));
+    let wrong = |field: &str, expected| {
+        ImportError::unexpected(
+            line,
+            format!("\"{field}\" is {}", super::excerpt(&object[field].to_string())),
+            expected,
+        )
+    };
+    Ok(Event {
+        process,
+        kind: word("type").and_then(Kind::from_name).ok_or_else(|| wrong("type", KINDS))?,
+        function: word("f").ok_or_else(|| wrong("f", FUNCTIONS))?.to_string(),
+        key: object.get("key").map(|key| name(&value(key))),
+        value: value(&object["value"]),
+        has_error: !object["error"].is_null(),
+        line,
+    })
+}
+
+fn value(json: &Json) -> Value {
+    match json {
+        Json::Null => Value::Nil,
+        Json::String(text) => Value::Text(text.as_str().into()),
+        Json::Array(values) => Value::Many(values.iter().map(value).collect()),
+        other => other.as_i64().map_or_else(|| Value::Word(other.to_string().into()), Value::Number),
+    }
+}

@@ -1,0 +1,158 @@
+//! Acknowledged writes that neither their store has nor whoever took them for it: a cache that writes behind, or an event log.
+//!
+//! Both answer before the store has the write. If such a cache crashes, the write is gone; a log drops what is too old, and
+//! workers can forget what they were about to do. The store can lose it later, by a promotion or with its disk. Once in each
+//! bucket of the series it is looked for such writes. One that was on its way to the store when a cache crashed can still turn
+//! up there: then it is not lost after all. What is lost of a
+//! row stays lost when the row is written again.
+
+use super::logged::Logged;
+use super::losses::left_of;
+use super::run::ClusterRun;
+use super::watcher::Notable;
+use faultline_check::violation::{Broken, Violation};
+use faultline_measure::effort::Incident;
+use faultline_workload::operation::{KeyId, Versioned};
+use std::collections::BTreeMap;
+
+/// Acknowledged writes of one row that are gone.
+#[derive(Clone, Copy, Default)]
+struct Row {
+    /// How many there are that nobody can have any more, and the newest of them.
+    lost: u64,
+    settled: u64,
+    /// How many further ones nobody has now, and the newest of them.
+    missing: u64,
+    newest: u64,
+}
+
+/// All acknowledged writes that are gone.
+#[derive(Clone, Default)]
+pub(super) struct Gone {
+    rows: BTreeMap<KeyId, Row>,
+    /// How many were told.
+    told: u64,
+}
+
+impl Gone {
+    fn count(&self) -> u64 {
+        self.rows.values().map(|row| row.lost + row.missing).sum()
+    }
+
+    /// Takes in what is left of a row, and the acknowledged writes that are newer.
+    fn look(&mut self, key: KeyId, left: &Versioned, newer: impl Iterator<Item = Versioned>) {
+        let mut newer = newer.peekable();
+        if newer.peek().is_none() && !self.rows.contains_key(&key) {
+            return;
+        }
+        let row = self.rows.entry(key).or_default();
+        if left.version > row.newest {
+            (row.lost, row.settled) = (row.lost + row.missing, row.newest);
+        }
+        let missing = newer.map(|write| write.version).filter(|version| *version > row.settled);
+        (row.missing, row.newest) =
+            missing.fold((0, row.settled), |(count, newest), version| (count + 1, newest.max(version)));
+    }
+
+    /// The row that lost a write last, with the version of that write.
+    fn latest(&self) -> Option<(KeyId, u64)> {
+        let missing = self.rows.iter().filter(|(_, row)| row.missing > 0);
+        missing.map(|(key, row)| (*key, row.newest)).max_by_key(|(_, newest)| *newest)
+    }
+}
+
+impl ClusterRun {
+    /// Looks for acknowledged writes that nobody has, and tells if there are more.
+    pub(super) fn audit_behind(&mut self) {
+        let before = std::mem::take(&mut self.losses.behind);
+        let mut gone = self.gone_now(before);
+        let (now, count) = (self.world.now(), gone.count());
+        self.losses.found_behind = count;
+        if count > gone.told {
+            let lost = count - gone.told;
+            self.watcher.incidents.count(Incident::LostWrites);
+            self.watcher.tell(now, Notable::Gone { lost, is_of_ring: false });
+            if let Some(violation) = self.evidence(&gone, lost) {
+                self.watcher.tell(now, Notable::Violated(violation));
+            }
+            gone.told = count;
+        }
+        self.losses.behind = gone;
+    }
+
+    fn gone_now(&self, mut gone: Gone) -> Gone {
+        let (recorder, left) = (self.recorder(), self.left_behind());
+        let acknowledged = recorder.acknowledged();
+        for key in 0..acknowledged.key_count() as KeyId {
+            if acknowledged.newest(key).is_none() || !recorder.is_behind(key) {
+                continue;
+            }
+            // While no server answers, nobody knows what it has.
+            let Some(left) = left(key) else { continue };
+            let is_deleted = left.version == 0 && acknowledged.is_deleted(key);
+            if !is_deleted {
+                gone.look(key, &left, acknowledged.newer_than(key, &left));
+            }
+        }
+        gone
+    }
+
+    fn evidence(&self, gone: &Gone, writes: u64) -> Option<Violation> {
+        let (key, newest) = gone.latest()?;
+        let witness = self.recorder().acknowledged().find(key, |content| content.version == newest)?;
+        Some(Violation { broken: Broken::Gone { writes }, key, witnesses: vec![witness] })
+    }
+
+    /// What somebody has of a row for its store, which has it not yet: a cache, or an event log.
+    pub(super) fn held_behind(&self) -> impl Fn(KeyId) -> Option<Versioned> + '_ {
+        self.held_beside(self.logged().waiting)
+    }
+
+    /// The same, if it is known what event logs have.
+    fn held_beside(&self, logged: BTreeMap<KeyId, Versioned>) -> impl Fn(KeyId) -> Option<Versioned> + '_ {
+        let caches = self.world.node_ids().filter_map(|node| self.world.process(node).as_cache()?.behind());
+        let caches: Vec<_> = caches.collect();
+        move |key| {
+            let cached = caches.iter().find_map(|cache| cache.get(key)).map(|cell| cell.content);
+            cached.or_else(|| logged.get(&key).copied())
+        }
+    }
+
+    /// What is left of a row, by the version with which it was taken: in a cache or a log, else in the store. None while nobody
+    /// answers who could know.
+    fn left_behind(&self) -> impl Fn(KeyId) -> Option<Versioned> + '_ {
+        let blueprint = self.blueprint();
+        let Logged { waiting, is_silent } = self.logged();
+        let held = self.held_beside(waiting);
+        let left: Vec<_> = (0..blueprint.design.parts.len())
+            .map(|part| blueprint.records.first_shard(part).map(|_| self.left_in(part)))
+            .collect();
+        move |key| {
+            let store = blueprint.records.of(key).and_then(|part| left[part].as_ref());
+            let in_store = || store?(key).map(|content| self.recorder().in_order(key, content));
+            held(key).or_else(|| if is_silent { None } else { in_store() })
+        }
+    }
+
+    /// What a store has of a row.
+    fn left_in(&self, store: usize) -> Box<dyn Fn(KeyId) -> Option<Versioned> + '_> {
+        if let Some(objects) = self.objects_of(store) {
+            return Box::new(|key| Some(objects.row(key).content));
+        }
+        let members = self.members_of(Some(store));
+        if !members.is_empty() {
+            return Box::new(move |key| Some(left_of(&self.world, &members, key).shown().content));
+        }
+        let answers = |node| {
+            let server = self.world.process(node).as_mysql().filter(|_| self.could_answer(node));
+            server.filter(|server| server.is_primary() && !server.is_recovering() && !server.is_restoring())
+        };
+        let leaders = self.leaders_of(store).into_iter().map(|leader| leader.and_then(answers));
+        let (servers, map): (Vec<_>, _) = (leaders.collect(), self.map_of(store));
+        Box::new(move |key| {
+            let map = map?;
+            let shard = map.shard_of(map.sharding.point(&self.blueprint().traffic.keys, key));
+            servers.get(shard).copied().flatten().map(|server| server.row(key).content)
+        })
+    }
+}

@@ -1,0 +1,73 @@
+//! What does not change while a cluster runs.
+
+use super::records::Records;
+use super::resolve::Directory;
+use faultline_measure::cost::Tariff;
+use faultline_ring::token_ring::TokenRing;
+use faultline_scenario::design::{Content, Design};
+use faultline_scenario::names::{Post, Seat};
+use faultline_scenario::prices::PriceSheet;
+use faultline_scenario::schema::{DiskSection, MachineSection};
+use faultline_service::settings::ServiceSettings;
+use faultline_sql::shard_map::ShardMap;
+use faultline_workload::generator::Traffic;
+use faultline_workload::operation::KeyId;
+use std::rc::Rc;
+
+/// What does not change while a cluster runs.
+pub struct Blueprint {
+    pub design: Design,
+    /// Which part has the last word on what is in a row.
+    pub records: Records,
+    /// The database, and the ring, that `map` and `ring` are of.
+    pub database: Option<usize>,
+    pub ring_part: Option<usize>,
+    pub directory: Directory,
+    /// A ring as it is at the start; [`ClusterRun::ring`](super::run::ClusterRun::ring) as it is now.
+    pub ring: Option<Rc<TokenRing>>,
+    pub neighbours: Vec<Vec<u16>>,
+    pub map: Option<Rc<ShardMap>>,
+    /// By part: the first map of a database.
+    pub maps: Vec<Option<Rc<ShardMap>>>,
+    /// The service in front of it, if there is one.
+    pub service: Option<Rc<ServiceSettings>>,
+    pub traffic: Rc<Traffic>,
+    pub prices: PriceSheet,
+    pub tariff: Tariff,
+}
+
+impl Blueprint {
+    /// The ring that a row belongs to, if it belongs to one.
+    pub fn ring_of(&self, key: KeyId) -> Option<usize> {
+        self.records.of(key).filter(|part| matches!(self.design.parts[*part].content, Content::Ring(_)))
+    }
+
+    /// The machine of a node; clients, the backup store and the object store have none that is paid for.
+    pub fn machine(&self, seat: Seat) -> Option<&MachineSection> {
+        machine_of(&self.design, seat).map(|(machine, _)| machine)
+    }
+}
+
+/// What a node runs on, and its disk where it has one of its own.
+pub fn machine_of(design: &Design, seat: Seat) -> Option<(&MachineSection, Option<&DiskSection>)> {
+    match (&design.parts[usize::from(seat.part)].content, seat.post) {
+        (_, Post::Client(_) | Post::BackupStore | Post::ObjectStore) => None,
+        (Content::Database(sql), Post::Mysql { .. }) => Some((&sql.mysql_machine, Some(&sql.disk))),
+        (Content::Database(sql), _) => Some((&sql.proxy_machine, Some(&sql.disk))),
+        (Content::Ring(ring), _) => Some((&ring.machine, Some(&ring.disk))),
+        (Content::LoadBalancer(balancer), _) => Some((&balancer.machine, None)),
+        (Content::Service(service), _) => Some((&service.machine, None)),
+        (Content::Cache(cache), _) => Some((&cache.machine, None)),
+        (Content::EventLog(log), _) => Some((&log.machine, Some(&log.disk))),
+        (Content::Workers(workers), _) => Some((&workers.machine, Some(&workers.disk))),
+        (Content::Collectors(_), _) => Some((&design.service()?.collectors.machine, None)),
+        (Content::Readers(_), _) => Some((&design.service()?.readers.machine, None)),
+        (Content::Users(_) | Content::ObjectStore(_), _) => None,
+    }
+}
+
+/// What a cluster costs whether or not it is used, and what its use costs.
+pub fn tariff(design: &Design, seats: &[Seat], prices: &PriceSheet) -> Tariff {
+    let machine = |seat: &Seat| machine_of(design, *seat).map(|(machine, _)| machine);
+    Tariff::of(prices, seats.iter().map(|seat| (seat.role(), machine(seat))))
+}

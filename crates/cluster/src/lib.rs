@@ -1,0 +1,44 @@
+//! Builds a cluster from its design, and runs it.
+//!
+//! [`message`] and [`role`] are the sums over everything that a node can say and
+//! be; [`build`] makes a world of a design, [`resolve`] finds the nodes that a
+//! fault names, [`run`] is one cluster, made from its [`blueprint`]; [`records`] says which store
+//! a row belongs to, [`watcher`] listens
+//! to its nodes, [`incidents`] counts what needed hands, [`tap`] keeps what travels in it
+//! for a while, and [`errand`] says it in words.
+//!
+//! What no node can see is looked at from outside: [`replicas`], which nodes are [`busy`], the [`outage`]s that users notice, what a service has
+//! [`counted`], [`losses`] of a ring and of a cache that writes [`behind`], where stores have [`diverged`], and [`truth`],
+//! which holds what there is against what was promised. [`figures`] puts everything together, [`bill`] says what it costs
+//! and would need.
+
+mod behind;
+pub mod bill;
+pub mod blueprint;
+pub mod build;
+mod busy;
+mod callers;
+pub mod counted;
+mod diverged;
+pub mod errand;
+mod figures;
+mod front_settings;
+pub mod incidents;
+mod loads;
+mod logged;
+mod losses;
+mod outage;
+pub mod records;
+mod replicas;
+pub mod resolve;
+mod ring_settings;
+pub mod run;
+mod service_settings;
+mod sql_settings;
+pub mod tap;
+mod truth;
+mod unattended;
+pub mod watcher;
+mod ways;
+
+pub use faultline_node::{message, role};

@@ -1,0 +1,111 @@
+//! How much of everything that it can run out of each node has used, for the [`Forecast`].
+
+use super::role::Role;
+use super::run::ClusterRun;
+use faultline_engine::{Heaviest, NodeId, SimDuration, SimTime};
+use faultline_measure::forecast::Forecast;
+use faultline_measure::load::{FULL, NodeLoad, Resource, Spare};
+use faultline_workload::generator::Source;
+
+/// A queue or a pool is full if it turned this share of its work away, however empty it was between bursts.
+const TURNED_AWAY: f64 = 0.01;
+
+impl ClusterRun {
+    /// What it would need under more load.
+    pub fn forecast(&self, now: SimTime) -> Forecast {
+        let (blueprint, counts) = (self.blueprint(), self.recorder().counts);
+        let (loads, loaded) = self.loads_until(now);
+        let run = (loaded.0 as f64 / 1e9, counts.invoked, counts.ok);
+        Forecast::of(&blueprint.design, &loads, &self.split(now), run, blueprint.tariff.hours_per_month)
+    }
+
+    /// Whether a replica or a worker has more to follow than it can.
+    pub fn falls_behind(&self, now: SimTime) -> bool {
+        let follows = |resource| matches!(resource, Resource::Appliers | Resource::LogPartition);
+        let is_replica = |load: &NodeLoad| load.following_share > 0.0;
+        // Appliers share the cores with reads.
+        let share = |load: &NodeLoad| {
+            load.share(|resource| follows(resource) || resource == Resource::Cores && is_replica(load))
+        };
+        self.loads_until(now).0.iter().any(|load| share(load) >= FULL)
+    }
+
+    pub fn spare(&self, now: SimTime) -> Spare {
+        Spare::of(&self.loads_until(now).0)
+    }
+
+    /// Of every node that is paid for, and for how long there was load.
+    fn loads_until(&self, now: SimTime) -> (Vec<NodeLoad>, SimTime) {
+        let blueprint = self.blueprint();
+        // A run goes on after the end of recorded traffic, and that is no spare time.
+        let loaded = match &blueprint.traffic.source {
+            Source::Recorded(recording) => SimTime(recording.end_ns()).max(SimTime::from_ms(1_000)).min(now),
+            Source::Generated(_) => now,
+        };
+        let nodes = self.world().node_ids().zip(self.world().network().wire_times());
+        let paid =
+            nodes.filter(|(node, _)| blueprint.machine(blueprint.directory.seats[node.index()]).is_some());
+        let loads: Vec<NodeLoad> = paid.map(|(node, on_wire)| self.load_of(node, on_wire, loaded)).collect();
+        (loads, loaded)
+    }
+
+    /// Over the time in which there was load.
+    fn load_of(&self, node: NodeId, on_wire: SimDuration, loaded: SimTime) -> NodeLoad {
+        let body = self.world().body(node);
+        let (machine, disk) = (body.machine(), body.disk());
+        let of_run = |busy_ns: u64| busy_ns as f64 / loaded.0.max(1) as f64;
+        let busy = self.busy.0.get(node.index()).cloned().unwrap_or_default();
+        let of_looks = |looks: u64| looks as f64 / f64::from(busy.looks.max(1));
+        let full_if =
+            |turned_away: u64| f64::from(turned_away as f64 > TURNED_AWAY * machine.served_count() as f64);
+        let part_of = |things: &Heaviest| things.most() as f64 / things.total().max(1) as f64;
+        let cores = of_run(machine.busy_time().0) / f64::from(machine.cores);
+        let mut load = NodeLoad {
+            role: self.role_of(node),
+            seat: self.blueprint().directory.seats[node.index()],
+            name: body.name().to_string(),
+            shares: vec![
+                (Resource::Cores, cores),
+                (Resource::Disk, of_run(disk.read_time().0) / f64::from(disk.speed().channels)),
+                (Resource::ProvisionedIops, of_run(disk.request_count() * disk.speed().spacing.0)),
+                (Resource::Network, of_run(on_wire.0)),
+                (Resource::Pool, f64::from(busy.pool_shares) * of_looks(1)),
+                (Resource::Queue, full_if(machine.shed_count())),
+            ],
+            hot_key_share: 0.0,
+            following_share: 0.0,
+            zone: body.zone(),
+            disk_requests_per_s: of_run(disk.request_count()) * 1e9,
+            core_ms: machine.busy_time().as_ms_f64(),
+        };
+        match self.world().process(node) {
+            Role::MySql(server) => {
+                load.hot_key_share = cores * part_of(&server.keys_asked);
+                load.following_share = of_run(server.applied_for.0) / f64::from(machine.cores);
+                load.shares.extend([
+                    (Resource::RowLock, of_run(server.longest_locked().0)),
+                    (
+                        Resource::Appliers,
+                        of_run(server.applied_for.0) / f64::from(server.settings().appliers),
+                    ),
+                    (Resource::Pool, full_if(server.connections().refused())),
+                ]);
+            }
+            Role::Ring(node) => load.hot_key_share = cores * part_of(&node.keys_asked),
+            Role::Worker(worker) => {
+                load.hot_key_share =
+                    of_run(worker.partitions_worked.total()) * part_of(&worker.videos_counted);
+                load.shares.push((Resource::LogPartition, of_run(worker.partitions_worked.most())));
+            }
+            Role::Consumer(worker) => {
+                let busiest = of_looks(busy.partitions.most());
+                load.hot_key_share =
+                    busiest.min(of_looks(busy.partitions.total()) * part_of(&worker.keys_begun));
+                load.shares.push((Resource::LogPartition, busiest));
+            }
+            _ => {}
+        }
+        load.shares.iter_mut().for_each(|(_, share)| *share = share.min(1.0));
+        load
+    }
+}

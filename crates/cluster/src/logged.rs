@@ -1,0 +1,101 @@
+//! What event logs have for stores that do not have it yet: looked at from outside, as none of their nodes could.
+
+use super::run::ClusterRun;
+use faultline_engine::NodeId;
+use faultline_event_log::broker::Broker;
+use faultline_scenario::design::Content;
+use faultline_workload::operation::{KeyId, Versioned};
+use std::collections::BTreeMap;
+
+/// Writes that are in event logs, and that no worker has done.
+#[derive(Default)]
+pub(super) struct Logged {
+    /// By row: the last one.
+    pub waiting: BTreeMap<KeyId, Versioned>,
+    /// Of some partition no broker that is up knows what is in it.
+    pub is_silent: bool,
+}
+
+/// How far an event log is, all partitions together.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct LogNow {
+    /// Events that are written for good, and those of them that workers have done.
+    pub written: u64,
+    pub done: u64,
+}
+
+impl ClusterRun {
+    /// Event logs on their own; that of a counting service has views.
+    fn logs(&self) -> impl Iterator<Item = usize> + '_ {
+        let design = &self.blueprint().design;
+        let is_log = |part: &usize| matches!(design.parts[*part].content, Content::EventLog(_));
+        (0..design.parts.len()).filter(move |part| design.service().is_none() && is_log(part))
+    }
+
+    pub(super) fn logged(&self) -> Logged {
+        let mut logged = Logged::default();
+        for log in self.logs() {
+            for (partition, knows) in self.partitions_of(log) {
+                let Some(broker) = knows else {
+                    logged.is_silent = true;
+                    continue;
+                };
+                let from = self.done_of(log, partition, broker);
+                for entry in broker.committed_entries(partition) {
+                    for (event, offset) in entry.stored.batch.events.iter().zip(entry.stored.base..) {
+                        if offset >= from {
+                            let content = Versioned { value: event.value, version: offset + 1 };
+                            logged.waiting.insert(event.key, content);
+                        }
+                    }
+                }
+            }
+        }
+        logged
+    }
+
+    /// Every event log on its own, by its part.
+    pub fn logs_now(&self) -> Vec<(usize, LogNow)> {
+        let now = |log: usize| {
+            let known = self
+                .partitions_of(log)
+                .into_iter()
+                .filter_map(|(partition, broker)| Some((partition, broker?)));
+            known.fold(LogNow::default(), |sum, (partition, broker)| {
+                let written = broker.committed_offset(partition);
+                let done = self.done_of(log, partition, broker).min(written);
+                LogNow { written: sum.written + written, done: sum.done + done }
+            })
+        };
+        self.logs().map(|log| (log, now(log))).collect()
+    }
+
+    /// The partitions of a log, each with the broker that is up and knows most to be committed.
+    fn partitions_of(&self, log: usize) -> Vec<(u16, Option<&Broker>)> {
+        let brokers = || {
+            self.nodes_of(Some(log)).filter_map(|node: NodeId| {
+                self.world().process(node).as_broker().filter(|_| !self.world().body(node).is_down())
+            })
+        };
+        let partitions = match &self.blueprint().design.parts[log].content {
+            Content::EventLog(log) => log.partitions as u16,
+            _ => 0,
+        };
+        let of = |partition: u16| {
+            let knows = brokers().filter(|broker| broker.replica(partition).is_some());
+            (partition, knows.max_by_key(|broker| broker.committed_offset(partition)))
+        };
+        (0..partitions).map(of).collect()
+    }
+
+    /// What is before this offset is done: as the worker knows who has the partition, or else the log.
+    fn done_of(&self, log: usize, partition: u16, broker: &Broker) -> u64 {
+        let workers = self.blueprint().design.callers_of(log).flat_map(|part| self.nodes_of(Some(part)));
+        let up = workers.filter(|node| !self.world().body(*node).is_down());
+        let own = up.filter_map(|node| {
+            let mut partitions = self.world().process(node).as_consumer()?.partitions();
+            partitions.find(|(own, ..)| *own == partition).map(|(_, next, _)| next)
+        });
+        own.max().unwrap_or_else(|| broker.done_offset(partition))
+    }
+}

@@ -1,0 +1,119 @@
+//! Which store has the last word on what is in a row.
+//!
+//! Usually one has it for all rows. Where rows are of several kinds, each kind can have a store of its own: then checkers
+//! hold a row against the store that it belongs to.
+
+use faultline_check::writes_behind::WritesBehind;
+use faultline_scenario::design::{Content, Design};
+use faultline_sql::shard_map::ShardMap;
+use faultline_workload::data::{Carried, Kinds};
+use faultline_workload::operation::KeyId;
+use std::rc::Rc;
+
+pub struct Records {
+    data: Kinds,
+    /// By kind of data: the part.
+    of_kind: Vec<Option<usize>>,
+    /// By kind of data: further stores that are to have the same.
+    copies: Vec<Vec<usize>>,
+    /// By part, if it has the last word on something: where its shards begin among those of all of them.
+    first_shard: Vec<Option<u16>>,
+    shards: usize,
+    /// Kinds of data whose writes are taken before their store has them.
+    later: Carried,
+}
+
+impl Records {
+    /// Of a design, whose kinds of data have these names.
+    pub fn new<'d>(
+        design: &Design,
+        names: impl Iterator<Item = &'d str> + Clone,
+        data: Kinds,
+        maps: &[Option<Rc<ShardMap>>],
+    ) -> Records {
+        let kinds = names.clone().enumerate();
+        let later =
+            Carried::of(kinds.filter(|(_, name)| design.is_written_later(name)).map(|(kind, _)| kind));
+        let (of_kind, copies): (Vec<_>, Vec<_>) = match design.service() {
+            Some(_) => (vec![design.record()], vec![Vec::new()]),
+            None => names.map(|name| (design.record_of(name), copies(design, name))).unzip(),
+        };
+        let mut shards = 0;
+        let first = |(part, map): (usize, &Option<Rc<ShardMap>>)| {
+            of_kind.contains(&Some(part)).then(|| {
+                let first = shards;
+                let is_object_store = matches!(design.parts[part].content, Content::ObjectStore(_));
+                shards += map.as_ref().map_or(usize::from(is_object_store), |map| map.shards.len());
+                first as u16
+            })
+        };
+        let first_shard = maps.iter().enumerate().map(first).collect();
+        Records { data, of_kind, copies, first_shard, shards, later }
+    }
+
+    /// Further stores that are to have the same in a row.
+    pub fn copies(&self, key: KeyId) -> &[usize] {
+        self.copies.get(self.data.of(key)).map(Vec::as_slice).unwrap_or_default()
+    }
+
+    /// Whether there are any.
+    pub fn has_copies(&self) -> bool {
+        self.copies.iter().any(|copies| !copies.is_empty())
+    }
+
+    /// The part that has the last word on a row.
+    pub fn of(&self, key: KeyId) -> Option<usize> {
+        // All views of a counting service are in one store.
+        self.of_kind.get(self.data.of(key)).or(self.of_kind.first()).copied().flatten()
+    }
+
+    /// Every part that has it on some rows, once, in their order.
+    pub fn parts(&self) -> impl Iterator<Item = usize> + '_ {
+        self.first_shard.iter().enumerate().filter(|(_, first)| first.is_some()).map(|(part, _)| part)
+    }
+
+    /// Where a part's shards begin among those of all databases that have the last word on something; none if it has it
+    /// on nothing.
+    pub fn first_shard(&self, part: usize) -> Option<u16> {
+        self.first_shard.get(part).copied().flatten()
+    }
+
+    /// Shards of all these databases together.
+    pub fn shards(&self) -> usize {
+        self.shards
+    }
+
+    /// What is taken before its store has it: by a cache that writes behind, or by an event log.
+    pub fn written_later(&self, keys: usize) -> Option<WritesBehind> {
+        (!self.later.is_empty()).then(|| WritesBehind::new(keys, self.data.clone(), self.later))
+    }
+
+    /// Whether all that a part has the last word on is taken before.
+    pub fn is_written_later(&self, part: usize) -> bool {
+        let mut own = self.of_kind.iter().enumerate().filter(|(_, record)| **record == Some(part));
+        own.all(|(kind, _)| self.later.has(kind))
+    }
+
+    /// Whether rings have it on some rows.
+    pub fn has_rings(&self, design: &Design) -> bool {
+        self.parts().any(|part| matches!(design.parts[part].content, Content::Ring(_)))
+    }
+}
+
+/// Stores that a kind of data is written to besides the one that has the last word: whoever calls that writes there too.
+fn copies(design: &Design, data: &str) -> Vec<usize> {
+    let Some(record) = design.record_of(data) else { return Vec::new() };
+    // Who writes to an event log writes to no store.
+    let writes = |caller: &usize| {
+        design.published_to(*caller, data).is_none() && design.asked_for(*caller, data).any(|to| to == record)
+    };
+    let writers = design.callers_of(record).filter(writes);
+    let written = writers.flat_map(|writer| design.asked_for(writer, data));
+    let mut copies = Vec::new();
+    for part in written.filter(|part| *part != record && design.is_store(*part)) {
+        if !copies.contains(&part) {
+            copies.push(part);
+        }
+    }
+    copies
+}

@@ -1,0 +1,96 @@
+//! What is down while nobody does anything about it: a primary, with nobody who would promote another server; a service, with
+//! a load balancer that goes on asking it.
+
+use super::role::Role;
+use super::run::ClusterRun;
+use super::watcher::Notable;
+use faultline_engine::{NodeId, SimDuration};
+use faultline_scenario::design::Content;
+use faultline_scenario::schema::ReplicationMode;
+use faultline_sql::mysql::MySql;
+
+/// So long it has to be so before it is told.
+const AFTER: SimDuration = SimDuration::from_ms(1_000);
+
+/// For how long it has been so.
+#[derive(Clone, Default)]
+pub(super) struct Unattended {
+    /// By part and shard: without a primary.
+    shards: Vec<SimDuration>,
+    /// By node: down, and asked all the same.
+    asked: Vec<SimDuration>,
+}
+
+impl ClusterRun {
+    /// Tells of shards that stay without a primary, or whose primary waits for copies that are all down, once each time.
+    pub(super) fn look_at_primaries(&mut self, bucket: SimDuration) {
+        let blueprint = self.watcher.blueprint.clone();
+        let mut all = std::mem::take(&mut self.unattended.shards).into_iter();
+        let mut now = Vec::new();
+        for (part, content) in blueprint.design.parts.iter().map(|part| &part.content).enumerate() {
+            let Content::Database(database) = content else { continue };
+            let waits_for_copies =
+                database.replication_in_effect() != ReplicationMode::Asynchronous && database.replicas > 0;
+            if database.config_nodes > 0 && !waits_for_copies {
+                continue;
+            }
+            for (shard, server) in self.leaders_of(part).into_iter().enumerate() {
+                let before = all.next().unwrap_or_default();
+                let is_down = |server: NodeId| self.world.body(server).is_down();
+                let is_primary =
+                    |server| self.world.process(server).as_mysql().is_some_and(MySql::is_primary);
+                let has_one = server.is_some_and(|server| is_primary(server) && !is_down(server));
+
+                let servers = blueprint.maps[part].iter().flat_map(|map| &map.shards[shard].nodes);
+                let (down, copies): (Vec<NodeId>, Vec<NodeId>) =
+                    servers.copied().partition(|node| is_down(*node));
+                let waits = |server: &MySql| server.uncommitted() > 0 && !server.is_degraded();
+                let is_alone = has_one
+                    && waits_for_copies
+                    && copies.len() == 1
+                    && self.world.process(copies[0]).as_mysql().is_some_and(waits);
+                let since = if is_alone || !has_one && database.config_nodes == 0 {
+                    before + bucket
+                } else {
+                    SimDuration::ZERO
+                };
+                if before < AFTER
+                    && since >= AFTER
+                    && let Some(node) = down.first()
+                {
+                    let notable = match is_alone {
+                        true => Notable::WaitsAlone { node: copies[0] },
+                        false => Notable::Unattended { node: *node, copies: copies.len() },
+                    };
+                    self.watcher.tell(self.world.now(), notable);
+                }
+                now.push(since);
+            }
+        }
+        self.unattended.shards = now;
+    }
+
+    /// Tells of dead services that get requests from a load balancer which has no health checks, once each time.
+    pub(super) fn look_at_balancers(&mut self, bucket: SimDuration) {
+        let now = self.world.now();
+        let mut asked_by = vec![None; self.world.node_count()];
+        for node in self.world.node_ids() {
+            let Role::LoadBalancer(balancer) = self.world.process(node) else { continue };
+            let dead = balancer.unchecked(now).filter(|asked| self.world.body(*asked).is_down());
+            dead.for_each(|dead| asked_by[dead.index()] = Some(node));
+        }
+        let mut all = std::mem::take(&mut self.unattended.asked);
+        all.resize(asked_by.len(), SimDuration::ZERO);
+        for ((node, by), since) in self.world.node_ids().zip(asked_by).zip(&mut all) {
+            let before = *since;
+            *since = if by.is_some() { before + bucket } else { SimDuration::ZERO };
+            if before < AFTER
+                && *since >= AFTER
+                && let Some(by) = by
+            {
+                self.watcher.tell(now, Notable::StillAsked { node, by });
+            }
+        }
+        self.unattended.asked = all;
+    }
+}

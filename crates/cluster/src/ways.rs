@@ -1,0 +1,154 @@
+//! Whom each part calls, from the wires of a design.
+
+use super::build::{Plan, Setup};
+use faultline_engine::{NodeId, SimDuration};
+use faultline_ring::settings::RingSettings;
+use faultline_scenario::design::Content;
+use faultline_scenario::names::Post;
+use faultline_scenario::schema::{ReadFrom, RingSection, SqlSection, VersionsMode};
+use faultline_service::settings::ServiceSettings;
+use faultline_sql::driver;
+use faultline_sql::settings::SqlSettings;
+use faultline_workload::client_settings::{ClientSettings, ServiceEndpoints, Updates};
+use faultline_workload::probe::ProbeSettings;
+use faultline_workload::route::{Topology, Way};
+use std::rc::Rc;
+
+/// What clients of one part ask, and how.
+pub(super) fn client_settings(
+    plan: &Plan,
+    part: usize,
+    stores: &[Option<Setup>],
+    counting: Option<&ServiceSettings>,
+) -> Rc<ClientSettings> {
+    let called = plan.design.called_by(part).next().map(|wire| wire.to);
+    let calls_counting = called.is_some_and(|called| {
+        matches!(plan.design.parts[called].content, Content::Collectors(_) | Content::Readers(_))
+    });
+    if let Some(service) = counting.filter(|_| calls_counting) {
+        return viewers(plan, service);
+    }
+    let Some(called) = called else { return settings(plan, nobody(), false, Updates::Direct) };
+    let mut way = way_to(plan, called, stores);
+    // Their addresses are for browsers: a name leads to all of them.
+    way.tries_one_first = matches!(plan.design.parts[called].content, Content::LoadBalancer(_));
+    let (sends_session, updates) = match &plan.design.parts[called].content {
+        Content::Database(sql) => (matches!(sql.reads, ReadFrom::ReadYourWritesWaitMs(_)), Updates::Direct),
+        Content::Ring(ring) => (false, updates(ring)),
+        _ => (false, Updates::Direct),
+    };
+    settings(plan, way, sends_session, updates)
+}
+
+fn updates(ring: &RingSection) -> Updates {
+    match ring.versions {
+        VersionsMode::LastWriteWins => Updates::ReadFirst,
+        VersionsMode::Siblings => Updates::WithContext,
+        VersionsMode::GCounter | VersionsMode::PnCounter => Updates::Direct,
+        VersionsMode::CompareAndSet => Updates::CompareAndSet,
+    }
+}
+
+fn nobody() -> Way {
+    Way {
+        endpoints: Vec::new(),
+        topology: Rc::default(),
+        regions: None,
+        tries_one_first: false,
+        stamps_writes: false,
+    }
+}
+
+/// The way to a part, as whoever calls it knows it.
+pub(super) fn way_to(plan: &Plan, called: usize, stores: &[Option<Setup>]) -> Way {
+    match (&plan.design.parts[called].content, &stores[called]) {
+        (Content::Ring(ring), Some(Setup::Ring(settings))) => to_ring(ring, settings),
+        (Content::Database(sql), Some(Setup::Database(settings))) => to_database(plan, called, sql, settings),
+        _ => {
+            let is_asked =
+                |post| matches!(post, Post::LoadBalancer(_) | Post::Service(_) | Post::ObjectStore);
+            to_any(plan.nodes(called, is_asked))
+        }
+    }
+}
+
+/// Any of some nodes is asked for everything.
+fn to_any(endpoints: Vec<NodeId>) -> Way {
+    Way {
+        topology: Rc::new(Topology::any_of(endpoints.len())),
+        endpoints,
+        regions: None,
+        tries_one_first: false,
+        stamps_writes: false,
+    }
+}
+
+fn to_ring(ring: &RingSection, settings: &RingSettings) -> Way {
+    let first = settings.atlas.view(settings.atlas.first());
+    Way {
+        endpoints: settings.nodes.clone(),
+        topology: Rc::new(first.topology(&settings.keys, ring.token_aware)),
+        regions: ring.region_aware.then(|| settings.data_centres.clone()),
+        tries_one_first: false,
+        stamps_writes: settings.client_timestamps,
+    }
+}
+
+/// To its query proxies or, where there are none, to whoever has a key.
+fn to_database(plan: &Plan, called: usize, sql: &SqlSection, settings: &SqlSettings) -> Way {
+    if sql.query_proxies > 0 {
+        return to_any(plan.nodes(called, |post| matches!(post, Post::QueryProxy(_))));
+    }
+    let topology = driver::topology(settings, &settings.first_map, &[]);
+    Way {
+        endpoints: driver::endpoints(settings),
+        topology: Rc::new(topology),
+        regions: None,
+        tries_one_first: false,
+        stamps_writes: false,
+    }
+}
+
+/// Viewers: views go to collectors, questions to readers.
+fn viewers(plan: &Plan, service: &ServiceSettings) -> Rc<ClientSettings> {
+    let writers = service.nodes.collectors.len() as u16;
+    let endpoints = [service.nodes.collectors.as_slice(), &service.nodes.readers].concat();
+    let settings = settings(plan, to_any(endpoints), false, Updates::Direct);
+    let sizes = service.tables.sizes;
+    let service = ServiceEndpoints {
+        writers,
+        follow_every: service.processing.tag_every,
+        window: sizes.window,
+        windows: sizes.windows,
+    };
+    Rc::new(ClientSettings { service: Some(service), probes: None, ..ClientSettings::clone(&settings) })
+}
+
+fn settings(plan: &Plan, way: Way, sends_session: bool, updates: Updates) -> Rc<ClientSettings> {
+    let workload = &plan.scenario.workload;
+    Rc::new(ClientSettings {
+        way: Rc::new(way),
+        sends_session,
+        updates,
+        timeout: SimDuration::from_ms_f64(workload.timeout_ms),
+        in_flight_max: workload.in_flight_max as usize,
+        probes: workload.probes.as_ref().map(|probes| ProbeSettings {
+            listed: probes.at_ms.iter().map(|ms| SimDuration::from_ms_f64(*ms)).collect(),
+            searching: probes.searching,
+        }),
+        service: None,
+    })
+}
+
+/// Nodes that call a part of a design themselves, and are told when it changes.
+pub(super) fn callers(plan: &Plan, called: usize) -> Vec<NodeId> {
+    let asks = |post| matches!(post, Post::Client(_) | Post::Service(_) | Post::Cache(_) | Post::Worker(_));
+    let direct = |part: usize| match plan.design.parts[part].content {
+        Content::Users(_) | Content::Service(_) | Content::Cache(_) => true,
+        // Those of a counting service ask a proxy.
+        Content::Workers(_) => plan.design.service().is_none(),
+        _ => false,
+    };
+    let callers = plan.design.callers_of(called).filter(|part| direct(*part));
+    callers.flat_map(|part| plan.nodes(part, asks)).collect()
+}

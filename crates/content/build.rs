@@ -1,0 +1,44 @@
+//! Turns the `index.json` of each folder of content into a macro: see `src/lib.rs`.
+
+use std::fmt::Write;
+use std::path::Path;
+use std::{env, fs};
+
+use serde_json::Value;
+
+/// Each folder of `static/`, and the extension of its files.
+const FOLDERS: [(&str, &str); 5] = [
+    ("scenarios", "json"),
+    ("lessons", "md"),
+    ("challenges", "json"),
+    ("incidents", "json"),
+    ("interviews", "json"),
+];
+
+fn main() {
+    let root = Path::new(&env::var("CARGO_MANIFEST_DIR").expect("cargo sets it")).join("../../static");
+    let macros: String = FOLDERS.iter().map(|(folder, extension)| list(&root, folder, extension)).collect();
+    let out = Path::new(&env::var("OUT_DIR").expect("cargo sets it")).join("lists.rs");
+    fs::write(out, macros).expect("cargo's folder can be written to");
+}
+
+fn list(root: &Path, folder: &str, extension: &str) -> String {
+    let index = root.join(folder).join("index.json");
+    println!("cargo::rerun-if-changed={}", index.display());
+    let text =
+        fs::read_to_string(&index).unwrap_or_else(|error| panic!("static/{folder}/index.json: {error}"));
+    let entries: Vec<Value> = serde_json::from_str(&text)
+        .unwrap_or_else(|error| panic!("static/{folder}/index.json must be a list: {error}"));
+    let mut calls = String::new();
+    for entry in &entries {
+        let name = entry["name"].as_str().or(entry["file"].as_str());
+        let name =
+            name.unwrap_or_else(|| panic!("static/{folder}/index.json: {entry} needs a `name` or a `file`"));
+        let name = name.strip_suffix(&format!(".{extension}")).unwrap_or(name);
+        let file = root.join(folder).join(format!("{name}.{extension}"));
+        writeln!(calls, "$each!({name:?}, include_str!({file:?})),").expect("a string takes everything");
+    }
+    format!(
+        "/// The files of `static/{folder}/`.\n#[macro_export]\nmacro_rules! {folder} {{ ($each:ident) => {{ &[{calls}] }}; }}\n"
+    )
+}

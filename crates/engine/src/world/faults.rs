@@ -1,0 +1,199 @@
+//! What faults do to the nodes of a world: crashes, pauses, power, slowness and wrong clocks.
+
+use super::World;
+use crate::event::Event;
+use crate::fault::{ACTIVE_FAULTS_MAX, ActiveFault, FaultId, FaultKind, Reach, Touched};
+use crate::node::NodeId;
+use crate::process::Process;
+use crate::time::{SimDuration, SimTime};
+use crate::trace::TraceKind;
+
+impl<P: Process> World<P> {
+    /// Lets a fault act from now on.
+    ///
+    /// # Panics
+    /// If more than [`ACTIVE_FAULTS_MAX`] are active; callers check [`active_faults`](Self::active_faults).
+    pub fn begin_fault(
+        &mut self,
+        kind: FaultKind<P::Control>,
+        observer: &mut impl FnMut(SimTime, NodeId, P::Output),
+    ) -> FaultId {
+        assert!(self.kernel.faults.len() < ACTIVE_FAULTS_MAX, "more than {ACTIVE_FAULTS_MAX} faults at once");
+        let id = FaultId(self.kernel.next_fault);
+        self.kernel.next_fault += 1;
+        self.kernel.trace.fold(self.kernel.now, TraceKind::FaultBegins, 0, id.0.into());
+        self.kernel.faults.push(ActiveFault { id, kind: kind.clone(), touched: Touched::default() });
+        self.kernel.refresh_links_faulty();
+        if let Reach::Nodes(nodes) = kind.reach() {
+            nodes.iter().for_each(|node| self.begin_on_node(id, node, &kind));
+        }
+        self.drain_outputs(observer);
+        id
+    }
+
+    fn begin_on_node(&mut self, id: FaultId, node: NodeId, kind: &FaultKind<P::Control>) {
+        match kind {
+            FaultKind::Crash { disk_lost, .. } => {
+                let lost = self.crash(node, *disk_lost);
+                self.nodes[node.index()].body.crashes += 1;
+                self.kernel.fault_mut(id).touched.stopped += lost;
+            }
+            FaultKind::Pause { .. } => {
+                let body = &mut self.nodes[node.index()].body;
+                if body.pauses == 0 {
+                    body.paused_since_ns = self.kernel.now.0;
+                }
+                body.pauses += 1;
+                let held_up = body.machine.jobs();
+                self.kernel.fault_mut(id).touched.delayed += held_up;
+            }
+            FaultKind::Control { begin, .. } => self.tell(node, begin.clone()),
+            FaultKind::SlowMachine { .. } | FaultKind::SlowDisk { .. } | FaultKind::ClockSkew { .. } => {
+                self.refresh_node(node)
+            }
+            FaultKind::Partition { .. }
+            | FaultKind::OneWayCut { .. }
+            | FaultKind::Loss { .. }
+            | FaultKind::Delay { .. }
+            | FaultKind::Duplication { .. } => unreachable!("it acts on messages, not on nodes"),
+        }
+    }
+
+    /// Ends a fault and says what it touched; none if it is not active.
+    pub fn lift_fault(
+        &mut self,
+        id: FaultId,
+        observer: &mut impl FnMut(SimTime, NodeId, P::Output),
+    ) -> Option<Touched> {
+        let at = self.kernel.faults.iter().position(|fault| fault.id == id)?;
+        let mut fault = self.kernel.faults.remove(at);
+        self.kernel.trace.fold(self.kernel.now, TraceKind::FaultLifts, 0, id.0.into());
+        self.kernel.refresh_links_faulty();
+        match fault.kind.reach() {
+            Reach::Nodes(nodes) => nodes.iter().for_each(|node| self.lift_from_node(node, &fault.kind)),
+            Reach::Groups(_) | Reach::Way { .. } => self.kernel.release_stalled(&mut fault),
+        }
+        self.drain_outputs(observer);
+        Some(fault.touched)
+    }
+
+    fn lift_from_node(&mut self, node: NodeId, kind: &FaultKind<P::Control>) {
+        match kind {
+            FaultKind::Crash { .. } => self.restart(node),
+            FaultKind::Pause { .. } => self.resume(node),
+            FaultKind::Control { lift, .. } => self.tell(node, lift.clone()),
+            FaultKind::SlowMachine { .. } | FaultKind::SlowDisk { .. } | FaultKind::ClockSkew { .. } => {
+                self.refresh_node(node)
+            }
+            FaultKind::Partition { .. }
+            | FaultKind::OneWayCut { .. }
+            | FaultKind::Loss { .. }
+            | FaultKind::Delay { .. }
+            | FaultKind::Duplication { .. } => unreachable!("it acts on messages, not on nodes"),
+        }
+    }
+
+    /// Memory and everything scheduled are gone, and so are the connections that
+    /// stall; returns the messages lost with the process.
+    fn crash(&mut self, node: NodeId, disk_lost: bool) -> u64 {
+        for link in self.kernel.network.links.iter_mut().filter(|link| link.from == node) {
+            self.kernel.network.traffic.lost += link.stalled.len() as u64;
+            link.stalled.clear();
+        }
+        let place = &mut self.nodes[node.index()];
+        let body = &mut place.body;
+        body.incarnation += 1;
+        body.started = false;
+        body.deferred.clear();
+        body.disk.crash(disk_lost);
+        place.process = place.pristine.clone();
+        body.machine.clear()
+    }
+
+    pub(super) fn power_off(&mut self, node: NodeId, off_for: SimDuration) {
+        let now = self.kernel.now;
+        self.kernel.trace.fold(now, TraceKind::PowerOff, node.0.into(), off_for.0);
+        if !self.nodes[node.index()].body.is_down() {
+            self.crash(node, false);
+        }
+        let off_until = &mut self.nodes[node.index()].body.off_until;
+        *off_until = (*off_until).max(Some(now + off_for));
+        self.kernel.queue.push(now + off_for, Event::PowerOn { node });
+    }
+
+    pub(super) fn power_on(&mut self, node: NodeId) {
+        let body = &mut self.nodes[node.index()].body;
+        if body.off_until.is_some_and(|until| until <= self.kernel.now) {
+            body.off_until = None;
+            self.kernel.trace.fold(self.kernel.now, TraceKind::PowerOn, node.0.into(), 0);
+            self.start_unless_down(node);
+        }
+    }
+
+    fn restart(&mut self, node: NodeId) {
+        self.nodes[node.index()].body.crashes -= 1;
+        self.start_unless_down(node);
+    }
+
+    fn start_unless_down(&mut self, node: NodeId) {
+        let body = &self.nodes[node.index()].body;
+        if !body.is_down() {
+            let start = Event::Start { node, incarnation: body.incarnation };
+            self.kernel.queue.push(self.kernel.now, start);
+        }
+    }
+
+    fn resume(&mut self, node: NodeId) {
+        let (kernel, body) = (&mut self.kernel, &mut self.nodes[node.index()].body);
+        body.pauses -= 1;
+        if body.pauses > 0 {
+            return;
+        }
+        body.paused_total_ns += kernel.now.0 - body.paused_since_ns;
+        // What fell due meanwhile happens now, in the order in which it fell due;
+        // a job on a core still needs what was left of it when the pause began.
+        while let Some((due, event)) = body.deferred.pop_front() {
+            match event {
+                Event::Served { node, incarnation, mut running } => {
+                    let due = due + running.0.stood_still(body.paused_total_ns);
+                    kernel.queue.push(due, Event::Served { node, incarnation, running });
+                }
+                event => kernel.queue.push(kernel.now, event),
+            }
+        }
+        self.begin_queued(node);
+    }
+
+    /// Derives a node's speed and clock anew from the faults that act on it.
+    fn refresh_node(&mut self, node: NodeId) {
+        let body = &mut self.nodes[node.index()].body;
+        body.slow_factor = 1.0;
+        body.disk_slow_factor = 1.0;
+        body.clock_offset_ns = body.base_clock_offset_ns;
+        for fault in &self.kernel.faults {
+            match &fault.kind {
+                FaultKind::SlowMachine { nodes, factor } if nodes.contains(node) => {
+                    body.slow_factor *= factor
+                }
+                FaultKind::SlowDisk { nodes, factor } if nodes.contains(node) => {
+                    body.disk_slow_factor *= factor
+                }
+                FaultKind::ClockSkew { nodes, offset_ns } if nodes.contains(node) => {
+                    body.clock_offset_ns = body.clock_offset_ns.saturating_add(*offset_ns)
+                }
+                // Of other nodes, or nothing that a node is slow or wrong by.
+                FaultKind::SlowMachine { .. }
+                | FaultKind::SlowDisk { .. }
+                | FaultKind::ClockSkew { .. }
+                | FaultKind::Crash { .. }
+                | FaultKind::Pause { .. }
+                | FaultKind::Control { .. }
+                | FaultKind::Partition { .. }
+                | FaultKind::OneWayCut { .. }
+                | FaultKind::Loss { .. }
+                | FaultKind::Delay { .. }
+                | FaultKind::Duplication { .. } => {}
+            }
+        }
+    }
+}

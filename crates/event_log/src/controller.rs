@@ -1,0 +1,162 @@
+//! The controller of a log with in-sync replicas: it says who leads each partition, and who is in sync.
+//!
+//! A set that may shrink to one replica cannot vote on itself. So Kafka keeps one small log by majority, that of its metadata
+//! (KRaft), and its leader is the controller. Brokers send it heartbeats. It takes a broker that is silent, or that has started
+//! anew, out of every set of which it is not the last, and gives its partitions to others of the set. Where none of the set is
+//! alive the partition waits, unless unclean elections are allowed: then any replica leads, and what it lacks is lost.
+//!
+//! Brokers hear of a decision only when a majority has it on disk.
+//!
+//! Simplified: the first five brokers are the voters too (Kafka's combined mode), and each entry holds all the metadata.
+
+use super::batch::Batch;
+use super::message::{LogEvent, LogHost, LogMessage};
+use super::metadata::{Heartbeat, Metadata};
+use super::replica::Replica;
+use super::settings::{InSync, Log};
+use faultline_engine::{Context, SimDuration, SimTime};
+use std::rc::Rc;
+
+/// Partitions go back to their preferred replicas at this interval (`leader.imbalance.check.interval.seconds`).
+const HAND_BACK_EVERY: SimDuration = SimDuration::from_ms(300_000);
+
+/// The controller of one term of the metadata's log.
+#[derive(Clone)]
+pub struct Controller {
+    log: Rc<Log>,
+    rules: InSync,
+    pub term: u32,
+    began: SimTime,
+    handed_back: SimTime,
+    /// By broker, its last heartbeat in this term.
+    heard: Vec<Option<SimTime>>,
+    /// The metadata with all decisions, as it was last appended, and as it was last committed.
+    decided: Metadata,
+    appended: Rc<Metadata>,
+    published: Rc<Metadata>,
+}
+
+impl Controller {
+    /// Of the replica that leads the metadata's log and has committed all of it.
+    pub fn new(log: Rc<Log>, rules: InSync, replica: &Replica, now: SimTime) -> Controller {
+        let published = replica.last_metadata().unwrap_or_else(|| Rc::new(Metadata::first(&log)));
+        Controller {
+            heard: vec![None; log.brokers.len()],
+            log,
+            rules,
+            term: replica.term(),
+            began: now,
+            handed_back: now,
+            decided: Metadata::clone(&published),
+            appended: Rc::clone(&published),
+            published,
+        }
+    }
+
+    pub fn on_heartbeat<P: LogHost>(&mut self, broker: usize, heartbeat: &Heartbeat, ctx: &mut Context<P>) {
+        if heartbeat.start < self.decided.starts[broker] {
+            return;
+        }
+        self.heard[broker] = Some(ctx.monotonic());
+        if heartbeat.knows < self.published.number {
+            ctx.send(self.log.brokers[broker], LogMessage::Metadata(Rc::clone(&self.published)));
+        }
+        let is_new = std::mem::replace(&mut self.decided.starts[broker], heartbeat.start) != heartbeat.start;
+        // A broker is ahead of the metadata only if most voters have lost their disks.
+        self.decided.number = self.decided.number.max(heartbeat.knows);
+        for said in &heartbeat.replicas {
+            let partition = usize::from(said.partition);
+            let own = self.places(partition, |other| other == broker);
+            let state = &mut self.decided.partitions[partition];
+            if said.epoch > state.epoch {
+                state.epoch = said.epoch;
+                state.lead_by(state.leader);
+            }
+            if is_new {
+                // It may have forgotten what it had confirmed: a wish to take it in is void too.
+                state.take_out(own);
+                state.version += 1;
+            } else if let Some(wish) = said.wish.filter(|_| said.version == state.version) {
+                state.in_sync = wish;
+                state.version += 1;
+            }
+        }
+    }
+
+    /// The replicas of a partition that stand on some brokers, a bit each.
+    fn places(&self, partition: usize, is_meant: impl Fn(usize) -> bool) -> u8 {
+        let meant =
+            (0..self.log.replication).filter(|place| is_meant((partition + place) % self.heard.len()));
+        meant.fold(0, |bits, place| bits | 1 << place)
+    }
+
+    /// Tells what is committed, decides what is due, and appends that. One entry is under way at a time.
+    pub fn on_tick<P: LogHost>(&mut self, replica: &mut Replica, ctx: &mut Context<P>) {
+        if replica.committed() < replica.entries().end() {
+            return;
+        }
+        if self.published.number != self.appended.number {
+            self.publish(ctx);
+        }
+        self.elect(ctx.monotonic());
+        if self.decided != *self.appended {
+            self.decided.number += 1;
+            self.appended = Rc::new(self.decided.clone());
+            replica.lead_on(Rc::new(Batch::of_metadata(Rc::clone(&self.appended))), ctx);
+        }
+    }
+
+    fn elect(&mut self, now: SimTime) {
+        let hands_back = now.since(self.handed_back) >= HAND_BACK_EVERY;
+        if hands_back {
+            self.handed_back = now;
+        }
+        for partition in 0..self.decided.partitions.len() {
+            let silent = self.places(partition, |broker| {
+                now.since(self.heard[broker].unwrap_or(self.began)) > self.rules.session
+            });
+            let alive = self.places(partition, |broker| self.heard[broker].is_some()) & !silent;
+            let state = &mut self.decided.partitions[partition];
+            state.take_out(silent);
+            if self.rules.unclean && state.in_sync & !silent == 0 && alive != 0 {
+                state.in_sync = 1 << alive.trailing_zeros();
+            }
+            let first =
+                Some(state.in_sync & alive).filter(|able| *able != 0).map(|able| able.trailing_zeros() as u8);
+            if first != state.leader && (state.leader.is_none() || hands_back && first == Some(0)) {
+                state.lead_by(first);
+            }
+        }
+    }
+
+    fn publish<P: LogHost>(&mut self, ctx: &mut Context<P>) {
+        let before = std::mem::replace(&mut self.published, Rc::clone(&self.appended));
+        let both = || before.partitions.iter().zip(&self.published.partitions).enumerate();
+        for (broker, node) in self.log.brokers.iter().copied().enumerate() {
+            ctx.send(node, LogMessage::Metadata(Rc::clone(&self.published)));
+            let own = |partition| self.places(partition, |other| other == broker);
+            let was_in = both().all(|(partition, (old, _))| own(partition) & !old.in_sync == 0);
+            let is_in = both().all(|(partition, (_, new))| own(partition) & !new.in_sync == 0);
+            if was_in != is_in {
+                ctx.output(LogEvent::InSync { node, is_in });
+            }
+            if self.rules.unclean
+                && both().any(|(partition, (old, new))| {
+                    new.in_sync == own(partition) && old.in_sync & new.in_sync == 0
+                })
+            {
+                ctx.output(LogEvent::UncleanLeader { node });
+            }
+        }
+        let closed = |metadata: &Metadata| {
+            let partitions = &metadata.partitions[..usize::from(self.log.partitions)];
+            partitions
+                .iter()
+                .filter(|state| state.leader.is_none() || state.in_sync.count_ones() < self.rules.least)
+                .count() as u16
+        };
+        if closed(&self.published) > closed(&before) {
+            ctx.output(LogEvent::TooFewInSync { partitions: closed(&self.published) });
+        }
+    }
+}

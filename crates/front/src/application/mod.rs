@@ -1,0 +1,606 @@
+//! A service without data of its own: it does the steps of a request over its wires, and answers.
+//!
+//! Models: a process such as a Spring Boot application on Tomcat (11) with HikariCP (6) before its database. It has a
+//! bound on requests at once and turns more away; a small pool of connections to each server of a database, with a queue;
+//! a time-out for each call; retries within a budget, and a circuit breaker, where they are switched on. A read looks
+//! into the cache first, if there is one, then into the first store that has such data. A write goes to every such store,
+//! one after the other: if the second does not take it, the first has it and the second has not, and nobody puts that
+//! right. Afterwards the cache is told. If the cache writes behind, it takes the write in place of the first store. An event log
+//! takes writes in place of all stores: the answer says that the log has it (Kafka's `acks=all`), and
+//! [workers](super::consumer) bring it to the stores.
+//!
+//! Simplified: all core time of a request is spent before its first call. What a read found is put into the cache
+//! without waiting for the cache. Left out: transactions over several rows or stores, threads that compete for memory.
+
+mod publishing;
+
+pub(super) use publishing::logged;
+
+use super::courses::{Courses, Next};
+use super::message::{FrontEvent, FrontHost, FrontMessage, FrontTimer};
+use super::settings::{AppSettings, CacheWay, Caching, Callee};
+use faultline_call::breaker::{CircuitBreaker, Passage};
+use faultline_call::pool::{Admission, ConnectionPool};
+use faultline_call::retry::{RetryBudget, Verdict, backoff, judge};
+use faultline_engine::table::Table;
+use faultline_engine::{Context, NodeId, PendingTable, SimDuration, Stream, Ticket};
+use faultline_event_log::producer::Producer;
+use faultline_workload::operation::{
+    Cause, Cell, KeyId, OperationId, OperationKind, Outcome, Request, Response, ServedBy,
+};
+use faultline_workload::route::{Route, Topology};
+use faultline_workload::steps::Steps;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+/// Where a request is.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Step {
+    /// The cache is asked for its row.
+    Look,
+    /// This store or service is asked.
+    Call(u8),
+    /// It is on its way to the event log.
+    Publish,
+    /// The cache is told what was written.
+    Tell,
+}
+
+/// A request that is worked on, or a step of one.
+#[derive(Clone, Copy)]
+struct Task {
+    client: NodeId,
+    request: Request,
+    /// Steps of its request before it.
+    place: u8,
+    step: Step,
+    /// Attempts at this step before the present one.
+    attempt: u8,
+    /// The call that it waits for, and whom that went to; none while it waits for something else.
+    call: Option<(Ticket, u16)>,
+    /// What the first store answered to a write.
+    answer: Option<Response>,
+    /// An attempt to write has ended without saying whether it was done.
+    may_be_done: bool,
+}
+
+/// One that it calls.
+#[derive(Clone)]
+struct Called {
+    route: Route,
+    /// By endpoint; empty where connections are not bounded.
+    pools: Vec<ConnectionPool<OperationId>>,
+    breaker: CircuitBreaker,
+}
+
+/// One process of a service.
+#[derive(Clone)]
+pub struct Application {
+    settings: Rc<AppSettings>,
+    /// By operation.
+    tasks: Table<Task>,
+    courses: Courses,
+    called: Vec<Called>,
+    publisher: Option<Producer>,
+    calls: PendingTable<OperationId>,
+    look_ups: PendingTable<OperationId>,
+    budget: RetryBudget,
+    pool_timer_set: bool,
+    retries: u64,
+    hits: u64,
+    misses: u64,
+}
+
+impl Application {
+    /// The process on a node, which draws by its name.
+    pub fn new(
+        settings: Rc<AppSettings>,
+        seed: u64,
+        (node, name): (NodeId, &str),
+        region: u8,
+    ) -> Application {
+        let called = |(place, callee): (usize, &Callee)| {
+            let pools = if callee.is_pooled { callee.way.endpoints.len() } else { 0 };
+            Called {
+                route: Route::new(Rc::clone(&callee.way), seed, (&format!("{name} {place}"), region)),
+                pools: vec![ConnectionPool::default(); pools],
+                breaker: CircuitBreaker::default(),
+            }
+        };
+        let publisher = settings.publishing.as_ref();
+        let publisher = publisher
+            .map(|publishing| Producer::new(Rc::clone(&publishing.log), publishing.producing, node.index()));
+        Application {
+            publisher,
+            tasks: Table::default(),
+            courses: Courses::default(),
+            called: settings.callees.iter().enumerate().map(called).collect(),
+            calls: PendingTable::new(settings.timeout, settings.in_flight_max),
+            look_ups: PendingTable::new(settings.cache_timeout, settings.in_flight_max),
+            budget: RetryBudget::default(),
+            pool_timer_set: false,
+            retries: 0,
+            hits: 0,
+            misses: 0,
+            settings,
+        }
+    }
+
+    /// Requests under way.
+    pub fn in_flight(&self) -> usize {
+        self.tasks.len()
+    }
+
+    /// Requests that wait for a connection.
+    pub fn waiting(&self) -> usize {
+        self.called.iter().flat_map(|called| &called.pools).map(ConnectionPool::waiting).sum()
+    }
+
+    /// Whom most of its requests wait for, if it has about as many as it takes.
+    pub fn is_crowded_by(&self) -> Option<NodeId> {
+        if self.pool_share() < 0.95 {
+            return None;
+        }
+        let mut waiting: BTreeMap<NodeId, u32> = BTreeMap::new();
+        for (_, task) in self.tasks.iter() {
+            if let (Step::Call(place), Some((_, endpoint))) = (task.step, task.call) {
+                *waiting.entry(self.called[usize::from(place)].route.node(endpoint)).or_default() += 1;
+            }
+        }
+        waiting.into_iter().max_by_key(|(_, requests)| *requests).map(|(node, _)| node)
+    }
+
+    /// The share of its room for requests that is taken.
+    pub fn pool_share(&self) -> f32 {
+        self.tasks.len() as f32 / self.settings.in_flight_max as f32
+    }
+
+    /// Second attempts so far.
+    pub fn retries(&self) -> u64 {
+        self.retries
+    }
+
+    /// Reads that the cache answered, and those that it did not.
+    pub fn hits_and_misses(&self) -> (u64, u64) {
+        (self.hits, self.misses)
+    }
+
+    /// Whether it calls nobody for a while, as too many calls failed.
+    pub fn is_breaker_open(&self) -> bool {
+        self.called.iter().any(|called| called.breaker.is_shut())
+    }
+
+    /// Core time for one request. One that is turned away costs none (simplified: it costs a little).
+    pub fn service_time(&self, stream: &mut Stream) -> SimDuration {
+        if self.tasks.len() >= self.settings.in_flight_max {
+            return SimDuration::ZERO;
+        }
+        self.settings.service.sample(stream)
+    }
+
+    pub fn on_start<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+        self.calls.restarted(ctx.incarnation());
+        self.look_ups.restarted(ctx.incarnation());
+        if let Some(publisher) = &mut self.publisher {
+            publisher.on_start(ctx);
+        }
+    }
+
+    pub fn on_request<P: FrontHost>(&mut self, client: NodeId, request: Request, ctx: &mut Context<P>) {
+        // It came twice: the answer to the first is the answer to both.
+        if self.tasks.contains(request.id.0) {
+            return;
+        }
+        if self.is_full(client, request.id, ctx) {
+            return;
+        }
+        self.begin(client, request, 0, ctx);
+    }
+
+    /// A request of several steps.
+    pub fn on_steps<P: FrontHost>(&mut self, client: NodeId, steps: Steps, ctx: &mut Context<P>) {
+        if self.is_full(client, steps.id(), ctx) {
+            return;
+        }
+        if let Some(first) = self.courses.begin(client, steps) {
+            self.begin(client, first, 0, ctx);
+        }
+    }
+
+    /// Turns a request away if there are as many as it takes.
+    fn is_full<P: FrontHost>(&self, client: NodeId, id: OperationId, ctx: &mut Context<P>) -> bool {
+        let is_full = self.tasks.len() >= self.settings.in_flight_max;
+        if is_full {
+            ctx.send(client, Response::failed(id, Cause::Overloaded));
+        }
+        is_full
+    }
+
+    fn begin<P: FrontHost>(&mut self, client: NodeId, request: Request, place: u8, ctx: &mut Context<P>) {
+        if let Some(share) = self.settings.retries.as_ref().and_then(|retries| retries.budget) {
+            self.budget.query_came(share);
+        }
+        let looks = self.cache_of(request.key).is_some() && request.kind == OperationKind::Read;
+        let step = if looks { Step::Look } else { self.first_call(&request) };
+        let task =
+            Task { client, request, place, step, attempt: 0, call: None, answer: None, may_be_done: false };
+        self.tasks.entry(request.id.0, || task);
+        self.go(request.id, ctx);
+    }
+
+    /// The next that is asked for a row, or has it written, from this place among all on.
+    fn next_call(&self, request: &Request, from: usize) -> Option<Step> {
+        let kind = self.settings.data.of(request.key);
+        let is_for_it = |callee: &Callee| {
+            let kinds = if request.is_write() { callee.written } else { callee.carried };
+            kinds.has(kind)
+        };
+        let callees = self.settings.callees.iter().enumerate().skip(from);
+        let mut asked = callees.filter(|(_, callee)| is_for_it(callee));
+        asked.next().map(|(place, _)| Step::Call(place as u8))
+    }
+
+    /// A valid design has somebody for every row.
+    fn first_call(&self, request: &Request) -> Step {
+        let publishing = self.settings.publishing.as_ref().filter(|_| request.is_write());
+        if publishing.is_some_and(|publishing| publishing.carried.has(self.settings.data.of(request.key))) {
+            return Step::Publish;
+        }
+        self.next_call(request, 0).unwrap_or(Step::Call(0))
+    }
+
+    /// The cache, if such rows are kept there.
+    fn cache_of(&self, key: KeyId) -> Option<&CacheWay> {
+        self.settings.cache.as_ref().filter(|cache| cache.carried.has(self.settings.data.of(key)))
+    }
+
+    /// Does the step where a request is.
+    fn go<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
+        let Some(task) = self.tasks.get(id.0) else { return };
+        match task.step {
+            Step::Look => {
+                let key = task.request.key;
+                self.ask_cache(id, FrontMessage::Get { id, key }, ctx);
+            }
+            Step::Tell => {
+                let message = self.news(task);
+                self.ask_cache(id, message, ctx);
+            }
+            Step::Call(place) => self.call(id, usize::from(place), ctx),
+            Step::Publish => self.publish(id, ctx),
+        }
+    }
+
+    // The cache.
+
+    /// What the cache is told of a write.
+    fn news(&self, task: &Task) -> FrontMessage {
+        let Request { id, key, bytes, .. } = task.request;
+        let through =
+            self.settings.cache.as_ref().is_some_and(|cache| cache.caching == Caching::WriteThrough);
+        match task.answer {
+            // Of a row that was counted up, nobody here knows what is in it now.
+            Some(answer)
+                if through && matches!(task.request.kind, OperationKind::Write | OperationKind::Replace) =>
+            {
+                let cell = Cell { content: answer.result, bytes, count: 0 };
+                FrontMessage::Put { id, key, cell }
+            }
+            _ => FrontMessage::Remove { id, key },
+        }
+    }
+
+    fn ask_cache<P: FrontHost>(&mut self, id: OperationId, message: FrontMessage, ctx: &mut Context<P>) {
+        let (Some(cache), Some(task)) = (&self.settings.cache, self.tasks.get_mut(id.0)) else { return };
+        match self.look_ups.insert(ctx.monotonic(), id) {
+            Ok(ticket) => {
+                task.call = Some((ticket, 0));
+                ctx.send(cache.nodes.of(task.request.key), message);
+                if let Some(at) = self.look_ups.arm() {
+                    ctx.set_timer_at(at, FrontTimer::LookUps);
+                }
+            }
+            Err(_) => self.without_cache(id, ctx),
+        }
+    }
+
+    /// The cache does not answer: a read goes to the store, and of a write it may keep the old row.
+    fn without_cache<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
+        let Some(task) = self.tasks.get(id.0) else { return };
+        if let (Step::Tell, Some(answer)) = (task.step, task.answer) {
+            self.finish(id, answer, ctx);
+            return;
+        }
+        self.misses += 1;
+        let step = self.first_call(&task.request);
+        if let Some(task) = self.tasks.get_mut(id.0) {
+            (task.step, task.call) = (step, None);
+        }
+        self.go(id, ctx);
+    }
+
+    pub fn on_message<P: FrontHost>(&mut self, from: NodeId, message: FrontMessage, ctx: &mut Context<P>) {
+        match message {
+            FrontMessage::Check { round } => ctx.send(from, FrontMessage::Healthy { round }),
+            FrontMessage::Found { id, cell } if self.is_at(id, Step::Look) => {
+                self.forget_look_up(id);
+                let Some(task) = self.tasks.get(id.0) else { return };
+                match cell.filter(|cell| cell.content.version >= task.request.after) {
+                    Some(cell) => {
+                        self.hits += 1;
+                        let response = Response::ok(id, cell.content, cell.bytes);
+                        self.finish(id, Response { served_by: ServedBy::Cache, ..response }, ctx);
+                    }
+                    None => self.without_cache(id, ctx),
+                }
+            }
+            FrontMessage::Done { id } if self.is_at(id, Step::Tell) => {
+                self.forget_look_up(id);
+                self.without_cache(id, ctx);
+            }
+            _ => {}
+        }
+    }
+
+    fn is_at(&self, id: OperationId, step: Step) -> bool {
+        self.tasks.get(id.0).is_some_and(|task| task.step == step)
+    }
+
+    fn forget_look_up(&mut self, id: OperationId) {
+        if let Some((ticket, _)) = self.tasks.get_mut(id.0).and_then(|task| task.call.take()) {
+            self.look_ups.remove(ticket);
+        }
+    }
+
+    // Stores and other services.
+
+    fn call<P: FrontHost>(&mut self, id: OperationId, place: usize, ctx: &mut Context<P>) {
+        let now = ctx.monotonic();
+        let (Some(called), Some(task)) = (self.called.get_mut(place), self.tasks.get_mut(id.0)) else {
+            return;
+        };
+        if let Some(breaker) = self.settings.breaker
+            && called.breaker.ask(now, breaker.open_for) == Passage::Shut
+        {
+            self.failed(id, Outcome::Failed(Cause::CircuitOpen), ctx);
+            return;
+        }
+        let endpoint = called.route.pick(task.request.key, task.request.is_write(), now);
+        task.call = Some((Ticket::default(), endpoint));
+        match called.pools.get_mut(usize::from(endpoint)) {
+            None => self.send(id, ctx),
+            Some(pool) => match pool.ask(now, &self.settings.pool, id) {
+                (Admission::Connected, _) => self.send(id, ctx),
+                (Admission::Queued, _) => self.arm_pool_timer(ctx),
+                (Admission::TurnedAway, _) => self.failed(id, Outcome::Failed(Cause::Overloaded), ctx),
+            },
+        }
+    }
+
+    /// Sends a request that has its connection.
+    fn send<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
+        let Some(task) = self.tasks.get_mut(id.0) else { return };
+        let (Step::Call(place), Some((_, endpoint))) = (task.step, task.call) else { return };
+        // There is room for as many calls as for requests.
+        let Ok(ticket) = self.calls.insert(ctx.monotonic(), id) else { return };
+        task.call = Some((ticket, endpoint));
+        self.called[usize::from(place)].route.send(endpoint, task.request, ctx);
+        if let Some(at) = self.calls.arm() {
+            ctx.set_timer_at(at, FrontTimer::Calls);
+        }
+    }
+
+    /// The connection of a call is free: the next request gets it.
+    fn connection_free<P: FrontHost>(&mut self, place: usize, endpoint: u16, ctx: &mut Context<P>) {
+        let pool = self.called[place].pools.get_mut(usize::from(endpoint));
+        if let Some(next) = pool.and_then(ConnectionPool::give_back) {
+            self.send(next, ctx);
+        }
+    }
+
+    pub fn on_response<P: FrontHost>(&mut self, from: NodeId, response: Response, ctx: &mut Context<P>) {
+        let id = response.id;
+        let Some(task) = self.tasks.get(id.0) else { return };
+        let (Step::Call(place), Some((ticket, endpoint))) = (task.step, task.call) else { return };
+        let place = usize::from(place);
+        let route = &self.called[place].route;
+        // A ring passes the update of a counter on to one of its replicas, and that node answers.
+        let is_passed_on = route.endpoints().contains(&from)
+            && (task.attempt == 0 || response.outcome.is_ok() && response.served_by == ServedBy::Nodes);
+        let counts = matches!(task.request.kind, OperationKind::Increment | OperationKind::Decrement);
+        // Late: another was asked since, or it waits for a connection.
+        if route.node(endpoint) != from && !(counts && is_passed_on) || self.calls.remove(ticket).is_none() {
+            return;
+        }
+        self.connection_free(place, endpoint, ctx);
+        self.called[place].route.answered(endpoint);
+        self.tell_breaker(place, response.outcome, ctx);
+        if response.outcome.is_ok() {
+            self.went_well(id, place, response, ctx);
+        } else {
+            self.failed(id, response.outcome, ctx);
+        }
+    }
+
+    fn tell_breaker<P: FrontHost>(&mut self, place: usize, outcome: Outcome, ctx: &mut Context<P>) {
+        let Some(settings) = self.settings.breaker else { return };
+        let breaker = &mut self.called[place].breaker;
+        if outcome.is_ok() {
+            if breaker.succeeded() {
+                ctx.output(FrontEvent::BreakerClosed { service: ctx.id() });
+            }
+        } else if breaker.failed(ctx.monotonic(), settings.failures, settings.open_for) {
+            ctx.output(FrontEvent::BreakerOpened { service: ctx.id() });
+        }
+    }
+
+    fn went_well<P: FrontHost>(
+        &mut self,
+        id: OperationId,
+        place: usize,
+        response: Response,
+        ctx: &mut Context<P>,
+    ) {
+        let Some(task) = self.tasks.get_mut(id.0) else { return };
+        task.call = None;
+        let request = task.request;
+        if !request.is_write() {
+            if let Some(cache) = self.cache_of(request.key).filter(|_| request.kind == OperationKind::Read) {
+                let cell = Cell { content: response.result, bytes: response.bytes, count: 0 };
+                ctx.send(cache.nodes.of(request.key), FrontMessage::Put { id, key: request.key, cell });
+            }
+            self.finish(id, response, ctx);
+            return;
+        }
+        let next = self.next_call(&request, place + 1);
+        self.is_written(id, response, next, ctx);
+    }
+
+    /// Somebody has taken a write: another store has to, the cache is told, or that was all.
+    fn is_written<P: FrontHost>(
+        &mut self,
+        id: OperationId,
+        response: Response,
+        next: Option<Step>,
+        ctx: &mut Context<P>,
+    ) {
+        let Some(task) = self.tasks.get_mut(id.0) else { return };
+        let key = task.request.key;
+        let answer = *task.answer.get_or_insert(response);
+        task.attempt = 0;
+        let tells = self.cache_of(key).is_some_and(|cache| cache.caching.tells());
+        let next = next.or(tells.then_some(Step::Tell));
+        match (next, self.tasks.get_mut(id.0)) {
+            (Some(next), Some(task)) => {
+                task.step = next;
+                self.go(id, ctx);
+            }
+            _ => self.finish(id, answer, ctx),
+        }
+    }
+
+    /// An attempt did not succeed: there is another, or that is the answer.
+    fn failed<P: FrontHost>(&mut self, id: OperationId, outcome: Outcome, ctx: &mut Context<P>) {
+        let Some(task) = self.tasks.get_mut(id.0) else { return };
+        task.call = None;
+        let is_write = task.request.is_write();
+        task.may_be_done |= is_write && matches!(outcome, Outcome::Unknown(_));
+        if let Some(retries) = &self.settings.retries
+            && u32::from(task.attempt) < retries.max
+            && judge(outcome, !is_write || retries.unknown_writes) != Verdict::Final
+            && (retries.budget.is_none() || self.budget.take())
+        {
+            task.attempt += 1;
+            self.retries += 1;
+            let attempt = task.attempt;
+            let wait = backoff(retries, attempt, ctx.random());
+            ctx.set_timer(wait, FrontTimer::Again { id, attempt });
+            return;
+        }
+        // One store has it already, or may have it: that it is surely not done would be wrong.
+        let is_done_in_part = task.answer.is_some() || task.may_be_done;
+        let outcome = match outcome {
+            Outcome::Failed(cause) if is_done_in_part => Outcome::Unknown(cause),
+            other => other,
+        };
+        self.finish(id, Response { outcome, ..Response::failed(id, Cause::TimedOut) }, ctx);
+    }
+
+    fn finish<P: FrontHost>(&mut self, id: OperationId, response: Response, ctx: &mut Context<P>) {
+        let Some(task) = self.tasks.remove(id.0) else { return };
+        match self.courses.ended(OperationId(id.0 - u64::from(task.place)), response) {
+            None => ctx.send(task.client, response),
+            Some(Next::Answer(client, stepped)) => ctx.send(client, stepped),
+            Some(Next::Step(request, seen)) => {
+                if let Some(seen) = seen {
+                    ctx.output(FrontEvent::BuildsUpon { id: request.id, key: request.key, seen });
+                }
+                self.begin(task.client, request, task.place + 1, ctx);
+            }
+        }
+    }
+
+    /// A person has pointed callers to another primary.
+    pub fn on_arranged(&mut self, primary: NodeId, servers: (NodeId, NodeId)) {
+        self.called.iter_mut().for_each(|called| called.route.arrange(primary, servers));
+    }
+
+    /// One that it calls has changed.
+    pub fn on_topology(&mut self, from: NodeId, topology: &Rc<Topology>) {
+        for (called, callee) in self.called.iter_mut().zip(&self.settings.callees) {
+            if callee.told_by.contains(&from) {
+                called.route.learn(Rc::clone(topology));
+            }
+        }
+    }
+
+    pub fn on_timer<P: FrontHost>(&mut self, timer: FrontTimer, ctx: &mut Context<P>) {
+        match timer {
+            FrontTimer::Calls => self.calls_time_out(ctx),
+            FrontTimer::LookUps => {
+                self.look_ups.timer_fired();
+                while let Some(id) = self.look_ups.pop_expired(ctx.monotonic()) {
+                    self.without_cache(id, ctx);
+                }
+                if let Some(at) = self.look_ups.arm() {
+                    ctx.set_timer_at(at, FrontTimer::LookUps);
+                }
+            }
+            FrontTimer::Pool => self.pools_time_out(ctx),
+            FrontTimer::Again { id, attempt } => {
+                let is_due = |task: &Task| task.attempt == attempt && task.call.is_none();
+                if self.tasks.get(id.0).is_some_and(is_due) {
+                    self.go(id, ctx);
+                }
+            }
+            FrontTimer::Check
+            | FrontTimer::Due
+            | FrontTimer::Alive
+            | FrontTimer::Asked
+            | FrontTimer::Retry
+            | FrontTimer::Tell => {}
+        }
+    }
+
+    fn calls_time_out<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+        self.calls.timer_fired();
+        while let Some(id) = self.calls.pop_expired(ctx.monotonic()) {
+            let Some(task) = self.tasks.get(id.0) else { continue };
+            let (Step::Call(place), Some((_, endpoint))) = (task.step, task.call) else { continue };
+            let place = usize::from(place);
+            self.called[place].route.avoid(endpoint, ctx.monotonic());
+            // The connection is closed, and another one opened in its place.
+            self.connection_free(place, endpoint, ctx);
+            self.tell_breaker(place, Outcome::TIMED_OUT, ctx);
+            self.failed(id, Outcome::TIMED_OUT, ctx);
+        }
+        if let Some(at) = self.calls.arm() {
+            ctx.set_timer_at(at, FrontTimer::Calls);
+        }
+    }
+
+    fn pools_time_out<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+        self.pool_timer_set = false;
+        let (now, settings) = (ctx.monotonic(), self.settings.pool);
+        let pools = self.called.iter_mut().flat_map(|called| &mut called.pools);
+        let mut expired = Vec::new();
+        for pool in pools {
+            expired.extend(std::iter::from_fn(|| pool.expired(now, &settings)));
+        }
+        for id in expired {
+            self.failed(id, Outcome::Failed(Cause::PoolTimedOut), ctx);
+        }
+        self.arm_pool_timer(ctx);
+    }
+
+    fn arm_pool_timer<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+        if self.pool_timer_set {
+            return;
+        }
+        let pools = self.called.iter().flat_map(|called| &called.pools);
+        if let Some(at) = pools.filter_map(|pool| pool.expires(&self.settings.pool)).min() {
+            self.pool_timer_set = true;
+            ctx.set_timer_at(at, FrontTimer::Pool);
+        }
+    }
+}

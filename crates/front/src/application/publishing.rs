@@ -1,0 +1,58 @@
+//! Writes that go to an event log, in place of the stores.
+
+use super::{Application, Step};
+use crate::message::{FrontEvent, FrontHost};
+use faultline_engine::Context;
+use faultline_event_log::message::{LogMessage, LogTimer};
+use faultline_event_log::producer::Fate;
+use faultline_workload::operation::{Cause, OperationId, Outcome, Request, Response, Versioned};
+
+impl Application {
+    pub(super) fn publish<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
+        let (Some(publisher), Some(task)) = (&mut self.publisher, self.tasks.get(id.0)) else { return };
+        let partition = publisher.partition_of(task.request.key.into());
+        publisher.write(partition, task.request, task.client, ctx);
+    }
+
+    pub fn on_log_message<P: FrontHost>(&mut self, message: LogMessage, ctx: &mut Context<P>) {
+        let (Some(publisher), LogMessage::Produced { ticket, outcome }) = (&mut self.publisher, message)
+        else {
+            return;
+        };
+        let mut ended = Vec::new();
+        publisher.on_produced(ticket, outcome, &mut |event, _, fate, _| ended.push((event.id, fate)), ctx);
+        self.published(ended, ctx);
+    }
+
+    pub fn on_log_timer<P: FrontHost>(&mut self, timer: LogTimer, ctx: &mut Context<P>) {
+        let Some(publisher) = &mut self.publisher else { return };
+        let mut ended = Vec::new();
+        publisher.on_timer(timer, &mut |event, _, fate, _| ended.push((event.id, fate)), ctx);
+        self.published(ended, ctx);
+    }
+
+    /// What has become of events.
+    fn published<P: FrontHost>(&mut self, ended: Vec<(OperationId, Fate)>, ctx: &mut Context<P>) {
+        for (id, fate) in ended {
+            let Some(request) =
+                self.tasks.get(id.0).filter(|task| task.step == Step::Publish).map(|task| task.request)
+            else {
+                continue;
+            };
+            match fate {
+                Fate::Written(offset) => {
+                    let content = logged(&request, offset);
+                    ctx.output(FrontEvent::Logged { key: request.key, content });
+                    self.is_written(id, Response::ok(id, content, 0), None, ctx);
+                }
+                Fate::NeverSent => self.failed(id, Outcome::Failed(Cause::TimedOut), ctx),
+                Fate::Unknown => self.failed(id, Outcome::TIMED_OUT, ctx),
+            }
+        }
+    }
+}
+
+/// What a row has become by an event, and its place among all writes to it: events of a row are in one partition.
+pub(crate) fn logged(event: &Request, offset: u64) -> Versioned {
+    Versioned { value: event.value, version: offset + 1 }
+}

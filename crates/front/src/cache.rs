@@ -1,0 +1,132 @@
+//! A cache: rows in memory, which services look up before they ask a store.
+//!
+//! Models: one node of Memcached (1.6) or Redis (7, `maxmemory-policy allkeys-lru`). It keeps a bounded number of rows;
+//! the least recently used make room, and each row has a time to live. Services choose the node by consistent hashing
+//! of the key. Nothing is on disk: after a crash the cache is empty, and the store gets all reads at once.
+//!
+//! A cache can also write behind, as Hazelcast's MapStore and Apache Ignite do. Then a service gives a write to the cache
+//! alone. The cache answers at once, and writes the row to its store some seconds later. Several writes to one row become
+//! one write to the store. Rows that the store does not have yet cannot be pushed out of memory. If the cache crashes, they
+//! are lost, although the writers were told that their writes were done. If too many rows wait, new writes wait too, until
+//! the store has taken some.
+//!
+//! Simplified: the size counts rows, not bytes. Rows that wait for the store have room of their own. They go to the store
+//! as single writes, not as one transaction. Queries over several rows ask the store, which may not have the latest writes
+//! yet. Left out: replicas of a cache, Redis' persistence, its other data types.
+
+use super::message::{FrontHost, FrontMessage, FrontTimer};
+use super::settings::CacheSettings;
+use super::write_behind::WriteBehind;
+use faultline_call::row_cache::RowCache;
+use faultline_engine::{Context, NodeId, SimDuration, SimTime, Stream};
+use faultline_workload::operation::{Cell, KeyId, Request, Response};
+use faultline_workload::route::Topology;
+use std::rc::Rc;
+
+/// One node of a cache.
+#[derive(Clone)]
+pub struct CacheNode {
+    settings: Rc<CacheSettings>,
+    rows: RowCache,
+    /// What it has for its store, if it writes behind.
+    behind: Option<WriteBehind>,
+}
+
+impl CacheNode {
+    /// A node, which draws by its name.
+    pub fn new(settings: Rc<CacheSettings>, seed: u64, name: &str, region: u8) -> CacheNode {
+        let behind = settings.behind.as_ref();
+        CacheNode {
+            rows: RowCache::new(settings.room),
+            behind: behind
+                .map(|behind| WriteBehind::new(Rc::clone(behind), settings.keys, seed, (name, region))),
+            settings,
+        }
+    }
+
+    pub fn rows(&self) -> &RowCache {
+        &self.rows
+    }
+
+    /// What it has for its store, if it writes behind.
+    pub fn behind(&self) -> Option<&WriteBehind> {
+        self.behind.as_ref()
+    }
+
+    /// Core time for one message.
+    pub fn service_time(&self, stream: &mut Stream) -> SimDuration {
+        self.settings.service.sample(stream)
+    }
+
+    pub fn on_start<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+        if let Some(behind) = &mut self.behind {
+            behind.on_start(ctx);
+        }
+    }
+
+    pub fn on_message<P: FrontHost>(&mut self, from: NodeId, message: FrontMessage, ctx: &mut Context<P>) {
+        let now = ctx.monotonic();
+        match message {
+            FrontMessage::Get { id, key } => {
+                let cell = self.look_up(key, now);
+                ctx.send(from, FrontMessage::Found { id, cell });
+            }
+            FrontMessage::Put { id, key, cell } => {
+                // Where all writes come through here, a row that is here is newer than what a slow read has found.
+                if self.behind.is_none() || !self.rows.has(key, now) {
+                    self.rows.put(key, cell, now);
+                }
+                ctx.send(from, FrontMessage::Done { id });
+            }
+            FrontMessage::Remove { id, key } => {
+                self.rows.invalidate(key);
+                ctx.send(from, FrontMessage::Done { id });
+            }
+            _ => {}
+        }
+    }
+
+    fn look_up(&mut self, key: KeyId, now: SimTime) -> Option<Cell> {
+        let held = self.behind.as_ref().and_then(|behind| behind.get(key));
+        if held.is_some() {
+            self.rows.hits += 1;
+            return held;
+        }
+        self.rows.get(key, now)
+    }
+
+    /// A write for the store.
+    pub fn on_request<P: FrontHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
+        if let Some(behind) = &mut self.behind {
+            behind.on_request(from, request, ctx);
+        }
+    }
+
+    /// The store has answered.
+    pub fn on_response<P: FrontHost>(&mut self, from: NodeId, response: Response, ctx: &mut Context<P>) {
+        let written = self.behind.as_mut().and_then(|behind| behind.on_response(from, response, ctx));
+        if let Some((key, cell)) = written {
+            self.rows.put(key, cell, ctx.monotonic());
+        }
+    }
+
+    /// A person has pointed callers to another primary.
+    pub fn on_arranged(&mut self, primary: NodeId, servers: (NodeId, NodeId)) {
+        if let Some(behind) = &mut self.behind {
+            behind.on_arranged(primary, servers);
+        }
+    }
+
+    /// The store has changed.
+    pub fn on_topology(&mut self, topology: Rc<Topology>) {
+        if let Some(behind) = &mut self.behind {
+            behind.on_topology(topology);
+        }
+    }
+
+    pub fn on_timer<P: FrontHost>(&mut self, timer: FrontTimer, ctx: &mut Context<P>) {
+        if let Some(behind) = &mut self.behind {
+            behind.on_timer(timer, ctx);
+        }
+    }
+}

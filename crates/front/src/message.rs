@@ -1,0 +1,190 @@
+//! What load balancers, services, caches and workers say to each other, set timers for and report.
+
+use faultline_engine::{NodeId, Process, Transport};
+use faultline_event_log::message::LogHost;
+use faultline_workload::operation::{Cell, HEADER_BYTES, KeyId, OperationId, Request, Response, Versioned};
+use faultline_workload::steps::{Stepped, Steps};
+
+/// Anything that travels between them, ordinary requests and answers aside.
+#[derive(Clone, Copy, Debug)]
+pub enum FrontMessage {
+    /// Service to cache: a row, for this operation.
+    Get { id: OperationId, key: KeyId },
+    /// And back, if it is there.
+    Found { id: OperationId, cell: Option<Cell> },
+    /// Service to cache: keep this row.
+    Put { id: OperationId, key: KeyId, cell: Cell },
+    /// Service to cache: forget it.
+    Remove { id: OperationId, key: KeyId },
+    /// And back, for either.
+    Done { id: OperationId },
+    /// Load balancer to a backend: are you there? In this round of checks.
+    Check { round: u32 },
+    /// And back.
+    Healthy { round: u32 },
+}
+
+/// Message classes of this module.
+pub const CLASS_LOOK_UP: u8 = 50;
+pub const CLASS_LOOKED_UP: u8 = 51;
+pub const CLASS_CHECK: u8 = 52;
+
+impl FrontMessage {
+    pub fn transport(&self) -> Transport {
+        Transport::Pooled
+    }
+
+    pub fn class(&self) -> u8 {
+        match self {
+            FrontMessage::Get { .. } | FrontMessage::Put { .. } | FrontMessage::Remove { .. } => {
+                CLASS_LOOK_UP
+            }
+            FrontMessage::Found { .. } | FrontMessage::Done { .. } => CLASS_LOOKED_UP,
+            FrontMessage::Check { .. } | FrontMessage::Healthy { .. } => CLASS_CHECK,
+        }
+    }
+
+    pub fn bytes(&self) -> u32 {
+        let payload = match self {
+            FrontMessage::Put { cell, .. } | FrontMessage::Found { cell: Some(cell), .. } => cell.bytes,
+            _ => 0,
+        };
+        (HEADER_BYTES + 20).saturating_add(payload)
+    }
+
+    /// Whether a cache sends it.
+    pub fn is_answer(&self) -> bool {
+        matches!(self, FrontMessage::Found { .. } | FrontMessage::Done { .. })
+    }
+
+    /// The operation that it is about.
+    pub fn operation(&self) -> Option<OperationId> {
+        match self {
+            FrontMessage::Get { id, .. }
+            | FrontMessage::Found { id, .. }
+            | FrontMessage::Put { id, .. }
+            | FrontMessage::Remove { id, .. }
+            | FrontMessage::Done { id } => Some(*id),
+            FrontMessage::Check { .. } | FrontMessage::Healthy { .. } => None,
+        }
+    }
+}
+
+/// What they set timers for.
+#[derive(Clone, Copy, Debug)]
+pub enum FrontTimer {
+    /// The oldest call may have run out of time.
+    Calls,
+    /// The oldest question to a cache may have.
+    LookUps,
+    /// The first that waits for a connection may have waited too long.
+    Pool,
+    /// An operation is tried again; the number of the attempt.
+    Again {
+        id: OperationId,
+        attempt: u8,
+    },
+    /// A load balancer begins a round of checks.
+    Check,
+    /// A row is due that a cache writes behind.
+    Due,
+    /// A worker says that it is there.
+    Alive,
+    /// Its oldest question to a broker may have run out of time; one that was refused is asked again.
+    Asked,
+    Retry,
+    /// It tells the log how far it is.
+    Tell,
+}
+
+/// Something worth telling.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum FrontEvent {
+    /// A load balancer sends nothing more to a backend that missed its checks, or failed.
+    Out {
+        balancer: NodeId,
+        backend: NodeId,
+        by_check: bool,
+    },
+    /// And sends to it again.
+    Back {
+        balancer: NodeId,
+        backend: NodeId,
+    },
+    /// A service's circuit breaker for one that it calls opened, or closed again.
+    BreakerOpened {
+        service: NodeId,
+    },
+    BreakerClosed {
+        service: NodeId,
+    },
+    /// A cache has taken a write that its store gets later; its version there.
+    Taken {
+        key: KeyId,
+        content: Versioned,
+    },
+    /// A service is about to write a row, for a request that has seen this in it.
+    BuildsUpon {
+        id: OperationId,
+        key: KeyId,
+        seen: Versioned,
+    },
+    /// An event log has a write that its store gets later; its version there.
+    Logged {
+        key: KeyId,
+        content: Versioned,
+    },
+    /// A store does not answer a worker, and does so again.
+    StoreGone {
+        worker: NodeId,
+    },
+    StoreBack {
+        worker: NodeId,
+    },
+}
+
+impl FrontEvent {
+    /// A word for the trace hash.
+    pub fn word(&self) -> u64 {
+        let word = |kind: u64, node: NodeId, other: NodeId, more: u64| {
+            kind << 40 ^ u64::from(node.0) << 24 ^ u64::from(other.0) << 8 ^ more
+        };
+        match *self {
+            FrontEvent::Out { balancer, backend, by_check } => word(1, balancer, backend, by_check.into()),
+            FrontEvent::Back { balancer, backend } => word(2, balancer, backend, 0),
+            FrontEvent::BreakerOpened { service } => word(3, service, service, 0),
+            FrontEvent::BreakerClosed { service } => word(4, service, service, 0),
+            FrontEvent::Taken { key, content } => {
+                5 << 40 ^ content.value ^ content.version.rotate_left(17) ^ u64::from(key)
+            }
+            FrontEvent::BuildsUpon { id, seen, .. } => {
+                6 << 40 ^ id.0.rotate_left(7) ^ seen.value ^ seen.version.rotate_left(17)
+            }
+            FrontEvent::Logged { key, content } => {
+                7 << 40 ^ content.value ^ content.version.rotate_left(17) ^ u64::from(key)
+            }
+            FrontEvent::StoreGone { worker } => word(8, worker, worker, 0),
+            FrontEvent::StoreBack { worker } => word(9, worker, worker, 0),
+        }
+    }
+}
+
+/// A process that can contain them.
+pub trait FrontHost:
+    LogHost
+    + Process<
+        Message: From<FrontMessage> + From<Request> + From<Response> + From<Steps> + From<Stepped>,
+        Timer: From<FrontTimer>,
+        Output: From<FrontEvent>,
+    >
+{
+}
+impl<P> FrontHost for P where
+    P: LogHost
+        + Process<
+            Message: From<FrontMessage> + From<Request> + From<Response> + From<Steps> + From<Stepped>,
+            Timer: From<FrontTimer>,
+            Output: From<FrontEvent>,
+        >
+{
+}

@@ -1,0 +1,233 @@
+//! What load balancers, services, caches and workers are set up with.
+
+use faultline_call::breaker::Breaker;
+use faultline_call::pool::Pool;
+use faultline_call::retry::Retries;
+use faultline_call::row_cache::Room;
+use faultline_engine::{Distribution, NodeId, SimDuration};
+use faultline_event_log::settings::{Log, Producing};
+use faultline_setting::Settings;
+use faultline_workload::data::{Carried, Kinds};
+use faultline_workload::keys::KeySpace;
+use faultline_workload::operation::KeyId;
+use faultline_workload::route::{Owners, Topology, Way};
+use serde::{Deserialize, Serialize};
+use std::rc::Rc;
+
+/// Who gets the next request of a load balancer.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum Balancing {
+    /// Each in turn (round robin).
+    #[setting(choice = "each in turn")]
+    InTurn,
+    /// Whoever has the fewest requests under way (least connections).
+    #[setting(choice = "the least busy")]
+    LeastBusy,
+}
+
+/// What a service does with a cache.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum Caching {
+    /// Reads look there first, and put there what they found in the store. A write removes its row from the cache.
+    #[setting(choice = "look aside, remove what is written")]
+    Aside,
+    /// The same, but a write puts its row into the cache.
+    #[setting(choice = "write through")]
+    WriteThrough,
+    /// Reads look there first. A write goes to the cache alone, which answers at once and writes it to its store later.
+    #[setting(choice = "write behind")]
+    WriteBehind,
+    /// Reads look there first. Writes leave the cache alone: old rows stay until their time to live ends.
+    #[setting(choice = "look aside, wait until rows expire")]
+    Expire,
+}
+
+impl Caching {
+    /// Whether the cache is told of a write that the store has taken.
+    pub fn tells(self) -> bool {
+        matches!(self, Caching::Aside | Caching::WriteThrough)
+    }
+}
+
+/// All load balancers of one part.
+pub struct BalancerSettings {
+    /// Those that requests are passed on to.
+    pub backends: Vec<NodeId>,
+    /// Which kinds of data each of them is for, and of which kind each row is.
+    pub carried: Vec<Carried>,
+    pub data: Kinds,
+    pub balancing: Balancing,
+    pub check: Option<HealthCheck>,
+    pub timeout: SimDuration,
+    /// After so long, whoever asked closes the connection.
+    pub patience: SimDuration,
+    /// Failures in a row after which a backend is avoided; zero: failures do not count.
+    pub max_fails: u32,
+    pub fail_timeout: SimDuration,
+    /// Whether a read that failed goes on to another backend.
+    pub next_if_failed: bool,
+    pub in_flight_max: usize,
+    pub service: Distribution,
+}
+
+/// How a load balancer finds out which backends are there.
+#[derive(Clone, Copy, Debug)]
+pub struct HealthCheck {
+    pub interval: SimDuration,
+    /// Missed answers in a row until a backend is out.
+    pub fall: u32,
+    /// Answers in a row until it is back.
+    pub rise: u32,
+}
+
+/// All processes of one service.
+pub struct AppSettings {
+    /// Stores or services that it calls for each request. All that take writes of a kind of data get every one of it, one
+    /// after the other; the first that has such data answers reads.
+    pub callees: Vec<Callee>,
+    /// An event log that takes writes in place of them.
+    pub publishing: Option<Publishing>,
+    /// Of which kind each row is.
+    pub data: Kinds,
+    pub cache: Option<CacheWay>,
+    pub in_flight_max: usize,
+    pub pool: Pool,
+    pub timeout: SimDuration,
+    pub cache_timeout: SimDuration,
+    pub retries: Option<Retries>,
+    pub breaker: Option<Breaker>,
+    pub service: Distribution,
+}
+
+/// How a service writes to an event log.
+pub struct Publishing {
+    pub log: Rc<Log>,
+    pub producing: Producing,
+    /// Kinds of data that go there.
+    pub carried: Carried,
+}
+
+/// A part that a service, a cache or a worker calls.
+#[derive(Clone)]
+pub struct Callee {
+    pub way: Rc<Way>,
+    /// Kinds of data that it is asked for, and those that are written there.
+    pub carried: Carried,
+    pub written: Carried,
+    /// Whether it takes a connection of a bounded pool: servers of a database without a proxy before them.
+    pub is_pooled: bool,
+    /// Nodes that say when the way has changed.
+    pub told_by: Vec<NodeId>,
+}
+
+/// A cache that a service looks into.
+#[derive(Clone)]
+pub struct CacheWay {
+    pub caching: Caching,
+    /// Kinds of data that are kept there.
+    pub carried: Carried,
+    pub nodes: Rc<CacheNodes>,
+}
+
+/// The nodes of a cache, and which of them has which keys.
+pub struct CacheNodes {
+    nodes: Vec<NodeId>,
+    /// Places on a ring of hashes, ascending, with the node that has the keys up to there.
+    points: Vec<(u32, u16)>,
+    keys: KeySpace,
+}
+
+/// Places of each node on the ring, as many as libketama gives one server.
+const POINTS_PER_NODE: u32 = 160;
+
+impl CacheNodes {
+    /// By consistent hashing, so that one node more or less moves few keys.
+    pub fn new(nodes: Vec<NodeId>, keys: KeySpace) -> CacheNodes {
+        use faultline_engine::random::mix;
+        let place = |node: usize, point: u32| (mix((node as u64) << 32 | u64::from(point)) >> 32) as u32;
+        let of_node = |node: usize| (0..POINTS_PER_NODE).map(move |point| (place(node, point), node as u16));
+        let mut points: Vec<(u32, u16)> = (0..nodes.len()).flat_map(of_node).collect();
+        points.sort_unstable();
+        CacheNodes { nodes, points, keys }
+    }
+
+    /// The node that has a key.
+    pub fn of(&self, key: KeyId) -> NodeId {
+        self.nodes[usize::from(self.place_of(key))]
+    }
+
+    fn place_of(&self, key: KeyId) -> u16 {
+        let at = self.points.partition_point(|(place, _)| *place < self.keys.hash_point(key));
+        self.points[at % self.points.len()].1
+    }
+
+    /// The way for writes to a cache that writes behind: each key to its node.
+    pub fn way(&self) -> Way {
+        let owners = match self.nodes.len() {
+            1 => Owners::of_all(vec![0]),
+            _ => Owners::new((0..self.keys.len() as KeyId).map(|key| self.place_of(key)).collect(), 1),
+        };
+        let topology = Topology { owners: Some(owners), ..Topology::default() };
+        Way {
+            endpoints: self.nodes.clone(),
+            topology: Rc::new(topology),
+            regions: None,
+            tries_one_first: false,
+            stamps_writes: false,
+        }
+    }
+}
+
+/// All nodes of one cache.
+pub struct CacheSettings {
+    pub room: Room,
+    /// Keys that there are.
+    pub keys: usize,
+    /// Its store, if it writes behind.
+    pub behind: Option<Rc<Behind>>,
+    pub service: Distribution,
+}
+
+/// How a cache writes behind.
+pub struct Behind {
+    pub store: Callee,
+    /// From the first write that the store lacks of a row until the row is written there.
+    pub delay: SimDuration,
+    /// Rows on their way to the store at once, at most.
+    pub batch: usize,
+    /// Rows that the store lacks, at most.
+    pub rows_max: usize,
+    /// From a failure of the store until a row is written again.
+    pub retry: SimDuration,
+    pub timeout: SimDuration,
+    pub pool: Pool,
+}
+
+/// When a worker tells its log how far it is: what comes after is done again if it crashes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Telling {
+    /// Before it does the events that it has fetched: those that it has not done are lost then.
+    First,
+    /// At an interval.
+    Every(SimDuration),
+    /// After each event, before it goes on.
+    Each,
+}
+
+/// All workers of one part.
+pub struct ConsumerSettings {
+    pub log: Rc<Log>,
+    /// Where events are written: to all that are for their kind of data, one after the other.
+    pub stores: Vec<Callee>,
+    pub data: Kinds,
+    pub telling: Telling,
+    pub fetch_events: u32,
+    pub timeout: SimDuration,
+    pub backoff_first: SimDuration,
+    pub backoff_max: SimDuration,
+    pub service: Distribution,
+}

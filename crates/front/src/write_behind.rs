@@ -1,0 +1,308 @@
+//! Rows that a cache has taken, and brings to its store a moment later.
+//!
+//! ```text
+//! write x=1   ├┤ acknowledged
+//! write x=2          ├┤ acknowledged
+//!              ├───── delay ─────┤ x=2 goes to the store: one write in place of two
+//! ```
+//!
+//! A row is due some time after the first write that its store lacks. One that is written again on its way to the store
+//! goes there once more, later. If the store fails, or does not answer, the row is sent again after a while, as it is by
+//! then. There is room for a bounded number of rows: without room a new row waits, and its writer with it, while the others
+//! go as fast as the store takes them.
+
+use super::message::{FrontEvent, FrontHost, FrontTimer};
+use super::settings::Behind;
+use faultline_call::pool::{Admission, ConnectionPool};
+use faultline_engine::lru::LruList;
+use faultline_engine::table::Table;
+use faultline_engine::{Context, NodeId, PagedVec, PendingTable, SimTime, Ticket};
+use faultline_workload::operation::{
+    Cause, Cell, KeyId, OperationId, Request, Response, ServedBy, Versioned,
+};
+use faultline_workload::route::{Route, Topology};
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+/// A row that the store does not have as it is here.
+#[derive(Clone, Copy)]
+struct Held {
+    /// The last write to it: the only one that the store gets.
+    request: Request,
+    version: u64,
+    due: SimTime,
+}
+
+impl Held {
+    fn cell(&self) -> Cell {
+        let content = Versioned { value: self.request.value, version: self.version };
+        Cell { content, bytes: self.request.bytes, count: 0 }
+    }
+}
+
+/// A row on its way to the store.
+#[derive(Clone, Copy)]
+struct Sent {
+    request: Request,
+    version: u64,
+    endpoint: u16,
+    /// The call that it waits for; none while it waits for a connection, or for the next attempt.
+    ticket: Ticket,
+}
+
+/// What one node of a cache has for its store.
+#[derive(Clone)]
+pub struct WriteBehind {
+    settings: Rc<Behind>,
+    /// By key.
+    held: PagedVec<Option<Held>>,
+    /// Those of them that are not on their way, in the order in which they are due.
+    queue: LruList,
+    /// The others, by operation.
+    sent: Table<Sent>,
+    calls: PendingTable<OperationId>,
+    route: Route,
+    /// By endpoint; empty where connections are not bounded.
+    pools: Vec<ConnectionPool<OperationId>>,
+    /// Writes that wait for room, with their writers.
+    line: VecDeque<(NodeId, Request)>,
+    last_version: u64,
+    timer_set: bool,
+    taken: u64,
+    written: u64,
+}
+
+impl WriteBehind {
+    /// For so many keys, of a node that draws by its name.
+    pub fn new(settings: Rc<Behind>, keys: usize, seed: u64, (name, region): (&str, u8)) -> WriteBehind {
+        let store = &settings.store;
+        let pools = if store.is_pooled { store.way.endpoints.len() } else { 0 };
+        WriteBehind {
+            held: PagedVec::filled(None, keys),
+            queue: LruList::default(),
+            sent: Table::default(),
+            calls: PendingTable::new(settings.timeout, settings.batch),
+            route: Route::new(Rc::clone(&store.way), seed, (name, region)),
+            pools: vec![ConnectionPool::default(); pools],
+            line: VecDeque::new(),
+            last_version: 0,
+            timer_set: false,
+            taken: 0,
+            written: 0,
+            settings,
+        }
+    }
+
+    /// Rows that the store lacks.
+    pub fn len(&self) -> usize {
+        self.queue.len() + self.sent.len()
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.len() == 0
+    }
+
+    /// Writes that wait for room.
+    pub fn in_line(&self) -> usize {
+        self.line.len()
+    }
+
+    /// Writes that it has taken since it started, and rows that it has written for them.
+    pub fn taken_and_written(&self) -> (u64, u64) {
+        (self.taken, self.written)
+    }
+
+    /// A row that the store lacks.
+    pub fn get(&self, key: KeyId) -> Option<Cell> {
+        self.held.get(key as usize)?.as_ref().map(Held::cell)
+    }
+
+    pub fn on_start<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+        self.calls.restarted(ctx.incarnation());
+    }
+
+    /// Somebody writes a row.
+    pub fn on_request<P: FrontHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
+        let has_room = self.len() < self.settings.rows_max || self.get(request.key).is_some();
+        if has_room {
+            self.take(from, request, ctx);
+        } else if self.line.len() < self.settings.rows_max {
+            self.line.push_back((from, request));
+        } else {
+            ctx.send(from, Response::failed(request.id, Cause::Overloaded));
+        }
+        self.send_what_is_due(ctx);
+    }
+
+    fn take<P: FrontHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
+        let now = ctx.monotonic();
+        let Some(place) = self.held.get_mut(request.key as usize) else { return };
+        // Later than any that it gave before it crashed.
+        let version = now.0.max(self.last_version + 1);
+        let due = match place {
+            Some(held) => held.due,
+            None => {
+                self.queue.use_now(request.key);
+                now + self.settings.delay
+            }
+        };
+        *place = Some(Held { request, version, due });
+        self.last_version = version;
+        self.taken += 1;
+        let content = Versioned { value: request.value, version };
+        ctx.output(FrontEvent::Taken { key: request.key, content });
+        ctx.send(from, Response { served_by: ServedBy::Cache, ..Response::ok(request.id, content, 0) });
+    }
+
+    /// Sends rows to the store, as many at once as it may.
+    fn send_what_is_due<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+        while self.sent.len() < self.settings.batch
+            && let Some(key) = self.queue.oldest()
+        {
+            let due = self.held.get(key as usize).copied().flatten().map_or(SimTime::ZERO, |held| held.due);
+            if due > ctx.monotonic() && self.line.is_empty() {
+                if !self.timer_set {
+                    self.timer_set = true;
+                    ctx.set_timer_at(due, FrontTimer::Due);
+                }
+                return;
+            }
+            self.queue.remove(key);
+            self.call(key, ctx);
+        }
+    }
+
+    /// Sends a row as it is now, or lets it wait for a connection.
+    fn call<P: FrontHost>(&mut self, key: KeyId, ctx: &mut Context<P>) {
+        let Some(Held { request, version, .. }) = self.held.get(key as usize).copied().flatten() else {
+            return;
+        };
+        let now = ctx.monotonic();
+        let endpoint = self.route.pick(key, true, now);
+        self.sent.entry(request.id.0, || Sent { request, version, endpoint, ticket: Ticket::default() });
+        let admission = match self.pools.get_mut(usize::from(endpoint)) {
+            None => Admission::Connected,
+            Some(pool) => pool.ask(now, &self.settings.pool, request.id).0,
+        };
+        match admission {
+            Admission::Connected => self.send(request.id, ctx),
+            Admission::Queued => {}
+            Admission::TurnedAway => self.failed(request.id, ctx),
+        }
+    }
+
+    /// Sends a row that has its connection.
+    fn send<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
+        let Some(sent) = self.sent.get_mut(id.0) else { return };
+        // There is room for as many calls as for rows on their way.
+        let Ok(ticket) = self.calls.insert(ctx.monotonic(), id) else { return };
+        sent.ticket = ticket;
+        self.route.send(sent.endpoint, sent.request, ctx);
+        if let Some(at) = self.calls.arm() {
+            ctx.set_timer_at(at, FrontTimer::Calls);
+        }
+    }
+
+    /// The connection of a row is free: the next gets it.
+    fn connection_free<P: FrontHost>(&mut self, endpoint: u16, ctx: &mut Context<P>) {
+        let pool = self.pools.get_mut(usize::from(endpoint));
+        if let Some(next) = pool.and_then(ConnectionPool::give_back) {
+            self.send(next, ctx);
+        }
+    }
+
+    /// The store has answered. Returns the row if both have the same now.
+    pub fn on_response<P: FrontHost>(
+        &mut self,
+        from: NodeId,
+        response: Response,
+        ctx: &mut Context<P>,
+    ) -> Option<(KeyId, Cell)> {
+        let sent = self.sent.get(response.id.0).copied()?;
+        // Late: the row is sent again, or waits for that.
+        if self.route.node(sent.endpoint) != from || self.calls.remove(sent.ticket).is_none() {
+            return None;
+        }
+        self.connection_free(sent.endpoint, ctx);
+        if !response.outcome.is_ok() {
+            self.failed(response.id, ctx);
+            return None;
+        }
+        self.sent.remove(response.id.0);
+        self.written += 1;
+        let row = self.has_written(&sent, ctx);
+        while self.len() < self.settings.rows_max
+            && let Some((from, request)) = self.line.pop_front()
+        {
+            self.take(from, request, ctx);
+        }
+        self.send_what_is_due(ctx);
+        row
+    }
+
+    /// Lets a row go that the store has, unless it was written again meanwhile.
+    fn has_written<P: FrontHost>(&mut self, sent: &Sent, ctx: &mut Context<P>) -> Option<(KeyId, Cell)> {
+        let key = sent.request.key;
+        let place = self.held.get_mut(key as usize)?;
+        let held = place.as_mut()?;
+        if held.version > sent.version {
+            held.due = ctx.monotonic() + self.settings.delay;
+            self.queue.use_now(key);
+            return None;
+        }
+        let cell = held.cell();
+        *place = None;
+        Some((key, cell))
+    }
+
+    /// The store did not take a row: it is sent again later.
+    fn failed<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
+        ctx.set_timer(self.settings.retry, FrontTimer::Again { id, attempt: 0 });
+    }
+
+    /// A person has pointed callers to another primary.
+    pub fn on_arranged(&mut self, primary: NodeId, servers: (NodeId, NodeId)) {
+        self.route.arrange(primary, servers);
+    }
+
+    /// The store has changed.
+    pub fn on_topology(&mut self, topology: Rc<Topology>) {
+        self.route.learn(topology);
+    }
+
+    pub fn on_timer<P: FrontHost>(&mut self, timer: FrontTimer, ctx: &mut Context<P>) {
+        match timer {
+            FrontTimer::Due => {
+                self.timer_set = false;
+                self.send_what_is_due(ctx);
+            }
+            FrontTimer::Calls => self.calls_time_out(ctx),
+            FrontTimer::Again { id, .. } => {
+                if let Some(sent) = self.sent.remove(id.0) {
+                    self.call(sent.request.key, ctx);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn calls_time_out<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+        let now = ctx.monotonic();
+        for place in 0..self.pools.len() {
+            while let Some(id) = self.pools[place].expired(now, &self.settings.pool) {
+                self.failed(id, ctx);
+            }
+        }
+        self.calls.timer_fired();
+        while let Some(id) = self.calls.pop_expired(now) {
+            let Some(endpoint) = self.sent.get(id.0).map(|sent| sent.endpoint) else { continue };
+            self.route.avoid(endpoint, now);
+            // The connection is closed, and another one opened in its place.
+            self.connection_free(endpoint, ctx);
+            self.failed(id, ctx);
+        }
+        if let Some(at) = self.calls.arm() {
+            ctx.set_timer_at(at, FrontTimer::Calls);
+        }
+    }
+}

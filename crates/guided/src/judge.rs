@@ -1,0 +1,124 @@
+//! Holds what was said beforehand against the run that followed, and numbers of the sheet against their formulas.
+
+use super::evidence::Evidence;
+use super::question::{Expected, Experiment, Finding, Prediction};
+use super::walk::Walk;
+use faultline_report::expression::{Expression, ExpressionError};
+use faultline_report::sentence::{SentenceError, say};
+use thiserror::Error;
+
+/// An estimate is right within so many times.
+pub const FACTOR: f64 = 2.0;
+
+/// A prediction, judged by its run.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Judged {
+    pub ask: String,
+    /// What was said; none if nothing was.
+    pub given: Option<String>,
+    /// What the run says.
+    pub right: String,
+    pub is_right: bool,
+}
+
+/// Why a run does not answer a prediction: the data file is wrong about it.
+#[derive(Clone, Debug, PartialEq, Error)]
+pub enum JudgeError {
+    #[error("{0}")]
+    Expression(#[from] ExpressionError),
+    #[error("{0}")]
+    Sentence(#[from] SentenceError),
+    #[error("{right} of the {options} outcomes hold; it must be exactly one")]
+    Outcomes { right: usize, options: usize },
+    #[error("no single cluster has the extreme of `{0}`")]
+    NoExtreme(String),
+}
+
+/// Whether two numbers are the same, roughly.
+pub fn is_near(given: f64, right: f64) -> bool {
+    if right == 0.0 { given == 0.0 } else { (1.0 / FACTOR..=FACTOR).contains(&(given / right)) }
+}
+
+/// Judges one prediction. Exactly one answer is right, or the run does not tell.
+pub fn judge(
+    walk: &Walk,
+    experiment: &Experiment,
+    prediction: &Prediction,
+    evidence: &Evidence,
+) -> Result<Judged, JudgeError> {
+    let key = format!("{}/{}", experiment.name, prediction.name);
+    let chosen = walk.answers().chosen.get(&key);
+    let ask = prediction.ask.clone();
+    Ok(match &prediction.answer {
+        Expected::Options(options) => {
+            let mut holding = Vec::new();
+            for (number, option) in options.iter().enumerate() {
+                if Expression::parse(&option.condition)?.holds(evidence.facts(0))? {
+                    holding.push(number);
+                }
+            }
+            let [right] = holding[..] else {
+                return Err(JudgeError::Outcomes { right: holding.len(), options: options.len() });
+            };
+            let given = chosen.and_then(|chosen| {
+                options.iter().enumerate().find(|(number, _)| number.to_string() == *chosen)
+            });
+            Judged {
+                ask,
+                given: given.map(|(_, option)| option.say.clone()),
+                right: options[right].say.clone(),
+                is_right: given.is_some_and(|(number, _)| number == right),
+            }
+        }
+        Expected::Most(figure) => extreme(ask, chosen, figure, evidence, 1.0)?,
+        Expected::Least(figure) => extreme(ask, chosen, figure, evidence, -1.0)?,
+        Expected::Number(expected) => {
+            let right = Expression::parse(&expected.figure)?.number(evidence.facts(0))?;
+            let given = walk.answers().estimated.get(&key).copied();
+            Judged {
+                ask,
+                given: given.map(|given| expected.unit.written(given)),
+                right: right.map_or("–".to_string(), |right| expected.unit.written(right)),
+                is_right: given.zip(right).is_some_and(|(given, right)| is_near(given, right)),
+            }
+        }
+    })
+}
+
+/// The cluster of which a figure is largest, or smallest where `sign` is -1.
+fn extreme(
+    ask: String,
+    chosen: Option<&String>,
+    figure: &str,
+    evidence: &Evidence,
+    sign: f64,
+) -> Result<Judged, JudgeError> {
+    let expression = Expression::parse(figure)?;
+    let mut found: Vec<(f64, &String)> = Vec::new();
+    for (number, name) in evidence.clusters.iter().enumerate() {
+        let value = expression.number(evidence.facts(number))?;
+        found.push((value.map_or(f64::NEG_INFINITY, |value| sign * value), name));
+    }
+    found.sort_by(|left, right| right.0.total_cmp(&left.0));
+    let right = match found[..] {
+        [(first, name), (second, _), ..] if first > second => name.clone(),
+        _ => return Err(JudgeError::NoExtreme(figure.to_string())),
+    };
+    Ok(Judged { ask, given: chosen.cloned(), is_right: chosen == Some(&right), right })
+}
+
+/// The findings that hold, said of a cluster of a run.
+pub fn findings(findings: &[Finding], evidence: &Evidence) -> Result<Vec<String>, JudgeError> {
+    let facts = evidence.facts(0);
+    let mut said = Vec::new();
+    for finding in findings {
+        let holds = match &finding.condition {
+            Some(condition) => Expression::parse(condition)?.holds(facts)?,
+            None => true,
+        };
+        if holds {
+            said.push(say(&finding.say, facts)?);
+        }
+    }
+    Ok(said)
+}

@@ -1,0 +1,147 @@
+//! The requirements at one moment of an interview, and the scenario that they make of a drawing.
+//!
+//! A drawing is a design as JSON. Beside `parts` and `wires` it can have the workload's `requests`: the candidate may make
+//! a write conditional, or publish what is appended. All other traffic is the question's.
+
+use super::question::{Question, Requirement, Twist};
+use faultline_challenge::rules::Rules;
+use faultline_challenge::rules::merged;
+use faultline_report::expression::Expression;
+use faultline_report::sentence::say;
+use faultline_scenario::{Scenario, ScenarioError};
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+
+/// Requests a second at which faults are searched for: a search makes dozens of long runs.
+pub const QUIET_RATE_PER_S: f64 = 80.0;
+/// The length of the run on the board.
+const BOARD_MS: f64 = 30_000.0;
+
+pub struct Brief<'a> {
+    pub question: &'a Question,
+    pub requirements: Vec<Requirement>,
+    world: Value,
+}
+
+impl<'a> Brief<'a> {
+    /// All that is required, whether or not anybody has asked.
+    pub fn new(question: &'a Question, twist: Option<&Twist>) -> Brief<'a> {
+        let mut brief =
+            Brief { question, requirements: question.requirements.clone(), world: question.world.clone() };
+        let Some(twist) = twist else { return brief };
+        brief.requirements.retain(|old| {
+            !twist.drop.contains(&old.name) && twist.add.iter().all(|new| new.name != old.name)
+        });
+        brief.requirements.extend(twist.add.iter().cloned());
+        for requirement in &mut brief.requirements {
+            if let Some(value) = twist.set.get(&requirement.name) {
+                // The old excuse spoke of the old number.
+                (requirement.value, requirement.defensible) = (Some(*value), None);
+            }
+        }
+        if let Some(difference) = &twist.world {
+            brief.world = merged(&brief.world, difference);
+        }
+        brief
+    }
+
+    /// The brief as a candidate knows it: premises that were not told are assumed, and limits that were not told are gone.
+    pub fn as_told(mut self, is_told: impl Fn(&str) -> bool) -> Brief<'a> {
+        for requirement in self.requirements.iter_mut().filter(|requirement| !is_told(&requirement.name)) {
+            let value = requirement.assumed.or(requirement.value);
+            *requirement = Requirement { name: requirement.name.clone(), value, ..Requirement::default() };
+        }
+        self
+    }
+
+    /// What expressions know: `asked`.
+    pub fn facts(&self) -> Value {
+        let values = self.requirements.iter().filter_map(|one| Some((one.name.as_str(), one.value?)));
+        json!({"asked": values.chain([("cells", self.question.cells)]).collect::<Value>()})
+    }
+
+    /// The value of an expression over `asked`.
+    pub fn number(&self, formula: &str) -> Result<f64, String> {
+        let number = Expression::parse(formula).and_then(|formula| formula.number(&self.facts()));
+        let number = number.map_err(|error| error.to_string())?.filter(|number| number.is_finite());
+        number.ok_or_else(|| format!("`{formula}` comes to no number"))
+    }
+
+    /// A sentence with its figures. Those of a file that was read can all be said.
+    pub fn say(&self, sentence: &str) -> String {
+        say(sentence, &self.facts()).unwrap_or_else(|error| error.to_string())
+    }
+
+    /// The run at full load. A drawing that changes facts of the world, or goes round the part that it must pass, is refused.
+    pub fn scenario(&self, drawing: &Value) -> Result<Scenario, ScenarioError> {
+        self.with_rules(drawing, |rules, design| rules.admit(design))
+    }
+
+    /// The run for the board, on which a drawing may be unfinished.
+    pub fn board(&self, drawing: &Value) -> Result<Scenario, ScenarioError> {
+        let scenario = self.with_rules(drawing, |rules, design| rules.scenario(design, 1, &[]))?;
+        Ok(Scenario {
+            duration_ms: scenario.duration_ms.max(BOARD_MS),
+            question: self.question.opening.clone(),
+            ..scenario
+        })
+    }
+
+    fn with_rules(
+        &self,
+        drawing: &Value,
+        make: fn(&Rules, &Value) -> Result<Scenario, ScenarioError>,
+    ) -> Result<Scenario, ScenarioError> {
+        let mut world = self.world.clone();
+        self.calculate(&mut world).map_err(|problem| ScenarioError::wrong("world", problem))?;
+        let requests = world.pointer_mut("/workload/requests").and_then(Value::as_object_mut);
+        for (name, request) in requests.into_iter().flatten() {
+            let own = &drawing["requests"][name]["steps"];
+            let plain = |steps: &Value| {
+                steps.to_string().replace("write_if_unchanged", "write").replace("publish", "append")
+            };
+            if let Some(steps) = request.get_mut("steps").filter(|steps| plain(steps) == plain(own)) {
+                steps.clone_from(own);
+            }
+        }
+        let Question { name, title, passes, .. } = self.question;
+        let world = world.as_object().cloned().unwrap_or_default();
+        let rules = Rules { name, title, world: &world, facts: &BTreeMap::new(), passes: passes.as_deref() };
+        make(&rules, &merged(drawing, &json!({"requests": null})))
+    }
+
+    fn calculate(&self, tree: &mut Value) -> Result<(), String> {
+        match tree {
+            Value::String(text) => {
+                if let Some(formula) = text.strip_prefix('=') {
+                    *tree = self.number(formula)?.into();
+                }
+                Ok(())
+            }
+            Value::Array(entries) => entries.iter_mut().try_for_each(|entry| self.calculate(entry)),
+            Value::Object(fields) => fields.values_mut().try_for_each(|field| self.calculate(field)),
+            _ => Ok(()),
+        }
+    }
+}
+
+/// The same design at a quiet hour, in a run that is long enough for a fault and its end.
+pub fn at_quiet_hour(scenario: &Scenario) -> Scenario {
+    let mut quiet = Scenario { duration_ms: 20_000.0, ..scenario.clone() };
+    quiet.workload.rate_per_s = quiet.workload.rate_per_s.min(QUIET_RATE_PER_S);
+    quiet
+}
+
+/// The drawing in a scenario of the board. Of several designs the first counts.
+pub fn drawing_in(scenario: &Value) -> Option<Value> {
+    let mut drawing = scenario["clusters"][0]["design"].as_object()?.clone();
+    drawing.extend(
+        scenario["workload"].get("requests").map(|requests| ("requests".to_string(), requests.clone())),
+    );
+    Some(drawing.into())
+}
+
+/// Whether a drawing has a part of this kind.
+pub fn has_part(drawing: &Value, kind: &str) -> bool {
+    drawing["parts"].as_object().is_some_and(|parts| parts.values().any(|part| part.get(kind).is_some()))
+}

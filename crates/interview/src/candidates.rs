@@ -1,0 +1,109 @@
+//! Three made-up candidates who sit an interview the way people do: they type, estimate, draw and predict.
+
+use super::brief::Brief;
+use super::exam::Exam;
+use super::follow_up::follow_ups;
+use super::hearing::Hearing;
+use super::question::Question;
+use super::sitting::{Phase, Sitting};
+use super::work::Results;
+use faultline_challenge::rules::merged;
+use serde_json::Value;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Candidate {
+    /// Asks everything, is right about everything, and answers the twist.
+    Strong,
+    /// Asks every other question, estimates roughly, gets every other prediction right, and leaves the design as it is.
+    Middling,
+    /// Asks nothing useful, and is far off.
+    Careless,
+}
+
+impl Candidate {
+    pub const ALL: [(&str, Candidate); 3] =
+        [("strong", Candidate::Strong), ("middling", Candidate::Middling), ("careless", Candidate::Careless)];
+
+    pub fn drawing(self, question: &Question) -> Value {
+        let designs = &question.candidates;
+        match self {
+            Candidate::Strong => designs.strong.clone(),
+            Candidate::Middling => merged(&designs.strong, &designs.middling),
+            Candidate::Careless => merged(&designs.strong, &designs.careless),
+        }
+    }
+
+    /// Whether the candidate gets the thing with this number right.
+    fn knows(self, number: usize) -> bool {
+        self == Candidate::Strong || self == Candidate::Middling && number.is_multiple_of(2)
+    }
+
+    /// Sits a mock interview up to its verdict.
+    pub fn sit(self, question: &Question, round: u32, results: &mut Results) -> Sitting {
+        let mut sitting = Sitting::new(question, true, round);
+        for (phase, minutes) in Phase::TIMED {
+            self.act(phase, question, &mut sitting, results);
+            sitting.spend(minutes * 50);
+            sitting.go_on();
+        }
+        sitting
+    }
+
+    fn act(self, phase: Phase, question: &Question, sitting: &mut Sitting, results: &mut Results) {
+        let brief = Brief::new(question, None);
+        match phase {
+            Phase::Ask => {
+                let hearing = Hearing::new(question);
+                for (_, topic) in
+                    question.useful_topics().enumerate().filter(|(number, _)| self.knows(*number))
+                {
+                    sitting.ask(&hearing, topic.examples.first().unwrap_or(&topic.ask));
+                }
+                if self == Candidate::Careless {
+                    sitting.ask(&hearing, "Which programming language should I use?");
+                }
+            }
+            Phase::Estimate => {
+                for estimate in &question.estimates {
+                    let off = libm::pow(estimate.within, f64::from(self as u8) * 1.5);
+                    sitting.estimate(
+                        &estimate.name,
+                        brief.number(&estimate.formula).ok().map(|right| right * off),
+                    );
+                }
+            }
+            Phase::Draw => sitting.draw(self.drawing(question)),
+            Phase::Explain => {
+                for (_, decision) in
+                    sitting.decisions(question).iter().enumerate().filter(|(number, _)| self.knows(*number))
+                {
+                    sitting.explain(&decision.name, &decision.strong);
+                    (0..decision.points.len() as u8).for_each(|point| sitting.tick(&decision.name, point));
+                }
+            }
+            Phase::Defend => {
+                let asked = results.settle(|results| {
+                    follow_ups(&Exam::of(&brief, &sitting.first_drawing(), results)?, results)
+                });
+                let mut numbers = 0..;
+                for follow_up in asked {
+                    let options =
+                        follow_up.probes.iter().zip(&mut numbers).map(|(probe, number)| {
+                            match probe.right() {
+                                right if self.knows(number) => right as u8,
+                                0 => probe.options.len() as u8 - 1,
+                                _ => 0,
+                            }
+                        });
+                    sitting.predict(&follow_up.key, options.collect());
+                }
+            }
+            Phase::React => {
+                if let Some(twist) = sitting.twist(question).filter(|_| self == Candidate::Strong) {
+                    sitting.draw(merged(&question.candidates.strong, &twist.solution));
+                }
+            }
+            Phase::Verdict => {}
+        }
+    }
+}

@@ -1,0 +1,346 @@
+//! Says what is wrong with a question's file: first what can be seen in it, then what three candidates find.
+
+use super::brief::Brief;
+use super::candidates::Candidate;
+use super::exam::Exam;
+use super::facts::facts;
+use super::grade::Grade;
+use super::hearing::Hearing;
+use super::question::{Question, Requirement, named_in};
+use super::sitting::Sitting;
+use super::verdict::Verdict;
+use super::work::Results;
+use faultline_board::Kind;
+use faultline_challenge::rules::merged;
+use faultline_report::expression::Expression;
+use faultline_report::sentence::say;
+use faultline_scenario::ScenarioError;
+use faultline_scenario::document::{line_of, parse_tree};
+use faultline_scenario::error::UnknownName;
+use faultline_sweep::path::resolve;
+use serde_json::Value;
+
+/// Requests of the run at full load, at most: people wait for it.
+const REQUESTS_MAX: f64 = 500_000.0;
+
+struct Checker<'a> {
+    question: &'a Question,
+    text: &'a str,
+    found: Vec<ScenarioError>,
+}
+
+/// All mistakes that need no run.
+pub fn mistakes(question: &Question, text: &str) -> Vec<ScenarioError> {
+    let mut checker = Checker { question, text, found: Vec::new() };
+    checker.lists();
+    if checker.found.is_empty() {
+        checker.requirements();
+        checker.topics();
+        checker.estimates();
+        checker.decisions();
+        checker.twists();
+    }
+    checker.found
+}
+
+/// What the interviewer mishears, and where verdicts are not as they should be. The file has no [`mistakes`].
+pub fn disproved(question: &Question, text: &str, results: &mut Results) -> Vec<ScenarioError> {
+    let mut checker = Checker { question, text, found: Vec::new() };
+    checker.examples();
+    checker.play(results);
+    checker.found
+}
+
+impl Checker<'_> {
+    fn wrong(&mut self, field: &str, problem: impl ToString) {
+        let tree = parse_tree(self.text.trim_start_matches('\u{feff}')).unwrap_or_default();
+        let line = Some(line_of(self.text, &resolve(&tree, field).unwrap_or_default()));
+        self.found.push(ScenarioError::WrongField {
+            field: field.to_string(),
+            problem: problem.to_string(),
+            line,
+        });
+    }
+
+    fn must(&mut self, holds: bool, field: &str, problem: &str) {
+        if !holds {
+            self.wrong(field, problem);
+        }
+    }
+
+    fn usable<T>(&mut self, field: &str, result: Result<T, impl std::fmt::Display>) -> Option<T> {
+        result.map_err(|error| self.wrong(field, format!("cannot be used: {error}"))).ok()
+    }
+
+    fn among(&mut self, field: &str, what: &'static str, name: &str, known: Vec<String>) {
+        if !known.iter().any(|known| known == name) {
+            self.wrong(field, format!("cannot be used: {}", UnknownName::new(what, name, known)));
+        }
+    }
+
+    fn requirement(&mut self, field: &str, name: &str, fits: fn(&Requirement) -> bool) {
+        let known = self.question.requirements.iter().filter(|one| fits(one)).map(|one| one.name.clone());
+        self.among(field, "requirement", name, known.collect());
+    }
+
+    fn lists(&mut self) {
+        let Question { requirements, topics, estimates, decisions, twists, .. } = self.question;
+        let lists: [(&str, Vec<&String>, usize); 5] = [
+            ("requirements", requirements.iter().map(|one| &one.name).collect(), 30),
+            ("topics", topics.iter().map(|one| &one.name).collect(), 40),
+            ("estimates", estimates.iter().map(|one| &one.name).collect(), 6),
+            ("decisions", decisions.iter().map(|one| &one.name).collect(), 8),
+            ("twists", twists.iter().map(|one| &one.name).collect(), 8),
+        ];
+        for (field, names, most) in lists {
+            self.must(
+                (1..=most).contains(&names.len()),
+                field,
+                &format!("has {} entries; it must have from 1 to {most}", names.len()),
+            );
+            for (at, name) in names.iter().enumerate().take(most) {
+                self.must(
+                    !name.is_empty() && !names[..at].contains(name),
+                    &format!("{field}[{at}]"),
+                    "needs a `name` of its own",
+                );
+            }
+        }
+        self.must((1.0..=1e6).contains(&self.question.cells), "cells", "must be from 1 to 1000000");
+        self.must(
+            self.question.candidates.also_right.len() <= 8,
+            "candidates.also_right",
+            "must have at most 8 entries",
+        );
+    }
+
+    fn requirements(&mut self) {
+        let question = self.question;
+        let world = question.world.to_string();
+        for (at, one) in question.requirements.iter().enumerate() {
+            let field = format!("requirements[{at}]");
+            self.form(&field, one);
+            let is_told = question.topics.iter().any(|topic| topic.tells.contains(&one.name));
+            self.must(is_told, &field, "is told by no topic; add its name to the `tells` of one");
+            let shows = named_in(&world).any(|name| name == one.name);
+            self.must(
+                !shows || one.assumed.is_some(),
+                &field,
+                "shows on the board; give it an `assumed` value for whoever has not asked",
+            );
+        }
+        let has_faults = question.requirements.iter().any(|one| one.survives.is_some());
+        self.must(has_faults, "requirements", "needs one with `survives`: follow-ups come from its search");
+        self.world("world", Brief::new(question, None), &question.candidates.strong);
+    }
+
+    fn form(&mut self, field: &str, one: &Requirement) {
+        let ways =
+            [one.at_most.is_some(), one.at_least.is_some(), one.holds.is_some(), one.survives.is_some()];
+        self.must(!one.label.is_empty(), field, "needs a `label`");
+        self.must(
+            ways.iter().filter(|is| **is).count() <= 1,
+            field,
+            "must have only one of `at_most`, `at_least`, `holds` and `survives`",
+        );
+        self.must(
+            one.value.is_some() != (ways[2] || ways[3]),
+            field,
+            "must have a `value`, unless it has `holds` or `survives`",
+        );
+        if let Some(figure) = one.figure() {
+            self.usable(field, Expression::parse(figure));
+        }
+        if let Some(weaker) = &one.defensible {
+            let is_alike =
+                weaker.survives.is_some() == ways[3] && weaker.value.is_some() == one.value.is_some();
+            self.must(
+                is_alike,
+                field,
+                "must have in `defensible` what it has itself: a `value`, or `survives`",
+            );
+        }
+        let leads_here = one.practise.as_ref().is_none_or(|address| address.starts_with("#/"));
+        self.must(
+            leads_here,
+            field,
+            "must have in `practise` an address of the page, such as #/learn/quorums",
+        );
+    }
+
+    /// The board must open before anything is asked or drawn, and the strong design must run.
+    fn world(&mut self, field: &str, brief: Brief, strong: &Value) {
+        if let Some(scenario) = self.usable(field, brief.scenario(strong)) {
+            let requests = scenario.workload.rate_per_s * scenario.duration_ms / 1e3;
+            self.must(
+                requests <= REQUESTS_MAX,
+                field,
+                &format!(
+                    "makes a run of {requests} requests; at most {REQUESTS_MAX} are allowed: use `cells`"
+                ),
+            );
+            let counts_views = super::brief::has_part(strong, "collectors");
+            let kinds: Vec<&str> = if counts_views {
+                vec!["events", "counts"]
+            } else {
+                scenario.workload.kinds_of_data().collect()
+            };
+            for (at, kept) in self.question.keeps.iter().enumerate() {
+                self.usable(&format!("keeps[{at}]"), brief.number(&kept.megabytes));
+                self.among(
+                    &format!("keeps[{at}]"),
+                    "kind of data",
+                    &kept.data,
+                    kinds.iter().map(ToString::to_string).collect(),
+                );
+            }
+        }
+        self.usable(field, brief.as_told(|_| false).board(&Sitting::default().first_drawing()));
+    }
+
+    fn topics(&mut self) {
+        let facts = Brief::new(self.question, None).facts();
+        for (at, topic) in self.question.topics.iter().enumerate() {
+            let field = format!("topics[{at}]");
+            self.must(!topic.ask.is_empty() && !topic.answer.is_empty(), &field, "needs `ask` and `answer`");
+            self.usable(&field, say(&topic.answer, &facts));
+            topic.tells.iter().for_each(|name| self.requirement(&field, name, |_| true));
+            let is_open = named_in(&topic.answer).all(|name| topic.tells.iter().any(|told| told == name));
+            self.must(is_open, &field, "has a requirement in its `answer` that is not in its `tells`");
+        }
+        for group in Hearing::new(self.question).unknown_groups {
+            self.wrong("topics", format!("names the group {group}; add it to `synonyms`"));
+        }
+    }
+
+    fn estimates(&mut self) {
+        let brief = Brief::new(self.question, None);
+        for (at, estimate) in self.question.estimates.iter().enumerate() {
+            let field = format!("estimates[{at}]");
+            let right = self.usable(&field, brief.number(&estimate.formula));
+            self.must(right.is_none_or(|right| right > 0.0), &field, "must come to a number above 0");
+            self.must((1.05..=10.0).contains(&estimate.within), &field, "must have `within` from 1.05 to 10");
+            self.usable(&field, say(&estimate.working, &brief.facts()));
+        }
+    }
+
+    fn decisions(&mut self) {
+        for (at, decision) in self.question.decisions.iter().enumerate() {
+            let field = format!("decisions[{at}]");
+            self.must((1..=5).contains(&decision.points.len()), &field, "must have from 1 to 5 `points`");
+            decision.rests_on.iter().for_each(|name| self.requirement(&field, name, Requirement::is_judged));
+            if let Some(kind) = &decision.only_with {
+                self.among(
+                    &field,
+                    "kind of part",
+                    kind,
+                    Kind::ALL.iter().map(|kind| kind.name().to_string()).collect(),
+                );
+            }
+        }
+    }
+
+    fn twists(&mut self) {
+        for (at, twist) in self.question.twists.iter().enumerate() {
+            let field = format!("twists[{at}]");
+            twist.set.keys().for_each(|name| self.requirement(&field, name, |one| one.value.is_some()));
+            twist.drop.iter().for_each(|name| self.requirement(&field, name, Requirement::is_judged));
+            twist.add.iter().for_each(|one| self.form(&field, one));
+            let brief = Brief::new(self.question, Some(twist));
+            self.usable(&field, say(&twist.says, &brief.facts()));
+            self.world(&field, brief, &merged(&self.question.candidates.strong, &twist.solution));
+        }
+    }
+
+    fn examples(&mut self) {
+        let hearing = Hearing::new(self.question);
+        for (at, topic) in self.question.topics.iter().enumerate() {
+            for typed in topic.examples.iter().chain([&topic.ask]) {
+                let heard: Vec<&str> = hearing.hear(typed).iter().map(|heard| heard.name.as_str()).collect();
+                let problem = format!(
+                    "is asked by \"{typed}\", and the interviewer hears {heard:?}; give it a pattern that covers more words"
+                );
+                self.must(heard == [topic.name.as_str()], &format!("topics[{at}]"), &problem);
+            }
+        }
+    }
+
+    fn play(&mut self, results: &mut Results) {
+        let question = self.question;
+        let (brief, strong) = (Brief::new(question, None), &question.candidates.strong);
+        for ((name, candidate), expected) in
+            Candidate::ALL.into_iter().zip([Grade::Right, Grade::Defensible, Grade::Wrong])
+        {
+            let field = format!("candidates.{name}");
+            self.graded(&field, &brief, &candidate.drawing(question), expected, results);
+            let sitting = candidate.sit(question, 0, results);
+            let verdict = results.settle(|results| Verdict::of(question, &sitting, results));
+            for skill in [&verdict.asking, &verdict.estimating, &verdict.designing] {
+                let problem = format!(
+                    "must be {} in {}, and the verdict says: {}",
+                    expected.strength(),
+                    skill.title,
+                    skill.said
+                );
+                self.must(skill.grade == Some(expected), &field, &problem);
+            }
+        }
+        for (at, other) in question.candidates.also_right.iter().enumerate() {
+            self.graded(
+                &format!("candidates.also_right[{at}]"),
+                &brief,
+                &merged(strong, other),
+                Grade::Right,
+                results,
+            );
+        }
+        for (at, twist) in question.twists.iter().enumerate() {
+            let (field, brief) = (format!("twists[{at}]"), Brief::new(question, Some(twist)));
+            self.graded(
+                &format!("{field}.solution"),
+                &brief,
+                &merged(strong, &twist.solution),
+                Grade::Right,
+                results,
+            );
+            let unchanged = results.settle(|results| Exam::of(&brief, strong, results));
+            self.must(
+                unchanged.grade() != Grade::Right,
+                &field,
+                "asks for no change: the strong design keeps it as it is",
+            );
+        }
+    }
+
+    fn graded(
+        &mut self,
+        field: &str,
+        brief: &Brief,
+        drawing: &Value,
+        expected: Grade,
+        results: &mut Results,
+    ) {
+        let exam = results.settle(|results| Exam::of(brief, drawing, results));
+        if self.usable(field, exam.0.as_ref()).is_none() || exam.grade() == expected {
+            return;
+        }
+        let all = exam.all().iter().map(|one| {
+            format!("\n  {}: {}. {}", one.requirement.name, one.point.grade.word(), one.point.said)
+        });
+        self.wrong(
+            field,
+            format!(
+                "must be {}, and is {}:{}",
+                expected.word(),
+                exam.grade().word(),
+                all.collect::<String>()
+            ),
+        );
+        // A figure that no run has is the likeliest cause.
+        let Ok(scenario) = brief.scenario(drawing) else { return };
+        let facts = results.settle(|results| Ok(facts(brief, &scenario, results.report(&scenario)?)));
+        for figure in brief.requirements.iter().filter_map(Requirement::figure) {
+            self.usable("requirements", Expression::parse(figure).and_then(|figure| figure.ask(&facts)));
+        }
+    }
+}

@@ -1,0 +1,172 @@
+//! Holds a drawing against a brief. Every judgement is a run or a search of this drawing, and of no other.
+
+use super::brief::{Brief, at_quiet_hour};
+use super::facts::{facts, number};
+use super::grade::{Grade, Point};
+use super::question::Requirement;
+use super::work::{Results, Work};
+use faultline_quantity::Unit;
+use faultline_report::expression::Expression;
+use faultline_scenario::Scenario;
+use faultline_search::words::zone_hit;
+use faultline_search::{Attack, Finding, Quest, Search};
+use faultline_texts::text;
+use serde_json::Value;
+
+/// Figures that differ by less than this factor are close.
+const CLOSE: f64 = 1.15;
+
+/// One requirement, judged.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Examined {
+    pub requirement: Requirement,
+    pub point: Point,
+    /// The search behind it, if it is about faults.
+    pub search: Option<(Quest, Finding)>,
+    /// The run at full load, if that judges it.
+    pub run: Option<Scenario>,
+}
+
+/// Every requirement that a design is held against, or why the drawing cannot run.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Exam(pub Result<Vec<Examined>, String>);
+
+impl Exam {
+    pub fn of(brief: &Brief, drawing: &Value, results: &Results) -> Result<Exam, Work> {
+        let scenario = match admitted(brief, drawing) {
+            Ok(scenario) => scenario,
+            Err(why) => return Ok(Exam(Err(why))),
+        };
+        let report = results.report(&scenario)?;
+        let facts = facts(brief, &scenario, report);
+        let mut all = Vec::new();
+        for requirement in brief.requirements.iter().filter(|requirement| requirement.is_judged()) {
+            let mut examined = match &requirement.survives {
+                Some(attack) => attacked(requirement, attack, &scenario, results)?,
+                None => {
+                    let (grade, said) = measured(requirement, &facts);
+                    Examined {
+                        run: Some(scenario.clone()),
+                        ..examined(requirement, grade, said, report["address"].as_str().map(String::from))
+                    }
+                }
+            };
+            if let (Grade::Defensible, Some(weaker)) = (examined.point.grade, &requirement.defensible) {
+                examined.point.said =
+                    text!("exam.defensible", said = examined.point.said, condition = weaker.condition);
+            }
+            all.push(examined);
+        }
+        Ok(Exam(Ok(all)))
+    }
+
+    pub fn all(&self) -> &[Examined] {
+        self.0.as_deref().unwrap_or_default()
+    }
+
+    /// A design is as good as its worst requirement.
+    pub fn grade(&self) -> Grade {
+        self.all().iter().map(|one| one.point.grade).min().unwrap_or(Grade::Wrong)
+    }
+
+    pub fn find(&self, requirement: &str) -> Option<&Examined> {
+        self.all().iter().find(|one| one.requirement.name == requirement)
+    }
+}
+
+/// The run of a drawing at full load, or why it has none, in words for the candidate.
+pub fn admitted(brief: &Brief, drawing: &Value) -> Result<Scenario, String> {
+    let has = |kind| super::brief::has_part(drawing, kind);
+    if !has("users") || !["database", "ring", "object_store"].into_iter().any(has) {
+        return Err(text!("exam.empty").to_string());
+    }
+    if let Some(kind) = brief.question.passes.as_deref().filter(|kind| !has(kind)) {
+        return Err(text!("exam.lacks", kind = kind.replace('_', " ")));
+    }
+    brief.scenario(drawing).map_err(|error| text!("exam.cannot-run", error))
+}
+
+fn examined(requirement: &Requirement, grade: Grade, said: String, address: Option<String>) -> Examined {
+    Examined {
+        requirement: requirement.clone(),
+        point: Point { grade, title: requirement.label.clone(), said, address },
+        search: None,
+        run: None,
+    }
+}
+
+fn attacked(
+    requirement: &Requirement,
+    attack: &Attack,
+    scenario: &Scenario,
+    results: &Results,
+) -> Result<Examined, Work> {
+    let quest = attack.on(at_quiet_hour(scenario), 0);
+    let search = match Search::new(quest.clone()) {
+        Ok(search) => search,
+        Err(error) => return Ok(examined(requirement, Grade::Wrong, error.to_string(), None)),
+    };
+    let finding = results.finding(&quest)?;
+    let weaker = requirement.defensible.as_ref().and_then(|weaker| weaker.survives.as_ref());
+    let weaker = weaker.map(|attack| Quest { shrinks: false, ..attack.on(at_quiet_hour(scenario), 0) });
+    let is_defensible = match weaker.filter(|quest| !finding.has_held() && Search::new(quest.clone()).is_ok())
+    {
+        Some(quest) => results.finding(&quest)?.has_held(),
+        None => false,
+    };
+    let address = match &finding.broken {
+        Some(broken) => broken.address.clone(),
+        None => finding.closest.as_ref().and_then(|closest| closest.address.clone()),
+    };
+    let grade = Grade::of(finding.has_held(), is_defensible);
+    let zone = finding.broken.as_ref().and_then(|broken| zone_hit(search.stage(), &broken.faults));
+    let said = zone.iter().fold(finding.sentence(), |said, zone| format!("{said} {zone}"));
+    Ok(Examined { search: Some((quest, finding.clone())), ..examined(requirement, grade, said, address) })
+}
+
+fn measured(requirement: &Requirement, facts: &Value) -> (Grade, String) {
+    let written = requirement.figure().unwrap_or_default();
+    let figure = Expression::parse(written);
+    let Some(limit) = requirement.value.filter(|_| requirement.holds.is_none()) else {
+        let holds = figure.and_then(|figure| figure.holds(facts)) == Ok(true);
+        return (Grade::of(holds, requirement.defensible.is_some()), text!("exam.holds", holds));
+    };
+    let Ok(Some(found)) = figure.and_then(|figure| figure.number(facts)) else {
+        return (Grade::Wrong, text!("exam.nothing").to_string());
+    };
+    let (is_most, unit) = (requirement.at_most.is_some(), requirement.unit);
+    let keeps = |limit: f64| if is_most { found <= limit } else { found >= limit };
+    let grade = Grade::of(
+        keeps(limit),
+        requirement.defensible.as_ref().and_then(|weaker| weaker.value).is_some_and(keeps),
+    );
+    // Of a share that must be high, the failures count.
+    let (own, asked) =
+        if unit == Unit::Share && !is_most { (1.0 - found, 1.0 - limit) } else { (found, limit) };
+    let margin = margin(keeps(limit), own, asked);
+    let mut said =
+        text!("exam.measured", margin, found = unit.written(found), is_most, limit = unit.written(limit));
+    let it = &facts["it"];
+    if written.contains("it.usd_per_month") {
+        said = text!("exam.kept", said, usd = Unit::Usd.written(number(&it["kept_usd_per_month"])));
+    } else if let Some(node) = it["forecast"]["first"]["node"].as_str()
+        && (written.contains("it.busiest") || !keeps(limit) && number(&it["busiest"]) > 0.9)
+    {
+        said = text!("exam.busiest", said, node);
+    }
+    (grade, said)
+}
+
+/// How far a figure is from its limit, in words.
+fn margin(is_kept: bool, found: f64, limit: f64) -> &'static str {
+    let factor = (found / limit).max(limit / found);
+    match is_kept {
+        true if limit == 0.0 => text!("exam.margin.met"),
+        true if factor >= 2.0 => text!("exam.margin.room"),
+        true if factor < CLOSE => text!("exam.margin.just"),
+        true => text!("exam.margin.met"),
+        false if factor < CLOSE => text!("exam.margin.narrowly"),
+        false if factor >= 2.0 && limit > 0.0 => text!("exam.margin.far"),
+        false => text!("exam.margin.missed"),
+    }
+}

@@ -1,0 +1,67 @@
+//! A finished interview as Markdown, with the candidate's own words.
+
+use super::brief::Brief;
+use super::grade::{Grade, Point};
+use super::hearing::Hearing;
+use super::question::Question;
+use super::sitting::Sitting;
+use super::verdict::Verdict;
+use faultline_report::markdown::escape;
+use faultline_texts::text;
+
+/// `site` is the page's address before the `#`.
+pub fn markdown(question: &Question, sitting: &Sitting, verdict: &Verdict, site: &str) -> String {
+    let point = |Point { grade, title, said, address }: &Point| {
+        let link = address
+            .as_ref()
+            .map_or(String::new(), |address| format!(" [{}]({site}{address})", text!("room.open-run")));
+        format!("- **{}** ({}) {}{link}", escape(title), grade.word(), escape(said))
+    };
+    let mut parts = vec![format!("# {}", escape(&question.title))];
+    // The first address of a file is the one that the page opens.
+    parts.extend(
+        sitting.address().map(|address| format!("[{}]({site}{address})", text!("room.open-interview"))),
+    );
+    parts.extend([format!("## {}", text!("room.decisive")), escape(&verdict.decisive)]);
+    for skill in verdict.skills() {
+        parts.extend([
+            format!("## {}: {}", skill.title, skill.grade.map_or("–", Grade::strength)),
+            escape(&skill.said),
+        ]);
+        parts.extend(skill.points.iter().map(point));
+    }
+    if let Some(twist) = sitting.twist(question) {
+        parts.extend([
+            format!("## {}", text!("room.twist")),
+            escape(&Brief::new(question, Some(twist)).say(&twist.says)),
+        ]);
+        parts.push(format!("{}: {}", text!("room.strong"), escape(&twist.strong)));
+    }
+    parts.push(format!("## {}", text!("room.reasons")));
+    for decision in sitting.decisions(question) {
+        let own = sitting.reason(&decision.name).unwrap_or(text!("room.no-reason"));
+        let quoted: Vec<String> = own.lines().map(|line| format!("> {}", escape(line))).collect();
+        parts.extend([format!("### {}", escape(&decision.ask)), quoted.join("\n")]);
+        parts.push(format!("{}: {}", text!("room.strong"), escape(&decision.strong)));
+        for (number, words) in (0..).zip(&decision.points) {
+            parts.push(format!(
+                "- [{}] {}",
+                if sitting.has_ticked(&decision.name, number) { "x" } else { " " },
+                escape(words)
+            ));
+        }
+    }
+    parts.push(format!("## {}", text!("room.talk")));
+    let (hearing, brief) = (Hearing::new(question), Brief::new(question, None));
+    parts.extend(
+        sitting
+            .exchanges
+            .iter()
+            .map(|one| format!("- **{}** {}", escape(&one.typed), escape(&one.answer(&hearing, &brief)))),
+    );
+    parts.push(format!("## {}", text!("room.practise")));
+    parts.extend(
+        verdict.practise.iter().map(|(what, address)| format!("- [{}]({site}{address})", escape(what))),
+    );
+    parts.join("\n\n") + "\n"
+}

@@ -1,0 +1,105 @@
+//! What requirements can ask of a run: `it` is the design's report, with a few figures more.
+//!
+//! A run lasts seconds, and a bill is about a month with years of data. So `it.usd_per_month` prices what the question says
+//! is *kept*, where this design keeps it and as often as it copies it.
+
+use super::brief::Brief;
+use super::question::Question;
+use faultline_quantity::Unit;
+use faultline_scenario::Scenario;
+use faultline_scenario::design::{Content, Design};
+use faultline_scenario::prices::{PriceSheet, is_managed};
+use faultline_service::settings::Stored;
+use faultline_texts::text;
+use serde_json::Value;
+
+/// `asked` and `it`.
+pub fn facts(brief: &Brief, scenario: &Scenario, report: &Value) -> Value {
+    let design = Design::of(&scenario.clusters[0]);
+    let mut it = report["clusters"][0].clone();
+    let prices = PriceSheet::of(scenario);
+    let volumes =
+        list(&it["cost"]["split"]).filter(|role| role["role"] == "mysql" || role["role"] == "ring-node");
+    let volumes_usd =
+        volumes.map(|role| number(&role["usd_per_hour"]["storage"])).sum::<f64>() * prices.hours_per_month;
+    let (on_volumes_usd, in_objects_usd) = kept_usd(brief, &design, &prices);
+    let cells = brief.question.cells;
+    // The volumes that come with the machines are paid for anyway.
+    let kept_usd = on_volumes_usd.max(volumes_usd * cells) + in_objects_usd;
+    it["usd_per_month"] = ((number(&it["cost"]["usd_per_month"]) - volumes_usd) * cells + kept_usd).into();
+    it["kept_usd_per_month"] = kept_usd.into();
+    it["answered"] = answered(&it).into();
+    it["busiest"] = it["forecast"]["first"]["share"].clone();
+    it["keeps_events"] =
+        u8::from(design.service().is_some_and(|service| service.store != Stored::Aggregates)).into();
+    let mut facts = brief.facts();
+    facts["it"] = it;
+    facts
+}
+
+/// The share of ended requests that got an answer. "Somebody else was faster" is an answer.
+pub fn answered(cluster: &Value) -> f64 {
+    let operations = &cluster["operations"];
+    let refused =
+        list(&cluster["causes"]).filter(|cause| cause["cause"] == text!("said.cause.condition_failed"));
+    let answers = number(&operations["ok"]) + refused.map(|cause| number(&cause["count"])).sum::<f64>();
+    answers / (number(&operations["invoked"]) - number(&operations["under_way"])).max(1.0)
+}
+
+/// What a candidate has to add to the board's bill, if the question keeps data.
+pub fn storage_prices(question: &Question) -> Option<String> {
+    question.keeps.first()?;
+    let prices = PriceSheet::of(&Brief::new(question, None).scenario(&question.candidates.strong).ok()?);
+    let by_gigabyte = [
+        prices.storage_usd_per_gb_month(true),
+        prices.storage_usd_per_gb_month(false),
+        prices.backups_usd_per_gb_month(),
+    ];
+    let [database, ring, objects] = by_gigabyte.map(|usd| Unit::Usd.written(usd * 1e3));
+    Some(text!("room.prices", database, ring, objects))
+}
+
+/// Dollars a month for all that is kept: on volumes of machines, and in object stores.
+fn kept_usd(brief: &Brief, design: &Design, prices: &PriceSheet) -> (f64, f64) {
+    let (mut volumes, mut objects) = (0.0, 0.0);
+    for kept in &brief.question.keeps {
+        let gigabytes = brief.number(&kept.megabytes).unwrap_or(0.0) / 1e3;
+        for part in (0..design.parts.len()).filter(|part| holds(design, *part, &kept.data)) {
+            let (copies, machine) = match &design.parts[part].content {
+                Content::Database(sql) => (sql.replicas + 1, &sql.mysql_machine),
+                Content::Ring(ring) => (ring.n, &ring.machine),
+                _ => {
+                    objects += gigabytes * prices.backups_usd_per_gb_month();
+                    continue;
+                }
+            };
+            volumes += gigabytes
+                * f64::from(copies)
+                * prices.storage_usd_per_gb_month(is_managed(&machine.machine_type));
+        }
+    }
+    (volumes, objects)
+}
+
+/// Whether a part keeps a kind of data for good.
+fn holds(design: &Design, part: usize, data: &str) -> bool {
+    let content = &design.parts[part].content;
+    let has_rows = matches!(content, Content::Database(_) | Content::Ring(_));
+    match (design.service().map(|service| service.store), data) {
+        (Some(Stored::Both), "events") => matches!(content, Content::ObjectStore(_)),
+        (Some(Stored::Aggregates), "events") | (Some(Stored::Events), "counts") => false,
+        (Some(_), _) => has_rows,
+        (None, _) => {
+            design.is_store(part)
+                && design.wires.iter().any(|wire| wire.to == part && design.carries(wire, data))
+        }
+    }
+}
+
+fn list(value: &Value) -> impl Iterator<Item = &Value> {
+    value.as_array().into_iter().flatten()
+}
+
+pub fn number(value: &Value) -> f64 {
+    value.as_f64().unwrap_or(0.0)
+}

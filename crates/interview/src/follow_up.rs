@@ -1,0 +1,177 @@
+//! What the interviewer asks about a design: the faults that break it, or, where none were found, those that came closest.
+//!
+//! The candidate cannot tell which of the two it is. Question and answer are read off one run.
+
+use super::exam::Exam;
+use super::facts::{answered, number};
+use super::grade::{Grade, Point};
+use super::work::{Results, Work};
+use faultline_quantity::Unit;
+use faultline_scenario::Scenario;
+use faultline_scenario::promise::Promise;
+use faultline_search::descent::fingerprint;
+use faultline_search::stage::Stage;
+use faultline_search::words::{steps, zone_hit};
+use faultline_texts::text;
+use serde_json::Value;
+
+/// Follow-ups about faults; one about full load comes after them.
+const FOLLOW_UPS_MAX: usize = 3;
+/// The factor within which a figure is near the border of a range.
+const NEAR: f64 = 1.3;
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct FollowUp {
+    /// A hash of the faults and the promise. A prediction counts only for the question that it answered.
+    pub key: String,
+    pub says: String,
+    pub probes: Vec<Probe>,
+    pub address: Option<String>,
+}
+
+/// One thing to predict, by choosing a range.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Probe {
+    pub ask: String,
+    /// Each option, with the highest figure that it stands for.
+    pub options: Vec<(&'static str, f64)>,
+    found: f64,
+    /// The figure in a sentence.
+    said: String,
+}
+
+/// The follow-ups to a design, those that break it first.
+pub fn follow_ups(exam: &Exam, results: &Results) -> Result<Vec<FollowUp>, Work> {
+    let searches = exam.all().iter().filter_map(|one| one.search.as_ref());
+    let (broken, held): (Vec<_>, Vec<_>) = searches.partition(|(_, finding)| finding.broken.is_some());
+    let mut all: Vec<FollowUp> = Vec::new();
+    for (quest, finding) in broken.into_iter().chain(held).take(FOLLOW_UPS_MAX) {
+        let faults = finding
+            .broken
+            .as_ref()
+            .map(|broken| &broken.faults)
+            .or(finding.closest.as_ref().map(|closest| &closest.faults));
+        let (Some(faults), Ok(stage)) = (faults, Stage::new(quest)) else { continue };
+        let scenario = Scenario { faults: faults.clone(), ..stage.scenario.clone() };
+        let report = results.report(&scenario)?;
+        let rate = Unit::Count.written(scenario.workload.rate_per_s);
+        let says = if faults.is_empty() {
+            text!("follow-up.calm", rate)
+        } else {
+            text!("follow-up.faults", rate, steps = steps(&stage, faults))
+        };
+        let says = zone_hit(&stage, faults).iter().fold(says, |says, zone| format!("{says} {zone}"));
+        let probes = promised(quest.promise, &report["checks"][0]["found"])
+            .into_iter()
+            .chain([failing(&scenario, report)])
+            .collect();
+        let key = format!("{:016x}", fingerprint(&(faults, quest.promise.name())));
+        if all.iter().all(|other| other.key != key) {
+            all.push(FollowUp { key, says, probes, address: report["address"].as_str().map(String::from) });
+        }
+    }
+    // Many designs need no fault to fail.
+    if let Some(scenario) = exam.all().iter().find_map(|one| one.run.as_ref()) {
+        let report = results.report(scenario)?;
+        let can_lose = exam
+            .all()
+            .iter()
+            .filter_map(|one| one.requirement.figure())
+            .any(|figure| figure.contains("lost"));
+        let lost =
+            promised(Promise::NoAcknowledgedWriteLost, &report["clusters"][0]["lost_acknowledged_writes"])
+                .filter(|_| can_lose);
+        all.push(FollowUp {
+            key: "busiest".to_string(),
+            says: text!("follow-up.busiest").to_string(),
+            probes: lost.into_iter().chain([failing(scenario, report)]).collect(),
+            address: report["address"].as_str().map(String::from),
+        });
+    }
+    Ok(all)
+}
+
+fn failing(scenario: &Scenario, report: &Value) -> Probe {
+    let found = 1.0 - answered(&report["clusters"][0]);
+    // More fail than were sent while the faults lasted.
+    let faults_ms: f64 = scenario.faults.iter().filter_map(|fault| fault.for_ms).sum();
+    let is_late = faults_ms > 0.0 && found > 2.0 * faults_ms / scenario.duration_ms;
+    Probe {
+        ask: text!("follow-up.failing", time = Unit::Ms.written(scenario.duration_ms)),
+        options: vec![
+            (text!("follow-up.few"), 0.01),
+            (text!("follow-up.some"), 0.2),
+            (text!("follow-up.many"), f64::INFINITY),
+        ],
+        found,
+        said: text!("follow-up.failed", share = Unit::Share.written(found), is_late),
+    }
+}
+
+/// The question about the promise itself. It does not name the promise's limit, which may never have been asked for.
+fn promised(promise: Promise, found: &Value) -> Option<Probe> {
+    let found = number(found);
+    let count = Unit::Count.written(found);
+    let whether = |ask: &str, said: String| Probe {
+        ask: ask.to_string(),
+        options: vec![(text!("follow-up.no"), 0.0), (text!("follow-up.yes"), f64::INFINITY)],
+        found,
+        said: text!("follow-up.in-run", said),
+    };
+    let how_long = |ask: &str, said: String| Probe {
+        options: vec![
+            (text!("follow-up.short"), 100.0),
+            (text!("follow-up.middling"), 3_000.0),
+            (text!("follow-up.long"), f64::INFINITY),
+        ],
+        ..whether(ask, said)
+    };
+    let time = Unit::Ms.written(found);
+    Some(match promise {
+        Promise::Answered { .. } => return None,
+        Promise::NoAcknowledgedWriteLost => {
+            whether(text!("follow-up.lost"), text!("promise.found.lost", count))
+        }
+        Promise::Linearizable => whether(text!("follow-up.order"), text!("promise.found.no-order", count)),
+        Promise::EveryViewCountedOnce => {
+            whether(text!("follow-up.counted"), text!("promise.found.miscounted", count))
+        }
+        Promise::OnePrimary => whether(text!("follow-up.primaries"), text!("promise.found.late", count)),
+        Promise::StoresAgree => whether(text!("follow-up.agree"), text!("promise.found.diverged", count)),
+        Promise::NeverOlderThan { .. } => how_long(text!("follow-up.age"), text!("promise.found.age", time)),
+        Promise::P99Below { .. } => how_long(text!("follow-up.p99"), text!("promise.found.p99", time)),
+        Promise::BackWithin { .. } => how_long(text!("follow-up.back"), text!("promise.found.back", time)),
+    })
+}
+
+impl Probe {
+    /// The option that the run bears out.
+    pub fn right(&self) -> usize {
+        self.option_of(self.found)
+    }
+
+    fn option_of(&self, figure: f64) -> usize {
+        self.options.iter().position(|(_, most)| figure <= *most).unwrap_or(0)
+    }
+}
+
+impl FollowUp {
+    /// Holds predictions against the run. An option is defensible if the figure is near it.
+    pub fn judged(&self, predicted: Option<&Vec<u8>>) -> Vec<Point> {
+        let point = |(place, probe): (usize, &Probe)| {
+            let given =
+                predicted.and_then(|predicted| predicted.get(place)).map(|option| usize::from(*option));
+            let is_near =
+                [1.0 / NEAR, NEAR].iter().any(|factor| given == Some(probe.option_of(probe.found * factor)));
+            let grade = Grade::of(given == Some(probe.right()), is_near);
+            let said = match given.and_then(|option| probe.options.get(option)) {
+                Some((given, _)) => {
+                    text!("follow-up.judged", given, said = probe.said, is_near = grade == Grade::Defensible)
+                }
+                None => text!("follow-up.not-predicted", said = probe.said),
+            };
+            Point { grade, title: probe.ask.clone(), said, address: self.address.clone() }
+        };
+        self.probes.iter().enumerate().map(point).collect()
+    }
+}

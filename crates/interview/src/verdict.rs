@@ -1,0 +1,320 @@
+//! The verdict on a sitting: six skills with their evidence, what would have decided it, and what to practise.
+
+use super::brief::Brief;
+use super::exam::{Exam, Examined};
+use super::follow_up::follow_ups;
+use super::grade::{Grade, Point};
+use super::hearing::Hearing;
+use super::question::{Decision, Estimate, Question, named_in};
+use super::sitting::{Phase, SECONDS, Sitting};
+use super::work::{Results, Work};
+use faultline_quantity::Unit;
+use faultline_texts::text;
+use serde::Serialize;
+
+/// Things to practise that are named.
+const PRACTISE_MAX: usize = 3;
+/// A phase may take this many times its plan before it counts as too long.
+const LONG: f64 = 1.5;
+
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct Verdict {
+    /// The one thing that weighs most.
+    pub decisive: String,
+    pub asking: Skill,
+    pub estimating: Skill,
+    pub designing: Skill,
+    pub defending: Skill,
+    pub reacting: Skill,
+    pub time: Skill,
+    /// By decision: what the runs of the design say of it.
+    pub decisions: Vec<(String, Point)>,
+    /// What is to be practised, and the page's address for it.
+    pub practise: Vec<(String, String)>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct Skill {
+    pub title: &'static str,
+    /// None if the interview did not come to it.
+    pub grade: Option<Grade>,
+    pub said: String,
+    pub points: Vec<Point>,
+}
+
+impl Verdict {
+    pub fn of(question: &Question, sitting: &Sitting, results: &Results) -> Result<Verdict, Work> {
+        let brief = Brief::new(question, None);
+        let exam = Exam::of(&brief, &sitting.first_drawing(), results)?;
+        let twist = sitting.twist(question);
+        let changed = twist
+            .map(|twist| Exam::of(&Brief::new(question, Some(twist)), &sitting.last_drawing(), results))
+            .transpose()?;
+        let decided = |decision: &&Decision| Some((decision.name.clone(), decided(decision, &exam)?));
+        let mut verdict = Verdict {
+            decisive: String::new(),
+            asking: asking(&brief, sitting, &exam),
+            estimating: estimating(&brief, sitting),
+            designing: designing(question, sitting, &exam),
+            defending: defending(question, sitting, &exam, results)?,
+            reacting: changed
+                .as_ref()
+                .map_or_else(|| not_reached(text!("skill.reacting")), |changed| reacting(&exam, changed)),
+            time: time(sitting, &exam),
+            decisions: sitting.decisions(question).iter().filter_map(decided).collect(),
+            practise: Vec::new(),
+        };
+        verdict.decisive = verdict.decisive(question, sitting, &exam);
+        verdict.choose_practice(&exam, changed.as_ref());
+        Ok(verdict)
+    }
+
+    pub fn skills(&self) -> [&Skill; 6] {
+        [&self.asking, &self.estimating, &self.designing, &self.defending, &self.reacting, &self.time]
+    }
+
+    fn decisive(&self, question: &Question, sitting: &Sitting, exam: &Exam) -> String {
+        if exam.0.is_err() {
+            return text!("verdict.no-design").to_string();
+        }
+        for grade in [Grade::Wrong, Grade::Defensible] {
+            // Authors list the requirements that matter most first.
+            if let Some(Examined { point, requirement, .. }) =
+                exam.all().iter().find(|one| one.point.grade == grade)
+            {
+                let was_asked = sitting.has_asked_for(question, &requirement.name);
+                return text!("verdict.requirement", label = point.title, said = point.said, was_asked);
+            }
+            let by_weight = [&self.reacting, &self.defending, &self.time, &self.asking, &self.estimating];
+            if let Some(skill) = by_weight.iter().find(|skill| skill.grade == Some(grade)) {
+                let worst = skill.points.iter().find(|point| point.grade == grade);
+                let said =
+                    worst.map_or(skill.said.clone(), |point| format!("“{}”. {}", point.title, point.said));
+                return format!("{}: {said}", skill.title);
+            }
+        }
+        text!("verdict.nothing").to_string()
+    }
+
+    fn choose_practice(&mut self, exam: &Exam, changed: Option<&Exam>) {
+        let mut missed: Vec<&Examined> =
+            exam.all().iter().chain(changed.into_iter().flat_map(Exam::all)).collect();
+        missed.retain(|one| one.point.grade != Grade::Right);
+        missed.sort_by_key(|one| one.point.grade);
+        let own = missed
+            .iter()
+            .filter_map(|one| Some((one.point.title.as_str(), one.requirement.practise.as_deref()?)));
+        let lacks = |skill: &Skill| skill.grade.is_some_and(|grade| grade != Grade::Right);
+        let general = [
+            exam.0.is_err().then_some((text!("verdict.practise.drawing"), "#/challenge/one-is-too-small")),
+            lacks(&self.defending)
+                .then_some((text!("verdict.practise.faults"), "#/learn/finding-what-breaks-it")),
+            lacks(&self.estimating).then_some((text!("verdict.practise.numbers"), "#/learn/cost")),
+            Some((text!("verdict.practise.another"), "#/interview")),
+        ];
+        for (what, address) in own.chain(general.into_iter().flatten()) {
+            if self.practise.len() < PRACTISE_MAX && self.practise.iter().all(|(_, other)| other != address) {
+                self.practise.push((what.to_string(), address.to_string()));
+            }
+        }
+    }
+}
+
+fn not_reached(title: &'static str) -> Skill {
+    Skill { title, grade: None, said: text!("skill.not-reached").to_string(), points: Vec::new() }
+}
+
+fn count(points: &[Point], grade: Grade) -> usize {
+    points.iter().filter(|point| point.grade == grade).count()
+}
+
+/// A question that was not asked is wrong only where the design then missed what it would have told.
+fn asking(brief: &Brief, sitting: &Sitting, exam: &Exam) -> Skill {
+    let question = brief.question;
+    let mut points = Vec::new();
+    for topic in question.useful_topics() {
+        let untold: Vec<&String> =
+            topic.tells.iter().filter(|name| !sitting.has_asked_for(question, name)).collect();
+        let did_harm =
+            untold.iter().any(|name| exam.find(name).is_some_and(|one| one.point.grade == Grade::Wrong));
+        // Another answer may have told the most of it.
+        let is_in_part = untold.len() < topic.tells.len();
+        if !is_in_part || did_harm {
+            let said = text!(
+                "skill.asking.never",
+                answer = brief.say(&topic.answer),
+                why = topic.why,
+                is_in_part,
+                did_harm
+            );
+            points.push(Point {
+                grade: Grade::of(false, !did_harm),
+                title: topic.ask.clone(),
+                said,
+                address: None,
+            });
+        }
+    }
+    let hearing = Hearing::new(question);
+    let useless = sitting.exchanges.iter().filter(|exchange| exchange.is_useless(&hearing)).count();
+    let all = question.useful_topics().count();
+    let asked = all - points.len();
+    let is_right = asked * 4 >= all * 3 && count(&points, Grade::Wrong) == 0 && useless <= 1;
+    let mut said = text!("skill.asking.said", asked, all, had_help = sitting.had_help);
+    if useless > 0 {
+        said = text!("skill.asking.useless", said, count = useless);
+    }
+    Skill {
+        title: text!("skill.asking"),
+        grade: Some(Grade::of(is_right, asked * 5 >= all * 2)),
+        said,
+        points,
+    }
+}
+
+fn estimating(brief: &Brief, sitting: &Sitting) -> Skill {
+    if !sitting.has_reached(Phase::Estimate) {
+        return not_reached(text!("skill.estimating"));
+    }
+    let points: Vec<Point> =
+        brief.question.estimates.iter().map(|estimate| estimated(brief, sitting, estimate)).collect();
+    let said = text!("skill.estimating.said", right = count(&points, Grade::Right), all = points.len());
+    Skill { title: text!("skill.estimating"), grade: Some(Grade::together(&points)), said, points }
+}
+
+/// Judges one estimate. It is defensible within the square of its factor.
+pub fn estimated(brief: &Brief, sitting: &Sitting, estimate: &Estimate) -> Point {
+    let right = brief.number(&estimate.formula).unwrap_or(f64::NAN);
+    let given = sitting.estimates.get(&estimate.name).copied();
+    let factor =
+        given.filter(|given| *given > 0.0).map_or(f64::INFINITY, |given| (given / right).max(right / given));
+    let grade = Grade::of(factor <= estimate.within, factor <= estimate.within * estimate.within);
+    let (about, working) = (estimate.unit.written(right), brief.say(&estimate.working));
+    let said = match given.map(|given| estimate.unit.written(given)) {
+        None => text!("skill.estimating.none", about, working),
+        Some(given) => {
+            text!("skill.estimating.given", given, about, working, is_rough = grade == Grade::Defensible)
+        }
+    };
+    Point { grade, title: estimate.label.clone(), said, address: None }
+}
+
+/// Whether the answer to an estimate would tell a requirement that the candidate has not asked for.
+pub fn gives_away(question: &Question, sitting: &Sitting, estimate: &Estimate) -> bool {
+    named_in(&estimate.formula).chain(named_in(&estimate.working)).any(|name| !sitting.knows(question, name))
+}
+
+fn designing(question: &Question, sitting: &Sitting, exam: &Exam) -> Skill {
+    if !sitting.has_reached(Phase::Draw) {
+        return not_reached(text!("skill.designing"));
+    }
+    let point = |one: &Examined| match sitting.has_asked_for(question, &one.requirement.name) {
+        true => one.point.clone(),
+        false => {
+            Point { title: text!("skill.designing.never", label = one.point.title), ..one.point.clone() }
+        }
+    };
+    of_design(text!("skill.designing"), exam, exam.all().iter().map(point).collect())
+}
+
+fn of_design(title: &'static str, exam: &Exam, mut points: Vec<Point>) -> Skill {
+    points.sort_by_key(|point| point.grade);
+    let (right, all) = (count(&points, Grade::Right), points.len());
+    let said = match (&exam.0, count(&points, Grade::Defensible)) {
+        (Err(why), _) => why.clone(),
+        (_, 0) => text!("skill.designing.said", right, all),
+        (_, count) => text!("skill.designing.defensible", right, all, count),
+    };
+    // One miss among many is a flaw of a design, not its end.
+    let grade =
+        Grade::of(all > 0 && right == all, count(&points, Grade::Wrong) <= 1 && right * 2 >= all.max(1));
+    Skill { title, grade: Some(grade), said, points }
+}
+
+/// The change is the whole task here: a new miss is wrong. An old miss weighs as it did before.
+fn reacting(before: &Exam, after: &Exam) -> Skill {
+    let is_new = |one: &&Examined| {
+        let old = before.find(&one.requirement.name).filter(|old| old.requirement == one.requirement);
+        one.point.grade < old.map_or(Grade::Right, |old| old.point.grade)
+    };
+    let mut skill =
+        of_design(text!("skill.reacting"), after, after.all().iter().map(|one| one.point.clone()).collect());
+    let new: Vec<Grade> = after.all().iter().filter(is_new).map(|one| one.point.grade).collect();
+    if !new.is_empty() {
+        skill.said = text!("skill.reacting.new", said = skill.said, count = new.len());
+    }
+    skill.grade = new.into_iter().chain(skill.grade).min();
+    skill
+}
+
+fn defending(question: &Question, sitting: &Sitting, exam: &Exam, results: &Results) -> Result<Skill, Work> {
+    let mut points = Vec::new();
+    for follow_up in follow_ups(exam, results)? {
+        let predicted = sitting.predictions.get(&follow_up.key);
+        let judged = follow_up.judged(predicted).into_iter().filter(|_| predicted.is_some());
+        points.extend(judged.enumerate().map(|(place, point)| match place {
+            0 => Point { title: format!("{} {}", follow_up.says, point.title), ..point },
+            _ => point,
+        }));
+    }
+    if points.is_empty() {
+        return Ok(not_reached(text!("skill.defending")));
+    }
+    let decisions = sitting.decisions(question);
+    let ticks = decisions.iter().flat_map(|decision| {
+        (0..decision.points.len() as u8).map(|point| sitting.has_ticked(&decision.name, point))
+    });
+    let (ticked, to_tick) = (ticks.clone().filter(|is_ticked| *is_ticked).count(), ticks.count());
+    let said = text!(
+        "skill.defending.said",
+        right = count(&points, Grade::Right),
+        all = points.len(),
+        ticked,
+        to_tick
+    );
+    // No program here reads the reasons: the candidate's own ticks count.
+    let grade = Grade::together(&points).min(Grade::of(ticked * 2 >= to_tick, true));
+    Ok(Skill { title: text!("skill.defending"), grade: Some(grade), said, points })
+}
+
+/// A decision is as good as the worst requirement that rests on it.
+fn decided(decision: &Decision, exam: &Exam) -> Option<Point> {
+    decision
+        .rests_on
+        .iter()
+        .filter_map(|name| exam.find(name))
+        .map(|one| one.point.clone())
+        .min_by_key(|point| point.grade)
+}
+
+fn time(sitting: &Sitting, exam: &Exam) -> Skill {
+    let written = |seconds: u32| Unit::Ms.written(f64::from(seconds) * 1e3);
+    let mut points = Vec::new();
+    for ((phase, minutes), seconds) in Phase::TIMED.into_iter().zip(sitting.seconds) {
+        if f64::from(seconds) > f64::from(minutes * 60) * LONG {
+            let said = text!("skill.time.long", time = written(seconds), minutes);
+            points.push(Point {
+                grade: Grade::of(false, sitting.spent() < SECONDS),
+                title: phase.title().to_string(),
+                said,
+                address: None,
+            });
+        }
+    }
+    let (grade, said) = match sitting.cut_off_in {
+        Some(phase) => {
+            (Grade::of(false, phase == Phase::React), text!("skill.time.cut-off", phase = phase.title()))
+        }
+        None if sitting.spent() < SECONDS / 3 && exam.grade() != Grade::Right => {
+            (Grade::Defensible, text!("skill.time.hasty", time = written(sitting.spent())))
+        }
+        None => (
+            Grade::of(
+                sitting.spent() <= SECONDS && points.is_empty(),
+                sitting.spent() <= SECONDS + SECONDS / 5,
+            ),
+            text!("skill.time.said", time = written(sitting.spent())),
+        ),
+    };
+    Skill { title: text!("skill.time"), grade: Some(grade), said, points }
+}

@@ -1,0 +1,270 @@
+//! Interviews: every question tells three candidates apart, and a judgement is about the candidate's own design.
+
+use faultline_challenge::bundled;
+use faultline_challenge::rules::merged;
+use faultline_interview::brief::Brief;
+use faultline_interview::candidates::Candidate;
+use faultline_interview::check::disproved;
+use faultline_interview::exam::{Exam, admitted};
+use faultline_interview::export::markdown;
+use faultline_interview::follow_up::follow_ups;
+use faultline_interview::grade::Grade;
+use faultline_interview::hearing::Hearing;
+use faultline_interview::question::{Level, Question, Requirement};
+use faultline_interview::sitting::{Phase, SECONDS, Sitting};
+use faultline_interview::verdict::{Verdict, estimated, gives_away};
+use faultline_interview::work::Results;
+use faultline_learn::lessons;
+use faultline_quantity::typed::{Field, Reading};
+use faultline_session::link::ShareLink;
+use proptest::prelude::*;
+use serde_json::{Value, json};
+
+fn text(name: &str) -> String {
+    std::fs::read_to_string(format!(
+        "{}/static/interviews/{name}.json",
+        concat!(env!("CARGO_MANIFEST_DIR"), "/../..")
+    ))
+    .expect(name)
+}
+
+fn question(name: &str) -> Question {
+    Question::parse(&text(name)).unwrap_or_else(|error| panic!("{name}: {error}"))
+}
+
+/// The entries of the site's list that have this level.
+fn listed(level: Level) -> Vec<Value> {
+    let mut index: Vec<Value> = serde_json::from_str(&text("index")).expect("it is JSON");
+    index.retain(|entry| entry["level"] == json!(level));
+    assert!(index.len() >= 4, "{level:?} has {} questions", index.len());
+    index
+}
+
+#[test]
+fn every_question_is_listed_as_it_calls_itself_and_names_practice_that_exists() {
+    for entry in &[Level::Easy, Level::Medium, Level::Hard].map(listed).concat() {
+        let question = question(entry["name"].as_str().expect("a name"));
+        let Question { name, title, about, level, .. } = &question;
+        assert_eq!(*entry, json!({"name": name, "title": title, "about": about, "level": level}));
+        assert!(
+            question.twists.len() >= 2 && !question.candidates.also_right.is_empty(),
+            "{name} has only one way"
+        );
+        let requirements =
+            question.requirements.iter().chain(question.twists.iter().flat_map(|twist| &twist.add));
+        for address in requirements.filter_map(|one| one.practise.as_ref()) {
+            let is_lesson = address.strip_prefix("#/learn/").and_then(lessons::find).is_some();
+            assert!(
+                is_lesson || address.strip_prefix("#/challenge/").and_then(bundled::find).is_some(),
+                "{name}: {address}"
+            );
+        }
+    }
+}
+
+fn tells_candidates_apart(name: &str) {
+    let problems = disproved(&question(name), &text(name), &mut Results::default());
+    let problems: Vec<String> = problems.iter().map(ToString::to_string).collect();
+    assert!(
+        problems.is_empty(),
+        "{name}:
+{}",
+        problems.join(
+            "
+"
+        )
+    );
+}
+
+fn level_holds(level: Level) {
+    listed(level).iter().for_each(|entry| tells_candidates_apart(entry["name"].as_str().expect("a name")));
+}
+
+#[test]
+fn the_first_question_tells_three_candidates_apart() {
+    tells_candidates_apart("url-shortener");
+}
+
+#[test]
+#[ignore = "cargo xtask test --long content"]
+fn all_content_easy_questions_tell_three_candidates_apart() {
+    level_holds(Level::Easy);
+}
+
+#[test]
+#[ignore = "cargo xtask test --long content"]
+fn all_content_medium_questions_tell_three_candidates_apart() {
+    level_holds(Level::Medium);
+}
+
+#[test]
+#[ignore = "cargo xtask test --long content"]
+fn all_content_hard_questions_tell_three_candidates_apart() {
+    level_holds(Level::Hard);
+}
+
+#[test]
+fn the_interviewer_hears_own_words_and_asks_back_where_they_are_unclear() {
+    let hearing = Hearing::new(&question("url-shortener"));
+    for (typed, topics) in [
+        ("HOW MANY REQEUSTS PER SECOND", &["load"][..]),
+        ("can we lose data if a server dies?", &["durability"]),
+        ("what is the budget, and do links expire?", &["budget", "retention"]),
+        ("Should I use MySQL or Cassandra?", &["solution"]),
+        ("what about the thing", &[]),
+        ("budget latency retention durability availability", &[]),
+    ] {
+        assert_eq!(
+            hearing.hear(typed).iter().map(|topic| topic.name.as_str()).collect::<Vec<_>>(),
+            topics,
+            "{typed}"
+        );
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 4, failure_persistence: None, ..ProptestConfig::default() })]
+
+    #[test]
+    fn an_answer_stays_told_whatever_is_typed_after_it(typed in prop::collection::vec("\\PC{1,60}", 100)) {
+        let question = question("url-shortener");
+        let (hearing, mut sitting) = (Hearing::new(&question), Sitting::new(&question, false, 0));
+        sitting.ask(&hearing, "budget?");
+        typed.iter().for_each(|typed| sitting.ask(&hearing, typed));
+        prop_assert!(sitting.knows(&question, "budget") && sitting.exchanges.len() <= 80);
+    }
+}
+
+#[test]
+fn what_was_never_asked_is_not_told_and_is_judged_all_the_same() {
+    let question = question("url-shortener");
+    let mut sitting = Sitting::new(&question, false, 0);
+    let rate = |brief: Brief| brief.board(&question.candidates.strong).expect("it runs").workload.rate_per_s;
+    assert!(
+        rate(sitting.told(&question)) * 10.0 < rate(Brief::new(&question, None)),
+        "the board tells the load"
+    );
+    assert!(gives_away(&question, &sitting, &question.estimates[0]));
+    assert!(!sitting.told(&question).requirements.iter().any(Requirement::is_judged));
+    sitting.ask(&Hearing::new(&question), "How much traffic? Is there a peak?");
+    assert_eq!(rate(sitting.told(&question)), rate(Brief::new(&question, None)));
+
+    let mut results = Results::default();
+    let careless = Candidate::Careless.sit(&question, 0, &mut results);
+    let verdict = results.settle(|results| Verdict::of(&question, &careless, results));
+    assert!(verdict.decisive.contains("never asked"), "{}", verdict.decisive);
+    assert_eq!([verdict.defending.grade, verdict.reacting.grade], [Some(Grade::Wrong); 2]);
+}
+
+#[test]
+fn follow_ups_and_evidence_are_runs_of_the_candidates_own_design() {
+    let (question, mut results) = (question("url-shortener"), Results::default());
+    let brief = Brief::new(&question, None);
+    let mut said = Vec::new();
+    for (candidate, loses) in [(Candidate::Strong, false), (Candidate::Middling, true)] {
+        let drawing = candidate.drawing(&question);
+        let exam = results.settle(|results| Exam::of(&brief, &drawing, results));
+        let asked = results.settle(|results| follow_ups(&exam, results));
+        for address in
+            exam.all().iter().map(|one| &one.point.address).chain(asked.iter().map(|one| &one.address))
+        {
+            let run = ShareLink::decode(&address.as_ref().expect("a run")[1..]).expect("it opens");
+            assert_eq!(run.scenario.clusters, brief.scenario(&drawing).expect("it runs").clusters);
+        }
+        // The run that is predicted and the run that judges the design are one truth.
+        let lost = asked
+            .iter()
+            .find(|one| one.probes[0].ask.contains("lost"))
+            .expect("a question about lost writes");
+        let kept = &exam.find("kept").expect("a requirement").point;
+        assert_eq!((lost.probes[0].right() == 1, kept.said.contains("holds if")), (loses, loses), "{kept:?}");
+        said.push(lost.says.clone());
+    }
+    assert_ne!(said[0], said[1]);
+}
+
+#[test]
+fn the_bill_prices_what_is_kept_in_every_copy() {
+    let mut question = question("url-shortener");
+    question.keeps[0].megabytes = "10000000".to_string();
+    question.requirements.retain(|one| !one.is_judged());
+    // Three copies of 10,000 GB at $0.115.
+    let holds = Some("abs(it.kept_usd_per_month - 3450) < 1 and it.usd_per_month > 3450".to_string());
+    question.requirements.push(Requirement { holds, ..Requirement::default() });
+    let drawing =
+        merged(&question.candidates.strong, &json!({"parts": {"db": {"database": {"replicas": 2}}}}));
+    let exam = Results::default().settle(|results| Exam::of(&Brief::new(&question, None), &drawing, results));
+    assert_eq!(exam.grade(), Grade::Right, "{exam:?}");
+}
+
+#[test]
+fn a_design_that_is_empty_or_makes_its_machines_faster_is_not_taken() {
+    let question = question("url-shortener");
+    let refusal =
+        |drawing: Value| admitted(&Brief::new(&question, None), &drawing).expect_err("it is refused");
+    assert!(refusal(json!({"parts": {}})).contains("needs users"));
+    let faster = json!({"parts": {"app": {"service": {"service": {"constant_ms": 0.001}}}}});
+    assert!(refusal(merged(&question.candidates.strong, &faster)).contains("parts.app.service.service"));
+}
+
+#[test]
+fn an_estimate_is_judged_in_any_unit_and_stands_once_it_is_handed_in() {
+    let question = question("url-shortener");
+    let storage = question.estimates.iter().find(|one| one.name == "storage").expect("an estimate");
+    for (typed, grade) in [
+        ("2 TB", Grade::Right),
+        ("1.5e6 MB", Grade::Right),
+        ("10,5 TB", Grade::Defensible),
+        ("150 TB", Grade::Wrong),
+    ] {
+        let Reading::Number(number) = Field::of(storage.unit, &storage.label).read(typed) else {
+            panic!("{typed}")
+        };
+        let mut sitting = Sitting { phase: Phase::Estimate, ..Sitting::default() };
+        sitting.estimate("storage", Some(number));
+        sitting.go_on();
+        sitting.estimate("storage", Some(1.8e6));
+        assert_eq!(estimated(&Brief::new(&question, None), &sitting, storage).grade, grade, "{typed}");
+    }
+    let mut sitting = Sitting { phase: Phase::Defend, ..Sitting::default() };
+    [0, 1].into_iter().for_each(|option| sitting.predict("one", vec![option]));
+    assert_eq!(sitting.predictions["one"], [0], "a prediction was corrected");
+}
+
+#[test]
+fn a_mock_interview_ends_at_45_minutes_and_its_export_has_the_candidates_words() {
+    let question = question("url-shortener");
+    for is_mock in [false, true] {
+        let mut sitting = Sitting::new(&question, is_mock, 0);
+        sitting.ask(&Hearing::new(&question), "Which colour has the logo?");
+        assert_eq!((sitting.spent(), sitting.runs_over()), (60, false));
+        sitting.phase = Phase::Explain;
+        sitting.explain(&question.decisions[0].name, "Weil Größe zählt");
+        sitting.spend(SECONDS - 61);
+        assert!(sitting.runs_over() && sitting.phase == Phase::Explain);
+        sitting.spend(1);
+        assert_eq!(sitting.phase == Phase::Verdict, is_mock);
+        let verdict = Results::default().settle(|results| Verdict::of(&question, &sitting, results));
+        assert_eq!(verdict.reacting.grade, None);
+        assert!(markdown(&question, &sitting, &verdict, "").contains("> Weil Größe zählt"));
+        let address = sitting.address().expect("it fits");
+        assert_eq!(Sitting::decode(address.rsplit('/').next().expect("a link")), Ok(sitting));
+    }
+}
+
+#[test]
+fn a_mistake_in_a_file_is_named_with_its_line() {
+    for (pointer, value, said) in [
+        ("/version", json!(3), "versions 1 and 2"),
+        ("/estimates/0/formula", json!("it.busiest"), "estimates[0]"),
+        ("/decisions/0/rests_on", json!(["kep"]), "kept"),
+        ("/requirements/0/assumed", Value::Null, "`assumed`"),
+        ("/twists", json!([]), "from 1 to 8"),
+        ("/world/workload", json!(7), "workload"),
+    ] {
+        let mut tree: Value = serde_json::from_str(&text("url-shortener")).expect("it is JSON");
+        *tree.pointer_mut(pointer).expect(pointer) = value;
+        let error = Question::parse(&format!("{tree:#}")).expect_err(pointer).to_string();
+        assert!(error.contains(said) && error.contains("line"), "{error}");
+    }
+}

@@ -1,0 +1,61 @@
+//! What a lesson asks, as one hash: two texts with the same one grade every hand-in alike.
+//!
+//! It holds the names of predictions, tasks and questions, what makes each right, the runs that they are about, and what a
+//! task's figure offers. Prose, solutions, weights and how a figure looks are left out, so a teacher can correct them.
+//!
+//! Hand-ins carry this hash, so it must never change. It is therefore made of the fields as the author wrote them, and not
+//! of our types, which gain fields over time.
+
+use super::lesson::Block;
+use faultline_engine::random::bytes_hash;
+use serde_json::Value;
+
+/// The fields of blocks, by the blocks' names.
+type Written = [(String, Value)];
+
+pub(super) fn hash(blocks: &[Block], figures: &Written, asked: &Written) -> u64 {
+    let part = |block: &Block| match block {
+        Block::Predict(prediction) => {
+            let (own, figure) = (named(asked, &prediction.id), named(figures, &prediction.figure));
+            let choices: String = entries(own, "choices").map(|choice| fields(choice, &["when"])).collect();
+            let number = fields(own, &["number", "factor", "within"]);
+            let seed = figure.get("seed").map(Value::to_string).unwrap_or_default();
+            Some(format!("predict:{}:{choices}{number}{}{seed}", prediction.id, run(figure)))
+        }
+        Block::Task(task) => {
+            let (own, figure) = (named(asked, &task.id), named(figures, &task.figure));
+            let goal = fields(own, &["reached", "survives"]);
+            Some(format!("task:{}:{goal}{}{}", task.id, run(figure), offers(figure)))
+        }
+        Block::Question(question) => Some(format!("question:{}", question.id)),
+        _ => None,
+    };
+    in_any_order(blocks.iter().filter_map(part))
+}
+
+fn run(figure: &Value) -> String {
+    fields(figure, &["scenario", "changes", "until_ms"])
+}
+
+fn offers(figure: &Value) -> u64 {
+    let names = ["switches", "formerly_offered", "faults"].into_iter().flat_map(|list| entries(figure, list));
+    let actions = entries(figure, "actions").map(|action| fields(action, &["do", "for_ms"]));
+    in_any_order(names.map(Value::to_string).chain(actions))
+}
+
+/// Spaces do not count: `a>1` asks the same as `a > 1`.
+fn in_any_order(texts: impl Iterator<Item = String>) -> u64 {
+    texts.map(|text| bytes_hash(text.replace(' ', "").as_bytes())).fold(0, u64::wrapping_add)
+}
+
+fn named<'a>(written: &'a Written, id: &str) -> &'a Value {
+    written.iter().find(|(other, _)| other == id).map_or(&Value::Null, |(_, tree)| tree)
+}
+
+fn entries<'a>(tree: &'a Value, list: &'static str) -> impl Iterator<Item = &'a Value> {
+    tree[list].as_array().into_iter().flatten()
+}
+
+fn fields(tree: &Value, names: &[&str]) -> String {
+    names.iter().map(|name| tree[name].to_string() + ";").collect()
+}

@@ -1,0 +1,171 @@
+//! All sheets of a course together: which are copies, and what each student has over all lessons.
+
+use super::sheet::{Scores, Sheet};
+use crate::score::Score;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The most other files that one file's notes name.
+const COPIES_NAMED_MAX: usize = 5;
+
+/// The grades of a course.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Book {
+    pub sheets: Vec<Sheet>,
+    /// The names of the lessons that somebody has a grade in, in alphabetical order.
+    pub lessons: Vec<String>,
+    /// The students, in the order of their names.
+    pub students: Vec<Student>,
+}
+
+/// A row of the table of students.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Student {
+    pub name: String,
+    pub id: String,
+    /// For each of the book's lessons, the place of the sheet that counts.
+    pub counted: Vec<Option<usize>>,
+    /// The sum over all of the book's lessons. A lesson without a grade counts with nothing right.
+    pub scores: Scores,
+    pub notes: Vec<String>,
+}
+
+impl Book {
+    pub fn new(mut sheets: Vec<Sheet>) -> Book {
+        for place in 0..sheets.len() {
+            let notes = copies(place, &sheets);
+            sheets[place].notes.extend(notes);
+        }
+        name_lessons_alike(&mut sheets);
+        let mut missed = BTreeMap::new();
+        for sheet in sheets.iter().filter(|sheet| sheet.is_graded()) {
+            let nothing = |score| Score { right: 0, points: 0.0, ..score };
+            let Scores { predictions, tasks, .. } = sheet.scores();
+            missed.entry(sheet.lesson.clone()).or_insert(Scores::new(nothing(predictions), nothing(tasks)));
+        }
+        let mut students: Vec<Student> =
+            by_student(&sheets).iter().map(|own| student(own, &sheets, &missed)).collect();
+        students.sort_by_key(|student| folded(&student.name));
+        Book { sheets, lessons: missed.into_keys().collect(), students }
+    }
+}
+
+/// Says whose seed a file has, and which files are the same or have the same runs.
+fn copies(place: usize, sheets: &[Sheet]) -> Vec<String> {
+    let Some(own) = &sheets[place].traits else { return Vec::new() };
+    let own_id = &sheets[place].student_id;
+    let others = sheets[..place].iter().chain(&sheets[place + 1..]);
+    let mut found = others.filter_map(|Sheet { file, student, student_id, traits, .. }| {
+        let other = traits.as_ref()?;
+        let is_another = match own_id.is_empty() || student_id.is_empty() {
+            true => own.seed_of_name != other.seed_of_name,
+            false => !own_id.eq_ignore_ascii_case(student_id),
+        };
+        if own.checksum == other.checksum {
+            Some(format!("is the same as {file}"))
+        } else if own.seed != own.seed_of_name && own.seed == other.seed_of_name {
+            Some(format!("has the seed of {student} ({file})"))
+        } else if is_another && own.moves.iter().any(|hash| other.moves.contains(hash)) {
+            Some(format!("did the same at the same moment as {student} ({file})"))
+        } else if is_another && own.written.iter().any(|hash| other.written.contains(hash)) {
+            Some(format!("has the same written answer as {student} ({file})"))
+        } else {
+            None
+        }
+    });
+    let mut notes: Vec<String> = found.by_ref().take(COPIES_NAMED_MAX).collect();
+    notes.extend(found.next().map(|_| "and more files are like it".to_string()));
+    notes
+}
+
+/// A student who opened the lesson as `quorums (1).md` hands it in under that name. It must not count as one more lesson,
+/// so sheets that one file graded get the name that most of them have.
+fn name_lessons_alike(sheets: &mut [Sheet]) {
+    let mut counts: BTreeMap<String, BTreeMap<String, usize>> = BTreeMap::new();
+    for sheet in sheets.iter().filter(|sheet| sheet.is_graded()) {
+        *counts.entry(sheet.graded_by.clone()).or_default().entry(sheet.lesson.clone()).or_default() += 1;
+    }
+    for sheet in sheets.iter_mut().filter(|sheet| sheet.is_graded()) {
+        if let Some((name, _)) = counts[&sheet.graded_by].iter().rev().max_by_key(|(_, count)| **count) {
+            sheet.lesson.clone_from(name);
+        }
+    }
+}
+
+/// The places of each student's sheets. The number tells students apart. A file without one goes by its name, and joins
+/// the student of that name if there is exactly one.
+fn by_student(sheets: &[Sheet]) -> Vec<Vec<usize>> {
+    let mut ids: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+    for sheet in sheets.iter().filter(|sheet| !sheet.student_id.is_empty()) {
+        ids.entry(folded(&sheet.student)).or_default().insert(folded(&sheet.student_id));
+    }
+    let mut names_by_id: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    let mut students: BTreeMap<String, Vec<usize>> = BTreeMap::new();
+    for (place, sheet) in sheets.iter().enumerate().filter(|(_, sheet)| !sheet.student.is_empty()) {
+        let (name, id) = (folded(&sheet.student), folded(&sheet.student_id));
+        let only = ids.get(&name).filter(|ids| ids.len() == 1).and_then(BTreeSet::first);
+        let key = match if id.is_empty() { only } else { Some(&id) } {
+            // Several students may type "none" or "-" into the field.
+            Some(id) if id.contains(|sign: char| sign == '@' || sign.is_numeric()) => {
+                // A mistyped number must not make one student of two. `Roy, Émile` and `Émile Roy` are one.
+                let names = names_by_id.entry(id.clone()).or_default();
+                names.push(name.clone());
+                format!("id {id} {}", names.iter().find(|other| share_a_word(other, &name)).unwrap_or(&name))
+            }
+            Some(id) => format!("name {name} {id}"),
+            None => format!("name {name}"),
+        };
+        students.entry(key).or_default().push(place);
+    }
+    students.into_values().collect()
+}
+
+/// A student's row, from the places of their sheets. `missed` has the scores of each lesson with nothing right.
+fn student(places: &[usize], sheets: &[Sheet], missed: &BTreeMap<String, Scores>) -> Student {
+    let own = || places.iter().map(|place| (*place, &sheets[*place]));
+    let graded = || own().filter(|(_, sheet)| sheet.is_graded());
+    let name = graded().next().map_or(&sheets[places[0]], |(_, sheet)| sheet).student.clone();
+    let id = own().map(|(_, sheet)| sheet.student_id.clone()).find(|id| !id.is_empty()).unwrap_or_default();
+    let with_id = sheets.iter().filter(|sheet| !id.is_empty() && sheet.student_id.eq_ignore_ascii_case(&id));
+    let others = with_id.filter(|sheet| folded(&sheet.student) != folded(&name)).take(COPIES_NAMED_MAX);
+    let mut notes: Vec<String> = others
+        .map(|sheet| format!("{} has this number with the name {}", sheet.file, sheet.student))
+        .collect();
+    for (_, sheet) in own() {
+        if !sheet.is_graded() {
+            notes.push(format!("{} was not graded", sheet.file));
+        } else if !sheet.notes.is_empty() {
+            notes.push(format!("see the note on {}", sheet.file));
+        }
+    }
+    let (mut counted, mut scores) = (Vec::new(), Vec::new());
+    for (lesson, nothing) in missed {
+        let tries = || graded().filter(|(_, sheet)| sheet.lesson == *lesson);
+        let worth = |sheet: &Sheet| {
+            let answered = sheet.parts.iter().filter(|part| part.answer.is_some()).count();
+            ((sheet.scores().total.percent().unwrap_or(0.0) * 10.0).round() as u32, answered)
+        };
+        let best = tries().max_by_key(|(_, sheet)| worth(sheet));
+        if let (Some((_, best)), count @ 2..) = (best, tries().count()) {
+            notes.push(format!("{count} files for {lesson}, of which the best counts ({})", best.file));
+        }
+        counted.push(best.map(|(place, _)| place));
+        scores.push(best.map_or(*nothing, |(_, sheet)| sheet.scores()));
+    }
+    let predictions = scores.iter().map(|scores| scores.predictions).sum();
+    let scores = Scores::new(predictions, scores.iter().map(|scores| scores.tasks).sum());
+    Student { name, id, counted, scores, notes }
+}
+
+/// A name without what differs from one typing to the next: capitals and spaces.
+#[expect(
+    clippy::disallowed_methods,
+    reason = "names come in every script, and only the teacher's page loads this"
+)]
+fn folded(name: &str) -> String {
+    name.split_whitespace().collect::<Vec<&str>>().join(" ").to_lowercase()
+}
+
+fn share_a_word(one: &str, other: &str) -> bool {
+    const GAPS: [char; 3] = [' ', ',', '-'];
+    one.split(GAPS).any(|word| !word.is_empty() && other.split(GAPS).any(|same| same == word))
+}

@@ -1,0 +1,93 @@
+//! The grades as CSV: a row per file, or a row per student.
+
+use super::book::Book;
+use super::sheet::{Scores, Sheet};
+use crate::grading::{Given, Part};
+use faultline_report::csv::Style;
+
+/// The columns of [`scores`].
+const SCORES: [&str; 11] = [
+    "points",
+    "points_max",
+    "percent",
+    "predictions_right",
+    "predictions_of",
+    "predictions_points",
+    "predictions_points_max",
+    "tasks_right",
+    "tasks_of",
+    "tasks_points",
+    "tasks_points_max",
+];
+
+/// A row per file. Scripts read the first columns by their places, so new ones go to the end.
+pub fn files(book: &Book, style: Style) -> String {
+    let (judged, all) = (part_names(book, |part| part.is_right.is_some()), part_names(book, |_| true));
+    let first = ["file", "student", "lesson", "right", "of", "problem"];
+    let names = [&first[..], &judged, &["student_id"], &SCORES, &["graded_by"]].concat();
+    let mut head: Vec<String> = names.into_iter().map(String::from).collect();
+    head.extend(all.iter().map(|name| format!("{name}_answer")));
+    let row = |sheet: &Sheet| {
+        let part = |name: &str| sheet.parts.iter().find(|part| part.id == name);
+        let if_graded = |cell: String| if sheet.is_graded() { cell } else { String::new() };
+        let total = sheet.scores().total;
+        let mut cells = vec![sheet.file.clone(), or_unknown(&sheet.student), or_unknown(&sheet.lesson)];
+        cells.extend([total.right, total.of].map(|count| if_graded(count.to_string())));
+        cells.push(sheet.remarks().collect::<Vec<&str>>().join("; "));
+        cells.extend(judged.iter().map(|name| {
+            part(name)
+                .and_then(|part| part.is_right)
+                .map_or(String::new(), |is_right| u8::from(is_right).to_string())
+        }));
+        cells.push(sheet.student_id.clone());
+        cells.extend(scores(sheet.scores(), style).into_iter().map(if_graded));
+        cells.push(sheet.graded_by.clone());
+        cells.extend(all.iter().map(|name| match part(name).and_then(|part| part.answer.as_ref()) {
+            Some(Given::Number(number)) => style.number(*number),
+            Some(Given::Text(text)) => text.clone(),
+            None => String::new(),
+        }));
+        cells
+    };
+    style.table(&head, book.sheets.iter().map(row))
+}
+
+/// A row per student, with the points in each lesson at its end.
+pub fn students(book: &Book, style: Style) -> String {
+    let names = [&["student", "student_id", "lessons"][..], &SCORES, &["notes"]].concat();
+    let head: Vec<String> = names.into_iter().map(String::from).chain(book.lessons.clone()).collect();
+    let rows = book.students.iter().map(|student| {
+        let lessons = student.counted.iter().flatten().count();
+        let mut cells = vec![student.name.clone(), student.id.clone(), lessons.to_string()];
+        cells.extend(scores(student.scores, style));
+        cells.push(student.notes.join("; "));
+        let points = |place: usize| style.number(book.sheets[place].scores().total.points);
+        cells.extend(student.counted.iter().map(|place| place.map(points).unwrap_or_default()));
+        cells
+    });
+    style.table(&head, rows)
+}
+
+/// A name as tables show it, also where none could be read.
+pub fn or_unknown(name: &str) -> String {
+    if name.is_empty() { "?" } else { name }.to_string()
+}
+
+fn scores(Scores { predictions, tasks, total }: Scores, style: Style) -> Vec<String> {
+    let mut numbers = vec![Some(total.points), Some(total.points_max), total.percent()];
+    for score in [predictions, tasks] {
+        numbers.extend([score.right.into(), score.of.into(), score.points, score.points_max].map(Some));
+    }
+    numbers.into_iter().map(|number| number.map_or(String::new(), |number| style.number(number))).collect()
+}
+
+/// The names of such parts in any lesson, each once.
+fn part_names(book: &Book, is_wanted: fn(&Part) -> bool) -> Vec<&str> {
+    let mut names = Vec::new();
+    for part in book.sheets.iter().flat_map(|sheet| &sheet.parts) {
+        if is_wanted(part) && !names.contains(&part.id.as_str()) {
+            names.push(part.id.as_str());
+        }
+    }
+    names
+}

@@ -1,0 +1,63 @@
+//! The lessons that come with the program, for the command line, the grader and the tests, in the order of the path.
+
+use super::lesson::Lesson;
+use super::mistake::Mistake;
+
+/// A lesson by its name, as text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Bundled {
+    pub name: &'static str,
+    pub text: &'static str,
+}
+
+macro_rules! bundled {
+    ($name:literal, $text:expr) => {
+        Bundled { name: $name, text: $text }
+    };
+}
+
+pub const LESSONS: &[Bundled] = faultline_content::lessons!(bundled);
+
+/// By lesson, the hashes of its earlier texts: see [`Lesson::earlier`].
+const EARLIER: &[(&str, &[&str])] = &[
+    ("latency-and-queues", &["5bc917d04b1fe997", "00d4285f46eddc3a"]),
+    ("replication-and-lag", &["0ee5be359c084979", "f70bfc949436e947"]),
+    ("failover-and-lost-writes", &["8cf2f17b624af597"]),
+    ("split-brain-and-fencing", &["fd5c54f67db87177", "afc94e032f9c3a58"]),
+    ("caching-and-staleness", &["f2eccfccbf29aa0d", "de62be95c39df192", "1b0ed70b88f76121"]),
+    ("sharding-and-hot-keys", &["a9b8bfd8af78c475", "bd27430d577587c9"]),
+    ("consistent-hashing", &["d9f4613730107ed2", "bcc4d927183b6ee3", "0d7cf3369fb5e457"]),
+    ("gossip-with-three-neighbours", &["18c9772433749db0", "50bee72f671fd2e2"]),
+    ("failure-detection", &["e75f75b7e2d64a7f", "0445200b97f9881c"]),
+    ("quorums", &["b1ed400a356b02b2", "4049acd1d313f82e", "0ed7cd11e7ffb8cb"]),
+    ("hinted-handoff-and-read-repair", &["5aa98bcde86dfcda", "69adb9350f93964f", "8651cf9516104196"]),
+    ("clocks-and-last-write-wins", &["93383482fc472d06", "e1e5e01951eb55da"]),
+    ("retries-and-metastable-failure", &["31f1db8f1ef136c2"]),
+    ("counting-exactly-once", &["3e4169c9ce895e61"]),
+    ("cost", &["20c6e441ad2bdaa5"]),
+];
+
+/// The lesson with this name.
+pub fn find(name: &str) -> Option<Bundled> {
+    LESSONS.iter().copied().find(|lesson| lesson.name == name)
+}
+
+/// Lessons as they were while their figures had other runs. Their earlier hashes belong to these texts.
+const FORMER: [(&str, &str); 2] = [
+    ("latency-and-queues", include_str!("former/latency-and-queues.md")),
+    ("replication-and-lag", include_str!("former/replication-and-lag.md")),
+];
+
+impl Bundled {
+    pub fn lesson(&self) -> Result<Lesson, Vec<Mistake>> {
+        let earlier =
+            EARLIER.iter().find(|(name, _)| *name == self.name).map_or(&[][..], |(_, hashes)| hashes);
+        let with_earlier = |text| Lesson::parse(text).map(|lesson| Lesson { earlier, ..lesson });
+        match FORMER.iter().find(|(name, _)| *name == self.name) {
+            Some((_, former)) => {
+                Ok(Lesson { former: Some(Box::new(with_earlier(former)?)), ..Lesson::parse(self.text)? })
+            }
+            None => with_earlier(self.text),
+        }
+    }
+}

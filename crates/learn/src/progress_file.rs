@@ -1,0 +1,57 @@
+//! Somebody's progress as one file: for another computer, and for browsers that forget. Safari does after seven days without a visit.
+//!
+//! The file has entries of the browser's storage as they are, by their keys. Opening it never takes progress away.
+
+use faultline_scenario::document::parse_tree;
+use faultline_texts::text;
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+
+/// The largest file. Browsers keep about as much for a site.
+pub const PROGRESS_FILE_BYTES_MAX: usize = 5 << 20;
+const VERSION: u64 = 1;
+const LESSON: &str = "faultline-lesson-";
+/// The beginnings of the keys that a file holds. No other entry is saved, and no other is written.
+const KEYS: [&str; 5] =
+    [LESSON, "faultline-student", "faultline-challenge-", "faultline-interview-", "faultline-board"];
+
+/// The entries of a browser's storage, by their keys.
+pub type Entries = BTreeMap<String, String>;
+
+/// Whether an entry belongs into the file.
+fn is_progress(key: &str) -> bool {
+    KEYS.iter().any(|beginning| key.starts_with(beginning))
+}
+
+/// The file's text.
+pub fn write(mut here: Entries) -> String {
+    here.retain(|key, _| is_progress(key));
+    json!({ "faultline_progress": VERSION, "kept": here }).to_string()
+}
+
+/// The entries of a file that a browser lacks, and the lessons in which the file has come further. The error is for users.
+pub fn news(text: &str, here: &Entries) -> Result<Entries, String> {
+    let wrong = || text!("progress.wrong-file").to_string();
+    if text.len() > PROGRESS_FILE_BYTES_MAX {
+        return Err(wrong());
+    }
+    let file = parse_tree(text).map_err(|_| wrong())?;
+    if file["faultline_progress"].as_u64().ok_or_else(wrong)? > VERSION {
+        return Err(text!("progress.newer-file").to_string());
+    }
+    let mut news = Entries::new();
+    for (key, value) in file["kept"].as_object().ok_or_else(wrong)? {
+        let value = value.as_str().ok_or_else(wrong)?;
+        let is_further = |own: &String| key.starts_with(LESSON) && answers(value) > answers(own);
+        if is_progress(key) && here.get(key).is_none_or(is_further) {
+            news.insert(key.clone(), value.to_string());
+        }
+    }
+    Ok(news)
+}
+
+/// How many answers the entry of a lesson has. It has a table for each kind of answer.
+fn answers(entry: &str) -> usize {
+    let Ok(Value::Object(fields)) = parse_tree(entry) else { return 0 };
+    fields.values().filter_map(Value::as_object).map(|table| table.len()).sum()
+}

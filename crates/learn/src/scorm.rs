@@ -1,0 +1,210 @@
+//! A lesson as a SCORM 1.2 package: one zip file that a learning management system (LMS) takes as an activity.
+//!
+//! ```text
+//! imsmanifest.xml   the lesson's title, its first page, and every file
+//! lesson.html       embed.html with the lesson's name, and with scorm.js, which talks to the LMS
+//! everything else   the site as it was built, with the lesson, its scenarios and its images
+//! ```
+//!
+//! The whole site is in it, so links to the playground work and nothing is asked of another host. What a teacher has added to the
+//! site for other lessons is left out. The same files give the same bytes, on the command line and in the page.
+
+use super::lesson::Lesson;
+use super::markdown::is_name;
+use faultline_scenario::{self as scenario, document::parse_tree};
+use serde_json::Value;
+use std::collections::BTreeMap;
+use std::io::{Cursor, Write};
+use zip::write::SimpleFileOptions;
+use zip::{CompressionMethod, ZipWriter};
+
+/// The content of files, by their paths in a site.
+pub type Files = BTreeMap<String, Vec<u8>>;
+
+/// The file whose first line lists the site as it was built.
+pub const LIST: &str = "service-worker.js";
+/// The largest package, before it is compressed.
+pub const PACKAGE_BYTES_MAX: usize = 100 << 20;
+/// The longest title that SCORM 1.2 allows.
+const TITLE_CHARS_MAX: usize = 200;
+const FIRST_PAGE: &str = "lesson.html";
+/// The folders whose `index.json` lists what is in them. Teachers add and remove files there.
+const LISTING: [&str; 6] = ["lessons", "scenarios", "interviews", "challenges", "incidents", "texts"];
+
+/// Why there is no package.
+#[derive(Debug, thiserror::Error)]
+pub enum PackError {
+    #[error(
+        "the site's {0} is missing or of another version; take a whole site of this version of Faultline"
+    )]
+    Site(String),
+    #[error(
+        "`{0}` cannot be the name of a lesson; rename its file, with lower-case letters, digits and hyphens, such as slow-disk.md"
+    )]
+    Name(String),
+    #[error("the package would hold more than {} MB; take smaller images", PACKAGE_BYTES_MAX >> 20)]
+    TooLarge,
+    #[error("the lesson needs the file {0}, which is missing; put it with the lesson")]
+    Missing(String),
+    #[error("{name}.json: {why}")]
+    Scenario { name: String, why: String },
+    #[error("the zip file could not be made: {0}")]
+    Zip(#[from] zip::result::ZipError),
+}
+
+/// The name that a lesson's package is saved under.
+pub fn file_name(lesson: &str) -> String {
+    format!("{lesson}-scorm.zip")
+}
+
+/// The path of a lesson in a site.
+pub fn lesson_path(name: &str) -> String {
+    format!("static/lessons/{name}.md")
+}
+
+/// The path of a lesson's image in a site.
+pub fn image_path(file: &str) -> String {
+    format!("static/lessons/{file}")
+}
+
+/// The path of a scenario in a site.
+pub fn scenario_path(name: &str) -> String {
+    format!("static/scenarios/{name}.json")
+}
+
+/// The paths of the files that a package takes from a site. `list` is the content of [`LIST`].
+pub fn site_files(list: &[u8]) -> Result<Vec<String>, PackError> {
+    let read = || {
+        let line = str::from_utf8(list).ok()?.lines().next()?;
+        let site = parse_tree(line.strip_prefix("const SITE=")?.strip_suffix(';')?).ok()?;
+        let paths = site["files"].as_array()?.iter().filter_map(|file| file[0].as_str());
+        // Some systems refuse an upload that has a program in it.
+        Some(paths.filter(|path| *path != "serve.py").map(str::to_string).collect())
+    };
+    read().ok_or_else(|| PackError::Site(LIST.to_string()))
+}
+
+/// Makes the zip file. `site` has the lesson's file and all that it names, besides its own files.
+pub fn pack(name: &str, lesson: &Lesson, mut site: Files) -> Result<Vec<u8>, PackError> {
+    if !is_name(name) || name == "glossary" {
+        return Err(PackError::Name(name.to_string()));
+    }
+    let mut files = take_own(name, lesson, &mut site)?;
+    for path in site_files(&site.remove(LIST).unwrap_or_default())? {
+        match site.remove(&path) {
+            Some(content) => drop(files.insert(path, content)),
+            None if LISTING.iter().any(|folder| path.starts_with(&format!("static/{folder}/"))) => {}
+            None => return Err(PackError::Site(path)),
+        }
+    }
+    write_pages(name, &mut files)?;
+    for folder in LISTING {
+        shorten_index(folder, name, &mut files);
+    }
+    let manifest = manifest(name, &lesson.title, &files);
+    files.insert("imsmanifest.xml".to_string(), manifest.into_bytes());
+    zipped(&files)
+}
+
+/// Takes the lesson, its images and its scenarios out of a site.
+fn take_own(name: &str, lesson: &Lesson, site: &mut Files) -> Result<Files, PackError> {
+    let mut take = |path: String, file: String| site.remove_entry(&path).ok_or(PackError::Missing(file));
+    let mut own = Files::from([take(lesson_path(name), format!("{name}.md"))?]);
+    let named = lesson.files();
+    for image in named.images {
+        own.extend([take(image_path(image), image.to_string())?]);
+    }
+    for name in named.scenarios {
+        let (path, content) = take(scenario_path(name), format!("{name}.json"))?;
+        scenario::parse(String::from_utf8_lossy(&content).trim_start_matches('\u{feff}'))
+            .map_err(|error| PackError::Scenario { name: name.to_string(), why: error.to_string() })?;
+        own.insert(path, content);
+    }
+    Ok(own)
+}
+
+fn write_pages(name: &str, files: &mut Files) -> Result<(), PackError> {
+    let text = |path: &str, part: &str| {
+        let text = files.get(path).and_then(|bytes| str::from_utf8(bytes).ok());
+        text.filter(|text| text.contains(part)).ok_or_else(|| PackError::Site(path.to_string()))
+    };
+    text("scorm.js", "LMSInitialize")?;
+    // Modules run in their order, and boot.js has to find scorm.js begun.
+    let first = text("embed.html", "<script ")?
+        .replacen("<html ", &format!("<html data-lesson=\"{name}\" "), 1)
+        .replacen("<script ", "<script type=\"module\" src=\"scorm.js\"></script><script ", 1);
+    // A package does not install itself on the host of an LMS.
+    let installs = |line: &str| line.contains("afterwards.js") || line.contains("rel=\"manifest\"");
+    let lines = text("index.html", "afterwards.js")?.split_inclusive('\n');
+    let index: String = lines.filter(|line| !installs(line)).collect();
+    files.insert(FIRST_PAGE.to_string(), first.into_bytes());
+    files.insert("index.html".to_string(), index.into_bytes());
+    Ok(())
+}
+
+/// Takes what the package lacks out of a folder's index. The lesson goes too: opened from the list, it would report nothing.
+fn shorten_index(folder: &str, lesson: &str, files: &mut Files) {
+    let path = format!("static/{folder}/index.json");
+    let index = files.get(&path).and_then(|bytes| parse_tree(str::from_utf8(bytes).ok()?).ok());
+    let Some(Value::Array(mut entries)) = index else { return };
+    entries.retain(|entry| {
+        let name = entry["name"].as_str().or(entry.as_str()).unwrap_or_default();
+        let file = entry["file"].as_str().map_or_else(|| format!("{name}.json"), str::to_string);
+        file != format!("{lesson}.md") && files.contains_key(&format!("static/{folder}/{file}"))
+    });
+    files.insert(path, Value::Array(entries).to_string().into_bytes());
+}
+
+/// Identifiers follow from the name alone: by them an LMS keeps students' attempts when a package is replaced.
+fn manifest(name: &str, title: &str, files: &Files) -> String {
+    let title: String = title.chars().filter(|letter| !letter.is_control()).take(TITLE_CHARS_MAX).collect();
+    let title = title.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
+    let files: String =
+        files.keys().map(|path| format!("      <file href=\"{}\"/>\n", as_url(path))).collect();
+    format!(
+        r#"<?xml version="1.0" encoding="UTF-8"?>
+<manifest identifier="faultline-{name}" version="1"
+    xmlns="http://www.imsproject.org/xsd/imscp_rootv1p1p2"
+    xmlns:adlcp="http://www.adlnet.org/xsd/adlcp_rootv1p2">
+  <metadata>
+    <schema>ADL SCORM</schema>
+    <schemaversion>1.2</schemaversion>
+  </metadata>
+  <organizations default="course">
+    <organization identifier="course">
+      <title>{title}</title>
+      <item identifier="lesson-{name}" identifierref="site" isvisible="true">
+        <title>{title}</title>
+      </item>
+    </organization>
+  </organizations>
+  <resources>
+    <resource identifier="site" type="webcontent" adlcp:scormtype="sco" href="{FIRST_PAGE}">
+{files}    </resource>
+  </resources>
+</manifest>
+"#
+    )
+}
+
+fn as_url(path: &str) -> String {
+    let written = |byte: u8| match byte.is_ascii_alphanumeric() || b"-._/".contains(&byte) {
+        true => char::from(byte).to_string(),
+        false => format!("%{byte:02X}"),
+    };
+    path.bytes().map(written).collect()
+}
+
+fn zipped(files: &Files) -> Result<Vec<u8>, PackError> {
+    if files.values().map(Vec::len).sum::<usize>() > PACKAGE_BYTES_MAX {
+        return Err(PackError::TooLarge);
+    }
+    let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
+    for (path, content) in files {
+        let is_compressed = [".xz", ".png", ".jpg", ".jpeg", ".webp"].iter().any(|end| path.ends_with(end));
+        let method = if is_compressed { CompressionMethod::Stored } else { CompressionMethod::Deflated };
+        zip.start_file(path.as_str(), SimpleFileOptions::default().compression_method(method))?;
+        zip.write_all(content).map_err(zip::result::ZipError::from)?;
+    }
+    Ok(zip.finish()?.into_inner())
+}

@@ -1,0 +1,15 @@
+//! The tests of this crate, in one binary.
+
+mod brought;
+mod figure;
+mod file_kind;
+mod first_minute;
+mod grades;
+mod hand_ins;
+mod lesson_format;
+mod lesson_review;
+mod lessons;
+mod progress_file;
+mod sample_class;
+mod sample_hand_ins;
+mod scorm;

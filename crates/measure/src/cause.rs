@@ -1,0 +1,31 @@
+//! Why operations failed, as reports say it.
+
+use faultline_texts::text;
+use faultline_workload::operation::Cause;
+
+/// In words, as reports show it.
+pub fn describe(cause: Cause) -> &'static str {
+    match cause {
+        Cause::TimedOut => text!("said.cause.timed_out"),
+        Cause::Overloaded => text!("said.cause.overloaded"),
+        Cause::ClientBusy => text!("said.cause.client_busy"),
+        Cause::TooFewReplicas => text!("said.cause.too_few_replicas"),
+        Cause::NotPrimary => text!("said.cause.not_primary"),
+        Cause::Restoring => text!("said.cause.restoring"),
+        Cause::StaleMap => text!("said.cause.stale_map"),
+        Cause::NoPrimary => text!("said.cause.no_primary"),
+        Cause::LeaseLost => text!("said.cause.lease_lost"),
+        Cause::RowLocked => text!("said.cause.row_locked"),
+        Cause::DeadlinePassed => text!("said.cause.deadline_passed"),
+        Cause::CircuitOpen => text!("said.cause.circuit_open"),
+        Cause::PoolTimedOut => text!("said.cause.pool_timed_out"),
+        Cause::BufferGivenUp => text!("said.cause.buffer_given_up"),
+        Cause::ReplicaBehind => text!("said.cause.replica_behind"),
+        Cause::RunEnded => text!("said.cause.run_ended"),
+        Cause::ConditionFailed => text!("said.cause.condition_failed"),
+        Cause::BallotLost => text!("said.cause.ballot_lost"),
+        Cause::TooManySiblings => text!("said.cause.too_many_siblings"),
+        Cause::UnknownField => text!("said.cause.unknown_field"),
+        Cause::TooManyConnections => text!("said.cause.too_many_connections"),
+    }
+}

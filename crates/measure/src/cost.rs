@@ -1,0 +1,282 @@
+//! Cost: what a cluster's machines, their volumes, its backups and its traffic cost, role by role.
+//!
+//! Machines, storage and provisioned I/O cost by the hour whether or not they are used. Traffic between zones
+//! costs by the gigabyte at both ends, and traffic to another region where it leaves, as the price sheet
+//! says: each role pays for its own ends. Backups and objects cost what their stores hold now; of the run's few
+//! seconds, that is little. Objects that are rows also cost something each time that they are put and got. A month has the price sheet's number of hours.
+//!
+//! Workers of a counting service are switched off while they stand by, and between two jobs. Their machines cost
+//! nothing then, but for their volumes, unless the sheet has them paid beforehand (`pays_while_off`).
+//!
+//! ```text
+//! role x kind        compute  storage  provisioned I/O  backups  traffic
+//! client                                                         counted
+//! mysql              hours    GB       above what the            counted
+//!                                      volume includes
+//! worker             hours    GB       the same                  counted
+//!                    on
+//! backup-store                                          counted  counted
+//! ```
+//!
+//! Simplified: clients have no machine that is paid for, and the backup store is paid by what it holds. Left
+//! out: what [`prices`](faultline_scenario::prices) leaves out.
+
+use faultline_engine::network::{NodeTraffic, Traffic};
+use faultline_engine::{SimDuration, SimTime};
+use faultline_scenario::names::WORKER;
+use faultline_scenario::prices::{PriceSheet, is_managed};
+use faultline_scenario::schema::MachineSection;
+use faultline_texts::text;
+use serde::Serialize;
+
+/// USD, by what it is paid for.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
+pub struct CostKinds {
+    pub compute: f64,
+    pub storage: f64,
+    pub provisioned_io: f64,
+    /// And what an object store keeps.
+    pub backups: f64,
+    pub traffic: f64,
+}
+
+impl CostKinds {
+    /// What the kinds are called, in the order of [`CostKinds::all`].
+    pub fn words() -> [&'static str; 5] {
+        [
+            text!("bill.compute"),
+            text!("bill.storage"),
+            text!("bill.provisioned_io"),
+            text!("bill.object_storage"),
+            text!("bill.traffic"),
+        ]
+    }
+
+    pub fn all(&self) -> [f64; 5] {
+        [self.compute, self.storage, self.provisioned_io, self.backups, self.traffic]
+    }
+
+    pub fn total(&self) -> f64 {
+        self.all().iter().sum()
+    }
+
+    pub fn add(&mut self, other: &CostKinds) {
+        self.compute += other.compute;
+        self.storage += other.storage;
+        self.provisioned_io += other.provisioned_io;
+        self.backups += other.backups;
+        self.traffic += other.traffic;
+    }
+}
+
+/// What the nodes of one role cost.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct RoleCost {
+    pub role: &'static str,
+    /// That are paid for.
+    pub machines: u32,
+    /// Of the time, as machines that are switched off now and then are: 0 to 1. Those of other roles always are.
+    pub paid_share: f64,
+    pub usd_per_hour: CostKinds,
+}
+
+/// What a cluster costs, by time and by what it does.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Tariff {
+    /// What each role costs whether or not it is used, in the order in which roles are built.
+    roles: Vec<RoleCost>,
+    pub hours_per_month: f64,
+    usd_per_cross_zone_byte: f64,
+    usd_per_cross_region_byte: f64,
+    usd_per_backup_byte_hour: f64,
+    usd_per_put: f64,
+    usd_per_get: f64,
+    /// What a worker's machine saves by the hour while it is off.
+    usd_per_hour_off: f64,
+}
+
+/// What one role has used of what is paid by the byte.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct RoleUse {
+    pub traffic: NodeTraffic,
+    /// Bytes of backups and objects that it keeps now.
+    pub backup_bytes: u64,
+    pub requests: ObjectRequests,
+    /// For how long its machines were switched off, all together.
+    pub off: SimDuration,
+}
+
+/// Requests to an object store that are paid for.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ObjectRequests {
+    pub puts: u64,
+    pub gets: u64,
+}
+
+/// What a whole cluster pays for by use.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct PaidUse {
+    /// Each end of what goes between zones.
+    traffic: NodeTraffic,
+    /// Workers that were switched off, all together.
+    off: SimDuration,
+    requests: ObjectRequests,
+}
+
+impl PaidUse {
+    pub fn of(traffic: Traffic, off: SimDuration, requests: ObjectRequests) -> PaidUse {
+        // Out of one zone and into the other.
+        let cross_zone = 2 * traffic.bytes_cross_zone;
+        let traffic = NodeTraffic { cross_zone, cross_region_out: traffic.bytes_cross_region };
+        PaidUse { traffic, off, requests }
+    }
+
+    pub fn since(self, earlier: PaidUse) -> PaidUse {
+        let (now, then) = (self.traffic, earlier.traffic);
+        PaidUse {
+            traffic: NodeTraffic {
+                cross_zone: now.cross_zone - then.cross_zone,
+                cross_region_out: now.cross_region_out - then.cross_region_out,
+            },
+            off: SimDuration(self.off.0 - earlier.off.0),
+            requests: ObjectRequests {
+                puts: self.requests.puts - earlier.requests.puts,
+                gets: self.requests.gets - earlier.requests.gets,
+            },
+        }
+    }
+}
+
+/// Money, by time and by work done.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct Cost {
+    pub usd_per_hour: f64,
+    pub usd_per_month: f64,
+    /// Of operations that succeeded; none if there were none.
+    pub usd_per_million_operations: Option<f64>,
+}
+
+const BYTES_PER_GB: f64 = 1e9;
+const NANOS_PER_HOUR: f64 = 3.6e12;
+
+impl Tariff {
+    /// Of nodes given by role and machine, of which some have none that is paid for. A type that the sheet
+    /// does not price costs nothing here; the scenario was checked to have none.
+    pub fn of<'a>(
+        sheet: &PriceSheet,
+        nodes: impl Iterator<Item = (&'static str, Option<&'a MachineSection>)>,
+    ) -> Tariff {
+        let [put, get] = sheet.objects_usd_per_million();
+        let mut tariff = Tariff {
+            usd_per_put: put / 1e6,
+            usd_per_get: get / 1e6,
+            roles: Vec::new(),
+            hours_per_month: sheet.hours_per_month,
+            usd_per_cross_zone_byte: sheet.cross_zone_usd_per_gb() / BYTES_PER_GB,
+            usd_per_cross_region_byte: sheet.cross_region_usd_per_gb() / BYTES_PER_GB,
+            usd_per_backup_byte_hour: sheet.backups_usd_per_gb_month() / BYTES_PER_GB / sheet.hours_per_month,
+            usd_per_hour_off: 0.0,
+        };
+        for (role, machine) in nodes {
+            let at = tariff.place_of(role).unwrap_or_else(|| {
+                let usd_per_hour = CostKinds::default();
+                tariff.roles.push(RoleCost { role, machines: 0, paid_share: 1.0, usd_per_hour });
+                tariff.roles.len() - 1
+            });
+            if let Some(machine) = machine {
+                let place = &mut tariff.roles[at];
+                let usd_per_hour = machine_usd_per_hour(sheet, machine);
+                place.machines += 1;
+                place.usd_per_hour.add(&usd_per_hour);
+                if role == WORKER && !sheet.pays_while_off {
+                    tariff.usd_per_hour_off = usd_per_hour.compute;
+                }
+            }
+        }
+        tariff
+    }
+
+    /// The place of a role among [`Tariff::roles`].
+    pub fn place_of(&self, role: &str) -> Option<usize> {
+        self.roles.iter().position(|place| place.role == role)
+    }
+
+    /// What each role costs whether or not it is used.
+    pub fn roles(&self) -> &[RoleCost] {
+        &self.roles
+    }
+
+    /// What each role costs over a stretch of time, with what it used in it.
+    pub fn split(&self, stretch_ns: u64, used: &[RoleUse]) -> Vec<RoleCost> {
+        let mut split = self.roles.clone();
+        for (place, used) in split.iter_mut().zip(used) {
+            let saved = self.saved_usd_per_hour(stretch_ns, used.off);
+            if saved > 0.0 {
+                place.paid_share = 1.0 - saved / place.usd_per_hour.compute;
+                place.usd_per_hour.compute -= saved;
+            }
+            place.usd_per_hour.traffic = self.traffic_usd_per_hour(stretch_ns, used.traffic);
+            place.usd_per_hour.backups = used.backup_bytes as f64 * self.usd_per_backup_byte_hour
+                + self.requests_usd_per_hour(stretch_ns, used.requests);
+        }
+        split
+    }
+
+    /// By machines that were off for so long, all together.
+    fn saved_usd_per_hour(&self, stretch_ns: u64, off: SimDuration) -> f64 {
+        if stretch_ns == 0 { 0.0 } else { off.0 as f64 / stretch_ns as f64 * self.usd_per_hour_off }
+    }
+
+    fn requests_usd_per_hour(&self, stretch_ns: u64, requests: ObjectRequests) -> f64 {
+        let usd = requests.puts as f64 * self.usd_per_put + requests.gets as f64 * self.usd_per_get;
+        if stretch_ns == 0 { 0.0 } else { usd / (stretch_ns as f64 / NANOS_PER_HOUR) }
+    }
+
+    fn traffic_usd_per_hour(&self, stretch_ns: u64, bytes: NodeTraffic) -> f64 {
+        if stretch_ns == 0 {
+            return 0.0;
+        }
+        let usd = bytes.cross_zone as f64 * self.usd_per_cross_zone_byte
+            + bytes.cross_region_out as f64 * self.usd_per_cross_region_byte;
+        usd / (stretch_ns as f64 / NANOS_PER_HOUR)
+    }
+
+    /// All roles together over a stretch of time, with what was used in it, its successes and the backups that are
+    /// kept.
+    pub fn over(&self, stretch_ns: u64, used: PaidUse, backup_bytes: u64, succeeded: u64) -> Cost {
+        let hours = stretch_ns as f64 / NANOS_PER_HOUR;
+        let usd_per_hour = self.standing_usd_per_hour() - self.saved_usd_per_hour(stretch_ns, used.off)
+            + self.traffic_usd_per_hour(stretch_ns, used.traffic)
+            + self.requests_usd_per_hour(stretch_ns, used.requests)
+            + backup_bytes as f64 * self.usd_per_backup_byte_hour;
+        Cost {
+            usd_per_hour,
+            usd_per_month: usd_per_hour * self.hours_per_month,
+            usd_per_million_operations: (succeeded > 0 && hours > 0.0)
+                .then(|| usd_per_hour * hours / succeeded as f64 * 1e6),
+        }
+    }
+
+    /// What machines and volumes cost whether or not they are used.
+    pub fn standing_usd_per_hour(&self) -> f64 {
+        self.roles.iter().map(|place| place.usd_per_hour.total()).sum()
+    }
+
+    /// Since the start of the run.
+    pub fn since_start(&self, now: SimTime, used: PaidUse, backup_bytes: u64, succeeded: u64) -> Cost {
+        self.over(now.0, used, backup_bytes, succeeded)
+    }
+}
+
+/// A machine with its volume.
+pub fn machine_usd_per_hour(sheet: &PriceSheet, machine: &MachineSection) -> CostKinds {
+    let is_managed = is_managed(&machine.machine_type);
+    let storage = machine.storage_gb * sheet.storage_usd_per_gb_month(is_managed);
+    let io = sheet.io_usd_per_month(is_managed, machine.provisioned_iops, machine.provisioned_mb_per_s);
+    CostKinds {
+        compute: sheet.usd_per_hour(&machine.machine_type).unwrap_or(0.0),
+        storage: storage / sheet.hours_per_month,
+        provisioned_io: io / sheet.hours_per_month,
+        ..CostKinds::default()
+    }
+}

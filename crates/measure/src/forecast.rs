@@ -1,0 +1,174 @@
+//! Forecast: what a cluster would need under ten and a hundred times the load of the run.
+//!
+//! It is arithmetic over what the run measured, not a simulation: the [`load`](super::load) of each node, times the factor.
+//! What it takes for granted it says itself ([`Forecast::assumptions`]). Its advice is tested by following it and running ten times
+//! the load (`crates/sweep/tests/suite/forecast.rs`).
+//!
+//! ```text
+//! first to saturate    at factor 1 / (highest share of anything that a node can run out of)
+//! machines of a role   as its part has to grow, never fewer than now
+//! cost                 machines, volumes and provisioned I/O with the machines; traffic and
+//!                      backups with the factor; machines that are switched on for jobs only
+//!                      are on for longer by the factor, at most always
+//! ```
+//!
+//! Left out: waiting (a machine that is half busy answers later, and time-outs and retries add load), shares that
+//! change with load (cache hits, group commit, batches), answers that get longer as more rows have been written.
+//! A node that restarted has forgotten its locks and keys from before. Fsyncs are no part of a disk's share: what waits together shares one.
+
+use super::cost::{CostKinds, RoleCost};
+use super::growth::{Change, Growth, TARGET};
+use super::load::{Hottest, NodeLoad, Resource};
+use faultline_scenario::design::Design;
+use faultline_texts::text;
+use serde::Serialize;
+
+pub const FACTORS: [f64; 2] = [10.0, 100.0];
+
+/// One role.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct RoleForecast {
+    pub role: &'static str,
+    pub machines: u32,
+    /// Mean over its machines of how busy their tightest resource was, 0 to 1.
+    pub share_mean: f64,
+    pub hottest: Hottest,
+    /// Core time per operation that succeeded, over all its machines; none if none did.
+    pub core_ms_per_operation: Option<f64>,
+    /// Of the machine whose disk had most to do.
+    pub disk_requests_per_s_max: f64,
+    /// Machines needed at each of [`FACTORS`].
+    pub machines_at: [u64; 2],
+}
+
+/// The whole cluster at a factor.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct ForecastAt {
+    pub factor: f64,
+    pub operations_per_s: f64,
+    pub machines: u64,
+    /// The settings that give the design these machines.
+    pub changes: Vec<Change>,
+    /// Reasons why these machines will not do all the same, in sentences.
+    pub obstacles: Vec<String>,
+    pub usd_per_hour: CostKinds,
+    pub usd_per_month: f64,
+    pub usd_per_million_operations: Option<f64>,
+}
+
+/// What a cluster would need under more load.
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+pub struct Forecast {
+    /// What is taken for granted, in words.
+    pub assumptions: &'static str,
+    pub target_share: f64,
+    /// That succeeded in the run.
+    pub operations_per_s: f64,
+    /// The machine that saturates first; none in a cluster without machines.
+    pub first: Option<Hottest>,
+    pub roles: Vec<RoleForecast>,
+    pub at: Vec<ForecastAt>,
+    /// The settings for the load of the run, and for three times that.
+    pub sooner: Vec<Growth>,
+}
+
+impl Forecast {
+    /// From how busy the nodes were over `seconds` in which so many operations were asked for and succeeded, and what the
+    /// cluster cost.
+    pub fn of(
+        design: &Design,
+        loads: &[NodeLoad],
+        split: &[RoleCost],
+        (seconds, invoked, succeeded): (f64, u64, u64),
+        hours_per_month: f64,
+    ) -> Forecast {
+        let first = Hottest::of(loads.iter());
+        let full = first.as_ref().filter(|first| first.is_full);
+        // A design that is full has not done all the work that there was.
+        let unserved =
+            if full.is_some() { invoked as f64 / succeeded.max(invoked / 10).max(1) as f64 } else { 1.0 };
+        let pools_count =
+            full.map_or(succeeded as f64 > 0.99 * invoked as f64, |full| full.resource.is_waiting());
+        let grown_by =
+            |factor| Growth { factor, ..Growth::of(design, loads, factor * unserved, pools_count) };
+        let growth = FACTORS.map(grown_by);
+        let paid = split.iter().enumerate().filter(|(_, place)| place.machines > 0);
+        let roles: Vec<RoleForecast> =
+            paid.filter_map(|(at, place)| role(loads, &growth, at, place, succeeded)).collect();
+        let operations_per_s = if seconds > 0.0 { succeeded as f64 / seconds } else { 0.0 };
+        let at = FACTORS.iter().enumerate().map(|(place, factor)| {
+            let mut usd_per_hour = CostKinds::default();
+            let mut machines = 0;
+            for cost in split {
+                let role = roles.iter().find(|role| role.role == cost.role);
+                let needed = role.map_or(u64::from(cost.machines), |role| role.machines_at[place]);
+                machines += needed;
+                usd_per_hour.add(&grown(cost, needed, *factor));
+            }
+            let usd_per_month = usd_per_hour.total() * hours_per_month;
+            let operations_per_s = operations_per_s * factor;
+            ForecastAt {
+                factor: *factor,
+                changes: growth[place].changes.clone(),
+                obstacles: growth[place].obstacles.clone(),
+                operations_per_s,
+                machines,
+                usd_per_hour,
+                usd_per_month,
+                usd_per_million_operations: (operations_per_s > 0.0)
+                    .then(|| usd_per_hour.total() / 3_600.0 / operations_per_s * 1e6),
+            }
+        });
+        let at = at.collect();
+        Forecast {
+            assumptions: text!("bill.forecast_assumes"),
+            target_share: TARGET,
+            sooner: [1.0, 3.0].map(grown_by).into(),
+            operations_per_s,
+            first,
+            roles,
+            at,
+        }
+    }
+}
+
+/// What a role costs with so many machines, under so much more load.
+fn grown(cost: &RoleCost, machines: u64, factor: f64) -> CostKinds {
+    let CostKinds { compute, storage, provisioned_io, backups, traffic } = cost.usd_per_hour;
+    let more = machines as f64 / f64::from(cost.machines.max(1));
+    let longer =
+        if cost.paid_share > 0.0 { (cost.paid_share * factor).min(1.0) / cost.paid_share } else { 1.0 };
+    CostKinds {
+        compute: compute * more * longer,
+        storage: storage * more,
+        provisioned_io: provisioned_io * more,
+        backups: backups * factor,
+        traffic: traffic * factor,
+    }
+}
+
+fn role(
+    loads: &[NodeLoad],
+    growth: &[Growth; 2],
+    at: usize,
+    cost: &RoleCost,
+    succeeded: u64,
+) -> Option<RoleForecast> {
+    let own = || loads.iter().filter(|load| load.role == at);
+    let machines = f64::from(cost.machines);
+    let shares: f64 = own().map(|load| load.share(Resource::comes_with_machines)).sum();
+    let core_ms: f64 = own().map(|load| load.core_ms).sum();
+    let needed = |growth: &Growth| {
+        let own = loads.iter().zip(&growth.machines).filter(|(load, _)| load.role == at);
+        own.map(|(_, machines)| machines).sum::<f64>().round() as u64
+    };
+    Some(RoleForecast {
+        role: cost.role,
+        machines: cost.machines,
+        share_mean: shares / machines,
+        hottest: Hottest::of(own())?,
+        core_ms_per_operation: (succeeded > 0).then(|| core_ms / succeeded as f64),
+        disk_requests_per_s_max: own().fold(0.0, |most, load| load.disk_requests_per_s.max(most)),
+        machines_at: growth.each_ref().map(needed),
+    })
+}

@@ -1,0 +1,154 @@
+//! How a design has to grow for more load: the settings to change, and what no setting helps against.
+//!
+//! A part grows by units that share its work. A unit is one node, but for a database it is a shard with all its replicas and
+//! proxies, and as busy as the busiest of them: an idle replica takes no write off its primary.
+//!
+//! ```text
+//! units   enough that they are busy to TARGET on average, and the busiest to CEILING;
+//!         the work for its most popular key stays on one unit, however many there are
+//! ```
+
+use super::load::{NodeLoad, Resource};
+use super::written::decimals;
+use faultline_scenario::design::{Content, Design};
+use faultline_scenario::names::Post;
+use faultline_texts::text;
+use serde::Serialize;
+
+/// The share to which machines are to be busy on average, so that queues stay short.
+pub const TARGET: f64 = 0.6;
+/// The share to which the busiest one may be.
+const CEILING: f64 = 0.85;
+/// A key that takes more than this of a machine leaves no room that other keys could be fitted into.
+const HOT_KEY_MAX: f64 = 0.75;
+
+/// A setting of a part that has to be raised.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct Change {
+    /// The part's key, as `faultline show --as-design` has it.
+    pub part: String,
+    pub setting: &'static str,
+    pub from: u64,
+    pub to: u64,
+}
+
+/// What a design needs at some factor of the load.
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+pub struct Growth {
+    pub factor: f64,
+    pub changes: Vec<Change>,
+    /// Limits that more machines do not move, in sentences.
+    pub obstacles: Vec<String>,
+    /// For each node, the number of such nodes that take its place.
+    #[serde(skip)]
+    pub machines: Vec<f64>,
+}
+
+impl Growth {
+    /// `pools_count` is false where pools are taken by requests that wait for something else.
+    pub fn of(design: &Design, loads: &[NodeLoad], factor: f64, pools_count: bool) -> Growth {
+        let mut growth = Growth::default();
+        let is_alike = |one: &NodeLoad, other: &NodeLoad| {
+            one.seat.part == other.seat.part && setting(one) == setting(other)
+        };
+        let counts =
+            |resource: Resource| resource.comes_with_machines() || pools_count && resource == Resource::Pool;
+        for nodes in loads.chunk_by(is_alike) {
+            let part = &design.parts[usize::from(nodes[0].seat.part)];
+            let units = nodes.chunk_by(|one, other| unit(one) == unit(other));
+            let shares: Vec<f64> = units.map(|unit| most(unit, |node| node.share(counts)) * factor).collect();
+            let spares = u64::from(match &part.content {
+                Content::Database(sql) if setting(&nodes[0]) == Some("hash_shards") => sql.spare_shards,
+                Content::Ring(ring) => ring.spares,
+                Content::Workers(workers) => workers.spares,
+                _ => 0,
+            });
+            let from = shares.len() as u64 - spares;
+            let hot = most(nodes, |node| node.hot_key_share) * factor;
+            let mut to = from;
+            if let Some(setting) = setting(&nodes[0]) {
+                to = whole(shares.iter().sum::<f64>() / TARGET).max(from);
+                if matches!(part.content, Content::Database(_) | Content::Ring(_)) {
+                    to = to.max(for_busiest(
+                        from,
+                        shares.iter().fold(0.0, |most, share| share.max(most)),
+                        hot,
+                    ));
+                }
+                growth.change(&part.key, setting, from, to);
+            }
+            if matches!(part.content, Content::Workers(_)) {
+                let busiest =
+                    most(nodes, |node| node.share(|resource| resource == Resource::LogPartition)) * factor;
+                growth.partitions(design, nodes[0].seat.part.into(), |now| {
+                    // Partitions cost nothing, and are the less even the fewer keys each has: every worker gets four at least.
+                    let least = for_busiest(now, busiest, hot);
+                    if least > now || to > from { (2 * least).max(4 * to).next_multiple_of(to) } else { now }
+                });
+            }
+            growth.machines.extend(nodes.iter().map(|_| (to + spares) as f64 / (from + spares) as f64));
+            growth.obstacles.extend(obstacle(nodes, factor));
+        }
+        growth
+    }
+
+    fn change(&mut self, part: &str, setting: &'static str, from: u64, to: u64) {
+        if to > from {
+            self.changes.push(Change { part: part.to_string(), setting, from, to });
+        }
+    }
+
+    /// Of the log that some workers read: a worker without a partition has nothing to do.
+    fn partitions(&mut self, design: &Design, workers: usize, needed: impl Fn(u64) -> u64) {
+        for wired in design.callers_of(workers).chain(design.called_by(workers).map(|wire| wire.to)) {
+            if let Content::EventLog(log) = &design.parts[wired].content {
+                let now = u64::from(log.partitions);
+                self.change(&design.parts[wired].key, "partitions", now, needed(now));
+            }
+        }
+    }
+}
+
+/// The setting that says how many units there are; none for nodes whose work does not grow with the load.
+fn setting(node: &NodeLoad) -> Option<&'static str> {
+    match node.seat.post {
+        Post::Config(_) => None,
+        Post::QueryProxy(_) => Some("query_proxies"),
+        Post::ShardProxy { .. } | Post::Mysql { .. } => Some("hash_shards"),
+        Post::Broker(_) => Some("brokers"),
+        _ => Some("nodes"),
+    }
+}
+
+fn unit(node: &NodeLoad) -> u32 {
+    let (shard, number) = node.seat.post.numbers();
+    shard.unwrap_or(number)
+}
+
+/// Units that the busiest of so many has to be spread over; `hot` of its share belongs to one key.
+fn for_busiest(units: u64, share: f64, hot: f64) -> u64 {
+    let room = if hot > HOT_KEY_MAX { CEILING } else { CEILING - hot };
+    whole(units as f64 * (share - hot) / room)
+}
+
+/// The single key that fills a lock or a machine below this factor of the load.
+fn obstacle(nodes: &[NodeLoad], factor: f64) -> Option<String> {
+    let locked = |node: &NodeLoad| node.share(|resource| resource == Resource::RowLock);
+    let of_one_key = |node: &NodeLoad| locked(node).max(node.hot_key_share);
+    let share = Some(most(nodes, of_one_key)).filter(|share| share * factor > HOT_KEY_MAX)?;
+    let load = nodes.iter().find(|node| of_one_key(node) == share)?;
+    let (node, factor) = (&load.name, decimals(1.0 / share, 1));
+    Some(match load.seat.post {
+        _ if locked(load) == share => text!("bill.obstacle.row", node, factor),
+        Post::Worker(_) => text!("bill.obstacle.partition", node, factor),
+        _ => text!("bill.obstacle.key", node, factor),
+    })
+}
+
+fn most(nodes: &[NodeLoad], of: impl Fn(&NodeLoad) -> f64) -> f64 {
+    nodes.iter().map(of).fold(0.0, f64::max)
+}
+
+fn whole(units: f64) -> u64 {
+    libm::ceil(units - 1e-9) as u64
+}

@@ -1,0 +1,25 @@
+//! What a run is measured by: [`recorder`] counts, [`latency`] keeps histograms,
+//! [`cost`] applies a sheet of [`prices`](faultline_scenario::prices), [`forecast`] says what more load would need, [`effort`] what
+//! people have to do, [`summary`] is what comes of it.
+
+pub mod cause;
+pub mod convergence;
+pub mod cost;
+pub mod durability;
+pub mod effort;
+pub mod forecast;
+pub mod growth;
+pub mod latency;
+pub mod load;
+pub mod off_time;
+pub mod recorder;
+pub mod restores;
+pub mod service;
+pub mod summary;
+pub mod updates;
+pub mod visibility;
+pub mod written;
+
+pub use cost::Cost;
+pub use latency::LatencySummary;
+pub use summary::Summary;

@@ -1,0 +1,606 @@
+//! What is counted of one cluster, from what its clients report.
+
+use super::latency::Latencies;
+use super::restores::Restores;
+use super::service::ServiceRecorder;
+use super::visibility::Visibility;
+use crate::durability::{Errant, PromotionLedger};
+use crate::updates::UpdateLedger;
+use faultline_check::history::{HISTORY_MAX, Operation};
+use faultline_check::ledger::Lost;
+use faultline_check::sessions::{Sessions, Versions};
+use faultline_check::staleness::{AcknowledgedWrites, Stale};
+use faultline_check::unseen::Unseen;
+use faultline_check::violation::{Broken, Violation, Witness};
+use faultline_check::writes_behind::WritesBehind;
+use faultline_engine::order::ascending;
+use faultline_engine::{NodeId, PagedVec, SimDuration, SimTime};
+use faultline_service::settings::ServiceSettings;
+use faultline_workload::client_event::Completed;
+use faultline_workload::operation::{Cause, KeyId, OperationId, OperationKind, Outcome, ServedBy, Versioned};
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+/// Latencies remembered for the figures of the last second, per kind.
+const RECENT_MAX: usize = 4_096;
+const RECENT_SPAN: SimDuration = SimDuration::from_ms(1_000);
+
+/// Counts since the start, or of a stretch.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Counts {
+    pub invoked: u64,
+    pub ok: u64,
+    pub failed: u64,
+    pub unknown: u64,
+    pub stale_reads: u64,
+    pub lost_writes: u64,
+    /// Of the stale reads: those that a cache answered, and those that a replica did.
+    pub stale_from_cache: u64,
+    pub stale_from_replica: u64,
+    /// And those of rows that had been deleted.
+    pub came_back: u64,
+    /// Of the lost writes: those that a primary acknowledged after another had been promoted.
+    pub split_brain_writes: u64,
+}
+
+impl Counts {
+    /// Operations that failed or of which nobody knows.
+    pub fn errors(&self) -> u64 {
+        self.failed + self.unknown
+    }
+
+    pub fn since(&self, earlier: &Counts) -> Counts {
+        Counts {
+            invoked: self.invoked - earlier.invoked,
+            ok: self.ok - earlier.ok,
+            failed: self.failed - earlier.failed,
+            unknown: self.unknown - earlier.unknown,
+            stale_reads: self.stale_reads - earlier.stale_reads,
+            // What seemed lost can come back with the node that has it.
+            lost_writes: self.lost_writes.saturating_sub(earlier.lost_writes),
+            stale_from_cache: self.stale_from_cache - earlier.stale_from_cache,
+            stale_from_replica: self.stale_from_replica - earlier.stale_from_replica,
+            came_back: self.came_back - earlier.came_back,
+            split_brain_writes: self.split_brain_writes - earlier.split_brain_writes,
+        }
+    }
+}
+
+/// The latencies of the last second, newest last, in completion order.
+#[derive(Clone, Default)]
+struct Recent(Rc<VecDeque<(SimTime, u32)>>);
+
+impl Recent {
+    fn push(&mut self, now: SimTime, latency: SimDuration) {
+        let recent = Rc::make_mut(&mut self.0);
+        if recent.len() == RECENT_MAX {
+            recent.pop_front();
+        }
+        recent.push_back((now, u32::try_from(latency.0 / 1_000).unwrap_or(u32::MAX)));
+    }
+
+    /// Quantiles in ms of those completed in the last second; zero if there were none.
+    fn quantiles_ms<const N: usize>(&self, now: SimTime, quantiles: [f64; N]) -> [f64; N] {
+        let recent = self.0.iter().rev().take_while(|(at, _)| now.since(*at) < RECENT_SPAN);
+        let micros = ascending(recent.map(|(_, micros)| u64::from(*micros)));
+        quantiles.map(|quantile| {
+            let rank = ((micros.len() as f64 * quantile).ceil() as usize).saturating_sub(1);
+            micros.get(rank).map_or(0.0, |micros| *micros as f64 / 1e3)
+        })
+    }
+}
+
+/// What a finished operation turned out to be, beyond its outcome.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Finding {
+    StaleRead(Stale),
+    /// An acknowledged write that is lost already.
+    LostWrite,
+}
+
+/// What becomes of writes to one row that did not know of each other, as far as the recorder has to know.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Rows {
+    /// In so many shards, each of which orders them.
+    OfShards(usize),
+    /// Some are, and others are in rings, where one of them stays.
+    OfShardsAndRings(usize),
+    /// One of them stays.
+    Overwritten,
+    /// Writes build upon what they have read: whatever is not built upon is lost.
+    BuiltUpon,
+    /// The same, and writes that did not know of each other stand side by side.
+    Siblings,
+    /// All of them count.
+    Counters,
+    /// They are views for a service: what it has of them is told by its own ledger.
+    Views,
+}
+
+/// Everything counted of one cluster.
+#[derive(Clone)]
+pub struct Recorder {
+    pub counts: Counts,
+    causes: [u64; Cause::ALL.len()],
+    pub reads: Latencies,
+    pub writes: Latencies,
+    /// Whether any read has ended, well or not; and any write.
+    pub has_reads: bool,
+    pub has_writes: bool,
+    /// Acknowledged writes that were steps of a request, and not the last.
+    pub writes_between: u64,
+    pub scans: Latencies,
+    pub tops: Latencies,
+    pub joins: Latencies,
+    bucket_reads: Latencies,
+    bucket_writes: Latencies,
+    recent_reads: Recent,
+    recent_writes: Recent,
+    pub stale_age_max: SimDuration,
+    pub stale_versions_max: u32,
+    pub errant_transactions: u64,
+    pub restores: Restores,
+    pub visibility: Visibility,
+    /// What clients could not rely on from one operation to the next.
+    pub sessions: Sessions,
+    /// Ages of stale reads.
+    pub stale_ages: Latencies,
+    /// Lost writes that were seen to be lost at once, by rule.
+    pub lost_at_birth: Lost,
+    acknowledged: AcknowledgedWrites,
+    /// Rings whose writes build upon each other only.
+    updates: Option<UpdateLedger>,
+    /// Where requests read rows before they write them.
+    unseen: Option<Unseen>,
+    /// Further siblings that the read saw which is about to complete.
+    siblings: Vec<u64>,
+    /// What is preferred to the write that completed last.
+    overtaken_by: Option<Witness>,
+    /// SQL clusters only.
+    promotions: Option<PromotionLedger>,
+    /// Where a cache writes behind.
+    behind: Option<WritesBehind>,
+    /// Some rows are a ring's nevertheless.
+    has_rings_too: bool,
+    history: Option<PagedVec<Operation>>,
+    /// A counting service in front of the cluster.
+    pub service: Option<ServiceRecorder>,
+}
+
+/// Quantiles of one bucket of the series.
+#[derive(Clone, Copy, Debug)]
+pub struct BucketLatency {
+    pub read_ms_p50: f32,
+    pub read_ms_p99: f32,
+    pub write_ms_p50: f32,
+    pub write_ms_p99: f32,
+}
+
+impl Recorder {
+    /// For a cluster behind a service.
+    pub fn of_service(service: &ServiceSettings) -> Recorder {
+        Recorder { service: Some(ServiceRecorder::new(service)), ..Recorder::new(0, Rows::Views, None) }
+    }
+
+    /// For a cluster over so many keys, some of which may be written later than their writes are taken.
+    pub fn new(keys: usize, rows: Rows, behind: Option<WritesBehind>) -> Recorder {
+        let shards = match rows {
+            Rows::OfShards(shards) | Rows::OfShardsAndRings(shards) => Some(shards),
+            _ => None,
+        };
+        let versions = match rows {
+            Rows::OfShards(_) | Rows::OfShardsAndRings(_) | Rows::Overwritten | Rows::BuiltUpon => {
+                Versions::Order
+            }
+            Rows::Counters => Versions::Count,
+            Rows::Siblings | Rows::Views => Versions::Nothing,
+        };
+        let builds_upon = matches!(rows, Rows::Counters | Rows::BuiltUpon | Rows::Siblings);
+        Recorder {
+            counts: Counts::default(),
+            causes: [0; Cause::ALL.len()],
+            reads: Latencies::default(),
+            writes: Latencies::default(),
+            has_reads: false,
+            has_writes: false,
+            writes_between: 0,
+            scans: Latencies::default(),
+            tops: Latencies::default(),
+            joins: Latencies::default(),
+            bucket_reads: Latencies::with_digits(2),
+            bucket_writes: Latencies::with_digits(2),
+            recent_reads: Recent::default(),
+            recent_writes: Recent::default(),
+            stale_age_max: SimDuration::ZERO,
+            stale_versions_max: 0,
+            errant_transactions: 0,
+            restores: Restores::new(shards.unwrap_or(0)),
+            visibility: Visibility::default(),
+            sessions: Sessions::new(versions),
+            stale_ages: Latencies::default(),
+            lost_at_birth: Lost::default(),
+            acknowledged: AcknowledgedWrites::new(keys, rows == Rows::Counters),
+            updates: builds_upon.then(|| UpdateLedger::new(keys)),
+            unseen: None,
+            siblings: Vec::new(),
+            overtaken_by: None,
+            promotions: shards.map(PromotionLedger::new),
+            has_rings_too: matches!(rows, Rows::OfShardsAndRings(_)),
+            behind,
+            history: None,
+            service: None,
+        }
+    }
+
+    /// Keeps every finished operation from now on, up to [`HISTORY_MAX`].
+    pub fn keep_history(&mut self) {
+        self.history.get_or_insert_with(PagedVec::default);
+    }
+
+    /// Looks from now on for writes that were overwritten by whoever had not seen them.
+    pub fn look_for_unseen(&mut self) {
+        self.unseen = Some(Unseen::new(self.acknowledged.key_count()));
+    }
+
+    /// A request is about to write a row in which it has seen this.
+    pub fn builds_upon(&mut self, id: OperationId, key: KeyId, seen: Versioned) {
+        let seen = self.in_order(key, seen);
+        if let Some(unseen) = &mut self.unseen {
+            unseen.builds_upon(id, seen);
+        }
+    }
+
+    pub fn unseen(&self) -> Option<&Unseen> {
+        self.unseen.as_ref()
+    }
+
+    pub fn history(&self) -> impl Iterator<Item = &Operation> {
+        self.history.iter().flat_map(|history| history.iter())
+    }
+
+    pub fn acknowledged(&self) -> &AcknowledgedWrites {
+        &self.acknowledged
+    }
+
+    /// Whether writes to a row are taken before its store has them: by a cache that writes behind, or by an event log.
+    pub fn is_behind(&self, key: KeyId) -> bool {
+        self.behind.as_ref().is_some_and(|behind| behind.has(key))
+    }
+
+    /// Whether there are such rows.
+    pub fn has_behind(&self) -> bool {
+        self.behind.is_some()
+    }
+
+    /// An event log has a write.
+    pub fn logged(&mut self, key: KeyId, content: Versioned) {
+        if let Some(behind) = &mut self.behind {
+            behind.logged(key, content);
+        }
+    }
+
+    /// A cache that writes behind has taken a write.
+    pub fn taken(&mut self, key: KeyId, content: Versioned) {
+        if let Some(behind) = &mut self.behind {
+            behind.taken(key, content);
+        }
+    }
+
+    /// What somebody has of a row, with the version by which it is judged.
+    pub fn in_order(&self, key: KeyId, content: Versioned) -> Versioned {
+        self.behind.as_ref().map_or(content, |behind| behind.in_order(key, content))
+    }
+
+    pub fn invoked(&mut self, kind: OperationKind, key: KeyId, now: SimTime) {
+        self.counts.invoked += 1;
+        self.sessions.invoked(kind);
+        if let Some(service) = self.service.as_mut().filter(|_| kind.is_write()) {
+            service.asked(key, now);
+        }
+    }
+
+    /// Takes in a step of a request that is not all of it: it is judged, and not counted.
+    pub fn stepped(&mut self, done: &Completed, now: SimTime) -> Option<Finding> {
+        self.overtaken_by = None;
+        let ordered = self.is_behind(done.key).then(|| self.ordered(done));
+        let done = ordered.as_ref().unwrap_or(done);
+        self.sessions.invoked(done.kind);
+        self.remember(done, now);
+        match done.outcome {
+            Outcome::Ok if done.kind.is_write() => {
+                self.writes_between += 1;
+                self.judge_write(done, now)
+            }
+            Outcome::Ok => self.judge_read(done, now),
+            _ => self.ended(done),
+        }
+    }
+
+    /// What was not done, or nobody knows of, is held against nobody.
+    fn ended(&mut self, done: &Completed) -> Option<Finding> {
+        if let Some(unseen) = &mut self.unseen {
+            unseen.ended(done.id);
+        }
+        None
+    }
+
+    /// Takes in a finished operation. What it contradicts, [`violation`](Self::violation) says.
+    pub fn completed(&mut self, done: &Completed, now: SimTime) -> Option<Finding> {
+        self.overtaken_by = None;
+        let ordered = self.is_behind(done.key).then(|| self.ordered(done));
+        let done = ordered.as_ref().unwrap_or(done);
+        self.remember(done, now);
+        if let Some(service) = self.service.as_mut().filter(|_| done.kind.is_write()) {
+            service.ended(done);
+        }
+        self.has_reads |= done.kind == OperationKind::Read;
+        self.has_writes |= done.kind.is_write();
+        match done.outcome {
+            Outcome::Ok => self.counts.ok += 1,
+            Outcome::Failed(_) => self.counts.failed += 1,
+            Outcome::Unknown(_) => self.counts.unknown += 1,
+        }
+        if let Some(cause) = done.outcome.cause() {
+            self.causes[cause as usize] += 1;
+            return self.ended(done);
+        }
+        let latency = now.since(done.invoked);
+        match done.kind {
+            OperationKind::Read => {
+                self.reads.record(latency);
+                self.bucket_reads.record(latency);
+                self.recent_reads.push(now, latency);
+                self.judge_read(done, now)
+            }
+            kind if kind.is_write() => {
+                self.writes.record(latency);
+                self.bucket_writes.record(latency);
+                self.recent_writes.push(now, latency);
+                self.judge_write(done, now)
+            }
+            OperationKind::Scan => self.query(|recorder| &mut recorder.scans, latency),
+            OperationKind::Top => self.query(|recorder| &mut recorder.tops, latency),
+            _ => self.query(|recorder| &mut recorder.joins, latency),
+        }
+    }
+
+    /// An operation as its row's writes are taken, whatever shard the row is from.
+    fn ordered(&self, done: &Completed) -> Completed {
+        let is_of_a_row = done.kind == OperationKind::Read || done.kind.is_write();
+        let result = if is_of_a_row { self.in_order(done.key, done.result) } else { done.result };
+        Completed { result, shard: 0, ..*done }
+    }
+
+    /// A query over many rows, of which nobody says whether it was stale.
+    fn query(
+        &mut self,
+        of: impl Fn(&mut Recorder) -> &mut Latencies,
+        latency: SimDuration,
+    ) -> Option<Finding> {
+        of(self).record(latency);
+        None
+    }
+
+    fn remember(&mut self, done: &Completed, now: SimTime) {
+        let Some(history) = &mut self.history else {
+            return;
+        };
+        // Who writes it says how many of all operations it holds.
+        if history.len() < HISTORY_MAX {
+            history.push(operation(done, Some(now)));
+        }
+    }
+
+    fn judge_read(&mut self, read: &Completed, now: SimTime) -> Option<Finding> {
+        if self.service.is_some() {
+            return None;
+        }
+        if let Some(probe) = &read.probe {
+            self.visibility.followed(probe, &read.result);
+        }
+        let siblings = std::mem::take(&mut self.siblings);
+        let stale = self.acknowledged.read(read, &siblings);
+        self.sessions.read(read, stale.is_some(), now);
+        self.visibility.read(stale.map_or(0, |stale| stale.versions));
+        let stale = stale?;
+        self.counts.stale_reads += 1;
+        self.counts.came_back += u64::from(stale.came_back);
+        self.sessions.broken.read_your_writes += u64::from(stale.missed_own);
+        self.stale_ages.record(stale.age);
+        match read.served_by {
+            ServedBy::Cache => self.counts.stale_from_cache += 1,
+            ServedBy::Replica => self.counts.stale_from_replica += 1,
+            ServedBy::Primary | ServedBy::Nodes => {}
+        }
+        self.stale_age_max = self.stale_age_max.max(stale.age);
+        self.stale_versions_max = self.stale_versions_max.max(stale.versions);
+        Some(Finding::StaleRead(stale))
+    }
+
+    fn judge_write(&mut self, write: &Completed, now: SimTime) -> Option<Finding> {
+        if self.service.is_some() {
+            return None;
+        }
+        let is_of_shards = self.is_of_shards(write);
+        if self.is_behind(write.key) || is_of_shards {
+            // Whoever takes a write for later does not say which shard the row is for.
+            let shard = is_of_shards.then_some(usize::from(write.shard));
+            self.restores.acknowledged(shard, now);
+        }
+        let shadowed = self.acknowledged.write(write, now);
+        let is_behind_own = shadowed.is_some_and(|shadowed| shadowed.by_own);
+        self.overtaken_by = shadowed.map(|shadowed| shadowed.by);
+        self.sessions.wrote(write, is_behind_own && !is_of_shards, now);
+        let lost = match &mut self.promotions {
+            Some(promotions) if is_of_shards => {
+                promotions.acknowledged(usize::from(write.shard), write.result.version, write.key)
+            }
+            _ => shadowed.is_some() && self.updates.is_none(),
+        };
+        if let Some(updates) = &mut self.updates {
+            updates.acknowledged(write);
+        }
+        if let Some(unseen) = &mut self.unseen {
+            let promotions = &self.promotions;
+            let is_gone = |shard: u16, version| {
+                promotions.as_ref().is_some_and(|promotions| promotions.is_lost(usize::from(shard), version))
+            };
+            let overwritten = unseen.acknowledged(write, lost, is_gone);
+            self.lost_at_birth.last_write_wins += overwritten;
+            self.counts.lost_writes += overwritten;
+        }
+        if lost {
+            let rule = match shadowed {
+                _ if is_of_shards => &mut self.lost_at_birth.failover,
+                Some(shadowed) if shadowed.by_delete => &mut self.lost_at_birth.tombstone,
+                _ => &mut self.lost_at_birth.last_write_wins,
+            };
+            *rule += 1;
+            self.counts.lost_writes += 1;
+            self.counts.split_brain_writes += u64::from(is_of_shards);
+        }
+        lost.then_some(Finding::LostWrite)
+    }
+
+    /// Whether a shard ordered an acknowledged write. Nodes of a ring answer as equals.
+    pub fn is_of_shards(&self, write: &Completed) -> bool {
+        let is_of_ring = self.has_rings_too && write.served_by == ServedBy::Nodes;
+        self.promotions.is_some() && !is_of_ring && !self.is_behind(write.key)
+    }
+
+    /// The evidence of what was found of the operation that was taken in last.
+    pub fn violation(&self, done: &Completed, finding: &Finding, now: SimTime) -> Violation {
+        let own = Witness { operation: done.id, invoked: done.invoked, completed: now };
+        let (broken, against) = match finding {
+            Finding::StaleRead(stale) => {
+                let Stale { versions, came_back, .. } = *stale;
+                let broken = Broken::StaleRead { served_by: done.served_by, versions, came_back };
+                (broken, [Some(stale.missed), stale.returned])
+            }
+            Finding::LostWrite if self.is_of_shards(done) => (Broken::SplitBrain, [None, None]),
+            Finding::LostWrite => (Broken::Overtaken, [self.overtaken_by, None]),
+        };
+        let witnesses = std::iter::once(own).chain(against.into_iter().flatten()).collect();
+        Violation { broken, key: done.key, witnesses }
+    }
+
+    /// An update is about to be sent that builds upon a value, the first or a further one.
+    pub fn basis(&mut self, key: KeyId, update: u64, value: u64, is_first: bool) {
+        if let Some(updates) = &mut self.updates {
+            updates.basis(key, update, value, is_first);
+        }
+    }
+
+    /// The read that completes next saw this sibling as well.
+    pub fn saw(&mut self, value: u64) {
+        self.siblings.push(value);
+    }
+
+    /// What updates build upon, where they do.
+    pub fn updates(&mut self) -> Option<&mut UpdateLedger> {
+        self.updates.as_mut()
+    }
+
+    /// A node of a SQL cluster became primary; returns how many acknowledged writes that lost, and the evidence of one.
+    pub fn promoted(&mut self, shard: usize, epoch: u32, base: u64) -> (u64, Option<Violation>) {
+        let Some(promotions) = &mut self.promotions else { return (0, None) };
+        let (lost, last) = promotions.promoted(shard, epoch, base);
+        self.counts.lost_writes += lost;
+        self.lost_at_birth.failover += lost;
+        let violation = last.and_then(|(version, key)| {
+            let witness = self.acknowledged.find(key, |content| content.version == version)?;
+            Some(Violation { broken: Broken::Failover { writes: lost }, key, witnesses: vec![witness] })
+        });
+        (lost, violation)
+    }
+
+    /// The evidence of lost updates: one of them, and another that built upon the same.
+    pub fn lost_update(
+        &self,
+        updates: u64,
+        (key, lost, rival): (KeyId, u64, Option<u64>),
+    ) -> Option<Violation> {
+        let find = |value: u64| self.acknowledged.find(key, |content| content.value == value);
+        let witnesses = std::iter::once(find(lost)?).chain(rival.and_then(find)).collect();
+        Some(Violation { broken: Broken::LostUpdate { updates }, key, witnesses })
+    }
+
+    /// Whether a write of a SQL cluster is no part of its shard's history any more.
+    pub fn is_lost(&self, shard: usize, version: u64) -> bool {
+        self.promotions.as_ref().is_some_and(|promotions| promotions.is_lost(shard, version))
+    }
+
+    /// A server of a SQL cluster dropped a transaction that nobody else had.
+    pub fn errant(&mut self, node: NodeId, shard: u8, version: u64, key: KeyId) {
+        if let Some(promotions) = &mut self.promotions {
+            promotions.errant(node, shard, version, key);
+        }
+    }
+
+    /// Errant transactions, kept aside one by one.
+    pub fn errant_list(&self) -> impl Iterator<Item = Errant> + '_ {
+        self.promotions.iter().flat_map(PromotionLedger::errant_transactions)
+    }
+
+    /// Keys of one shard of a SQL cluster are another's now.
+    pub fn moved(&mut self, source: usize, moves: impl Fn(KeyId) -> bool) {
+        if let Some(promotions) = &mut self.promotions {
+            promotions.moved(source, moves);
+        }
+    }
+
+    /// Failed and unknown operations by cause, most frequent first.
+    pub fn causes(&self) -> Vec<(String, u64)> {
+        let mut causes: Vec<(String, u64)> = Vec::new();
+        for cause in Cause::ALL {
+            let count = self.causes[cause as usize];
+            if count > 0 {
+                let place = causes.partition_point(|(_, other)| *other >= count);
+                causes.insert(place, (super::cause::describe(cause).to_string(), count));
+            }
+        }
+        causes
+    }
+
+    /// Failed and unknown operations by the number of their cause.
+    pub fn causes_so_far(&self) -> &[u64; Cause::ALL.len()] {
+        &self.causes
+    }
+
+    /// Median and p99 of reads, then of writes, over the last second, in ms.
+    pub fn recent_quantiles_ms(&self, now: SimTime) -> [f64; 4] {
+        let [read_p50, read_p99] = self.recent_reads.quantiles_ms(now, [0.5, 0.99]);
+        let [write_p50, write_p99] = self.recent_writes.quantiles_ms(now, [0.5, 0.99]);
+        [read_p50, read_p99, write_p50, write_p99]
+    }
+
+    /// Ends a bucket of the series.
+    pub fn close_bucket(&mut self) -> BucketLatency {
+        let quantile = |latencies: &Latencies, q| latencies.quantile_ms(q).map_or(f32::NAN, |ms| ms as f32);
+        let closed = BucketLatency {
+            read_ms_p50: quantile(&self.bucket_reads, 0.5),
+            read_ms_p99: quantile(&self.bucket_reads, 0.99),
+            write_ms_p50: quantile(&self.bucket_writes, 0.5),
+            write_ms_p99: quantile(&self.bucket_writes, 0.99),
+        };
+        self.bucket_reads.clear();
+        self.bucket_writes.clear();
+        closed
+    }
+}
+
+/// A finished operation as the history has it.
+pub fn operation(done: &Completed, completed: Option<SimTime>) -> Operation {
+    Operation {
+        id: done.id,
+        kind: done.kind,
+        key: done.key,
+        invoked: done.invoked,
+        completed,
+        outcome: done.outcome,
+        result: done.result,
+        endpoint: done.endpoint,
+        served_by: done.served_by,
+        shard: done.shard,
+    }
+}

@@ -1,0 +1,7 @@
+//! Every protocol behind one type of node: [`role`] is what a node can be, and [`message`] what it can say.
+//!
+//! The protocols' handlers are generic, and get their machine code here. This crate knows neither scenarios nor texts, so a
+//! change of either compiles no protocol again.
+
+pub mod message;
+pub mod role;

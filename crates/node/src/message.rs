@@ -1,0 +1,321 @@
+//! The one enum of messages, and the other sums over all parts of a cluster.
+
+use faultline_engine::{
+    DiskImage, Message as EngineMessage, NodeId, Output as EngineOutput, SimDuration, Transport,
+};
+use faultline_event_log::message::{LogEvent, LogMessage, LogTimer, LogToken};
+use faultline_event_log::record::{LogDisk, LogRecord};
+use faultline_front::message::{FrontEvent, FrontMessage, FrontTimer};
+use faultline_ring::commit_log::{RingDisk, RingRecord};
+use faultline_ring::event::RingEvent;
+use faultline_ring::message::RingMessage;
+use faultline_ring::place::RingAdmin;
+use faultline_ring::timer::{RingTimer, RingToken};
+use faultline_service::message::{ServiceEvent, ServiceMessage, ServiceTimer, ServiceToken};
+use faultline_service::reader::ReaderControl;
+use faultline_service::worker::WorkerControl;
+use faultline_sql::event::{Admin, SqlEvent, SqlTimer, SqlToken};
+use faultline_sql::message::SqlMessage;
+use faultline_sql::record::{BackupDisk, ConfigDisk, MySqlDisk, SqlRecord};
+use faultline_workload::client::ClientTimer;
+use faultline_workload::client_event::{ClientControl, ClientEvent};
+use faultline_workload::operation::{Got, HEADER_BYTES, Put, Request, Response, Selected};
+use faultline_workload::route::Topology;
+use faultline_workload::steps::{Stepped, Steps};
+use std::rc::Rc;
+
+/// Anything that travels in a cluster.
+#[derive(Clone, Debug)]
+pub enum Message {
+    /// From a client.
+    Request(Request),
+    /// To a client.
+    Response(Response),
+    /// From a client to a ring that keeps siblings, and back.
+    Put(Put),
+    Got(Got),
+    /// To the clients of a ring that has changed.
+    Topology(Rc<Topology>),
+    /// From a client to a service, and back: a request of several steps.
+    Steps(Steps),
+    Stepped(Stepped),
+    /// To a service that asked for rows.
+    Selected(Selected),
+    Sql(SqlMessage),
+    Ring(RingMessage),
+    Log(LogMessage),
+    Service(ServiceMessage),
+    Front(FrontMessage),
+}
+
+/// Classes of messages to and from clients; the others are with their clusters.
+pub const CLASS_REQUEST: u8 = 1;
+pub const CLASS_RESPONSE: u8 = 2;
+
+impl EngineMessage for Message {
+    fn transport(&self) -> Transport {
+        match self {
+            Message::Request(_)
+            | Message::Response(_)
+            | Message::Put(_)
+            | Message::Got(_)
+            | Message::Selected(_)
+            | Message::Steps(_)
+            | Message::Stepped(_)
+            | Message::Topology(_) => Transport::Pooled,
+            Message::Sql(message) => message.transport(),
+            Message::Ring(message) => message.transport(),
+            Message::Log(message) => message.transport(),
+            Message::Service(message) => message.transport(),
+            Message::Front(message) => message.transport(),
+        }
+    }
+
+    fn class(&self) -> u8 {
+        match self {
+            Message::Request(_) | Message::Put(_) | Message::Steps(_) => CLASS_REQUEST,
+            Message::Response(_)
+            | Message::Got(_)
+            | Message::Selected(_)
+            | Message::Stepped(_)
+            | Message::Topology(_) => CLASS_RESPONSE,
+            Message::Sql(message) => message.class(),
+            Message::Ring(message) => message.class(),
+            Message::Log(message) => message.class(),
+            Message::Service(message) => message.class(),
+            Message::Front(message) => message.class(),
+        }
+    }
+
+    fn bytes(&self) -> u32 {
+        match self {
+            Message::Request(request) => request_bytes(request),
+            Message::Response(response) => response_bytes(response),
+            Message::Put(put) => put_bytes(put),
+            Message::Got(got) => got_bytes(got),
+            Message::Steps(Steps(steps)) => {
+                HEADER_BYTES + 20 + steps.iter().map(|step| step.bytes).sum::<u32>()
+            }
+            Message::Stepped(Stepped(answers)) => {
+                HEADER_BYTES + 20 + answers.iter().map(|answer| answer.bytes).sum::<u32>()
+            }
+            Message::Topology(topology) => topology_bytes(topology),
+            Message::Selected(selected) => {
+                response_bytes(&selected.response) + 16 * selected.rows.len() as u32
+            }
+            Message::Sql(message) => message.bytes(),
+            Message::Ring(message) => message.bytes(),
+            Message::Log(message) => message.bytes(),
+            Message::Service(message) => message.bytes(),
+            Message::Front(message) => message.bytes(),
+        }
+    }
+}
+
+/// Any timer.
+#[derive(Clone, Copy, Debug)]
+pub enum Timer {
+    Client(ClientTimer),
+    Sql(SqlTimer),
+    Ring(RingTimer),
+    Log(LogTimer),
+    Service(ServiceTimer),
+    Front(FrontTimer),
+}
+
+/// What a node can be told from outside.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Control {
+    Client(ClientControl),
+    Admin(Admin),
+    Ring(RingAdmin),
+    Workers(WorkerControl),
+    Readers(ReaderControl),
+    /// Workers and readers: a version goes out that leaves the views of a device out where it counts, or one that
+    /// leaves none out.
+    Bug(Option<u8>),
+    /// Workers and readers: rows get a field more, which readers know from then on.
+    AddField {
+        after: SimDuration,
+    },
+    /// The coordinator of the group of workers deals all partitions out anew.
+    Rebalance,
+    /// A person has made a server the primary of its shard, whose servers have numbers from the first to the last.
+    Arranged {
+        primary: NodeId,
+        servers: (NodeId, NodeId),
+    },
+    /// Nothing: what was begun is not taken back.
+    Nothing,
+}
+
+/// Any completion.
+#[derive(Clone, Copy, Debug)]
+pub enum Token {
+    Sql(SqlToken),
+    Ring(RingToken),
+    Log(LogToken),
+    Service(ServiceToken),
+}
+
+/// Anything reported to whoever watches.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Output {
+    Client(ClientEvent),
+    Sql(SqlEvent),
+    Ring(RingEvent),
+    Service(ServiceEvent),
+    Front(FrontEvent),
+}
+
+impl EngineOutput for Output {
+    fn word(&self) -> u64 {
+        match self {
+            Output::Client(event) => event.word(),
+            Output::Sql(event) => event.word() ^ 1 << 63,
+            Output::Ring(event) => event.word() ^ 1 << 62,
+            Output::Service(event) => event.word() ^ 3 << 62,
+            Output::Front(event) => event.word() ^ 5 << 60,
+        }
+    }
+}
+
+/// The content of any disk; which one it is is decided by the first record.
+#[derive(Clone, Default)]
+pub enum Image {
+    #[default]
+    Empty,
+    MySql(MySqlDisk),
+    Config(ConfigDisk),
+    Backup(BackupDisk),
+    Ring(RingDisk),
+    Log(LogDisk),
+}
+
+/// A record of any disk.
+#[derive(Clone)]
+pub enum Record {
+    Sql(SqlRecord),
+    Ring(RingRecord),
+    Log(LogRecord),
+}
+
+impl DiskImage for Image {
+    type Record = Record;
+
+    fn apply(&mut self, record: Record) {
+        match record {
+            Record::Sql(SqlRecord::MySql(record)) => {
+                if !matches!(self, Image::MySql(_)) {
+                    *self = Image::MySql(MySqlDisk::default());
+                }
+                if let Image::MySql(disk) = self {
+                    disk.apply(record);
+                }
+            }
+            Record::Sql(SqlRecord::Config(record)) => {
+                *self = Image::Config(ConfigDisk { record: Some(record) });
+            }
+            Record::Sql(SqlRecord::Backup(record)) => {
+                if !matches!(self, Image::Backup(_)) {
+                    *self = Image::Backup(BackupDisk::default());
+                }
+                if let Image::Backup(disk) = self {
+                    disk.apply(&record);
+                }
+            }
+            Record::Log(record) => {
+                if !matches!(self, Image::Log(_)) {
+                    *self = Image::Log(LogDisk::default());
+                }
+                if let Image::Log(disk) = self {
+                    disk.apply(record);
+                }
+            }
+            Record::Ring(record) => {
+                if !matches!(self, Image::Ring(_)) {
+                    *self = Image::Ring(RingDisk::default());
+                }
+                if let Image::Ring(disk) = self {
+                    disk.apply(record);
+                }
+            }
+        }
+    }
+}
+
+macro_rules! from_variants {
+    ($($sum:ident :: $variant:ident ( $part:ty )),* $(,)?) => {
+        $(impl From<$part> for $sum {
+            #[inline]
+            fn from(part: $part) -> $sum {
+                $sum::$variant(part)
+            }
+        })*
+    };
+}
+
+from_variants! {
+    Message::Request(Request),
+    Message::Response(Response),
+    Message::Put(Put),
+    Message::Got(Got),
+    Message::Topology(Rc<Topology>),
+    Message::Selected(Selected),
+    Message::Steps(Steps),
+    Message::Stepped(Stepped),
+    Message::Sql(SqlMessage),
+    Message::Ring(RingMessage),
+    Message::Log(LogMessage),
+    Message::Service(ServiceMessage),
+    Message::Front(FrontMessage),
+    Timer::Client(ClientTimer),
+    Timer::Sql(SqlTimer),
+    Timer::Ring(RingTimer),
+    Timer::Log(LogTimer),
+    Timer::Service(ServiceTimer),
+    Timer::Front(FrontTimer),
+    Token::Sql(SqlToken),
+    Token::Ring(RingToken),
+    Token::Log(LogToken),
+    Token::Service(ServiceToken),
+    Output::Client(ClientEvent),
+    Output::Sql(SqlEvent),
+    Output::Ring(RingEvent),
+    Output::Service(ServiceEvent),
+    Output::Front(FrontEvent),
+    Record::Sql(SqlRecord),
+    Record::Ring(RingRecord),
+    Record::Log(LogRecord),
+}
+
+impl From<LogEvent> for Output {
+    fn from(event: LogEvent) -> Output {
+        Output::Service(ServiceEvent::Log(event))
+    }
+}
+
+/// Bytes of a request on the wire.
+fn request_bytes(request: &Request) -> u32 {
+    HEADER_BYTES + 20 + request.bytes
+}
+
+/// Bytes of a write with its context on the wire.
+fn put_bytes(put: &Put) -> u32 {
+    request_bytes(&put.request) + put.context.bytes()
+}
+
+/// Bytes of an answer with siblings on the wire.
+fn got_bytes(got: &Got) -> u32 {
+    response_bytes(&got.response) + got.context.bytes()
+}
+
+/// Bytes of what a client is told of a changed cluster: a name and an address for each endpoint.
+fn topology_bytes(topology: &Topology) -> u32 {
+    HEADER_BYTES + 40 * topology.asked.len() as u32
+}
+
+/// Bytes of a response on the wire.
+fn response_bytes(response: &Response) -> u32 {
+    HEADER_BYTES + 20 + response.bytes
+}

@@ -1,0 +1,458 @@
+//! The one enum of roles: what a node can be.
+//!
+//! Dispatch is static. A message that a role does not know is dropped, as a server drops a packet that it cannot parse.
+
+mod dispatch;
+
+use super::message::{Control, Image, Message, Output, Timer, Token};
+use dispatch::{
+    on_backup_message, on_balancer_message, on_cache_message, on_mysql_message, on_ring_message,
+    on_service_message,
+};
+use faultline_engine::{Context, Message as EngineMessage, NodeId, Process, SimDuration, Stream};
+use faultline_event_log::broker::Broker;
+use faultline_event_log::record::LogDisk;
+use faultline_front::application::Application;
+use faultline_front::balancer::Balancer;
+use faultline_front::cache::CacheNode;
+use faultline_front::consumer::Consumer;
+use faultline_ring::commit_log::RingDisk;
+use faultline_ring::message::RingMessage;
+use faultline_ring::ring_node::RingNode;
+use faultline_service::collector::Collector;
+use faultline_service::object_store::ObjectStore;
+use faultline_service::reader::{Reader, ReaderControl};
+use faultline_service::worker::{Worker, WorkerControl};
+use faultline_sql::backup_store::BackupStore;
+use faultline_sql::config_service::ConfigService;
+use faultline_sql::message::{Remaining, SqlMessage};
+use faultline_sql::mysql::MySql;
+use faultline_sql::query_proxy::QueryProxy;
+use faultline_sql::record::{BackupDisk, ConfigDisk, MySqlDisk};
+use faultline_sql::settings::SqlSettings;
+use faultline_sql::shard_proxy::ShardProxy;
+use faultline_workload::client::Client;
+use faultline_workload::operation::{Cause, Put, Response};
+
+/// Core time of the configuration service for any message.
+const CONTROL_SERVICE: SimDuration = SimDuration(20_000);
+
+/// What a node is.
+#[derive(Clone)]
+pub enum Role {
+    Client(Box<Client>),
+    QueryProxy(Box<QueryProxy>),
+    Config(Box<ConfigService>),
+    ShardProxy(Box<ShardProxy>),
+    MySql(Box<MySql>),
+    BackupStore(Box<BackupStore>),
+    Ring(Box<RingNode>),
+    Collector(Box<Collector>),
+    Broker(Box<Broker>),
+    Worker(Box<Worker>),
+    Reader(Box<Reader>),
+    ObjectStore(Box<ObjectStore>),
+    LoadBalancer(Box<Balancer>),
+    Service(Box<Application>),
+    Cache(Box<CacheNode>),
+    Consumer(Box<Consumer>),
+}
+
+impl Role {
+    pub fn as_broker(&self) -> Option<&Broker> {
+        match self {
+            Role::Broker(broker) => Some(broker),
+            _ => None,
+        }
+    }
+
+    pub fn as_worker(&self) -> Option<&Worker> {
+        match self {
+            Role::Worker(worker) => Some(worker),
+            _ => None,
+        }
+    }
+
+    pub fn as_mysql(&self) -> Option<&MySql> {
+        match self {
+            Role::MySql(server) => Some(server),
+            _ => None,
+        }
+    }
+
+    pub fn as_ring(&self) -> Option<&RingNode> {
+        match self {
+            Role::Ring(node) => Some(node),
+            _ => None,
+        }
+    }
+
+    pub fn as_config(&self) -> Option<&ConfigService> {
+        match self {
+            Role::Config(config) => Some(config),
+            _ => None,
+        }
+    }
+
+    pub fn as_cache(&self) -> Option<&CacheNode> {
+        match self {
+            Role::Cache(cache) => Some(cache),
+            _ => None,
+        }
+    }
+
+    pub fn as_consumer(&self) -> Option<&Consumer> {
+        match self {
+            Role::Consumer(consumer) => Some(consumer),
+            _ => None,
+        }
+    }
+
+    pub fn as_object_store(&self) -> Option<&ObjectStore> {
+        match self {
+            Role::ObjectStore(store) => Some(store),
+            _ => None,
+        }
+    }
+
+    pub fn as_client(&self) -> Option<&Client> {
+        match self {
+            Role::Client(client) => Some(client),
+            _ => None,
+        }
+    }
+}
+
+impl Process for Role {
+    type Message = Message;
+    type Timer = Timer;
+    type Token = Token;
+    type Disk = Image;
+    type Output = Output;
+    type Control = Control;
+
+    fn on_start(&mut self, disk: &Image, ctx: &mut Context<Self>) {
+        match self {
+            Role::Client(client) => client.on_start(ctx),
+            Role::QueryProxy(proxy) => proxy.on_start(ctx),
+            Role::ShardProxy(proxy) => proxy.on_start(ctx),
+            Role::Config(config) => match disk {
+                Image::Config(disk) => config.on_start(disk, ctx),
+                _ => config.on_start(&ConfigDisk::default(), ctx),
+            },
+            Role::MySql(server) => match disk {
+                Image::MySql(disk) => server.on_start(disk, ctx),
+                _ => server.on_start(&MySqlDisk::default(), ctx),
+            },
+            Role::BackupStore(store) => match disk {
+                Image::Backup(disk) => store.on_start(disk, ctx),
+                _ => store.on_start(&BackupDisk::default(), ctx),
+            },
+            Role::Ring(node) => match disk {
+                Image::Ring(disk) => node.on_start(disk, ctx),
+                _ => node.on_start(&RingDisk::default(), ctx),
+            },
+            Role::Collector(collector) => collector.on_start(ctx),
+            Role::Broker(broker) => match disk {
+                Image::Log(disk) => broker.on_start(disk, ctx),
+                _ => broker.on_start(&LogDisk::default(), ctx),
+            },
+            Role::Worker(worker) => worker.on_start(ctx),
+            Role::Reader(reader) => reader.on_start(ctx),
+            Role::LoadBalancer(balancer) => balancer.on_start(ctx),
+            Role::Service(service) => service.on_start(ctx),
+            Role::Cache(cache) => cache.on_start(ctx),
+            Role::Consumer(consumer) => consumer.on_start(ctx),
+            Role::ObjectStore(_) => {}
+        }
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Context<Self>) {
+        match (self, message) {
+            (Role::Ring(node), Message::Request(request) | Message::Put(Put { request, .. }))
+                if node.is_replaying() =>
+            {
+                ctx.send(from, Response::failed(request.id, Cause::Restoring));
+            }
+            (Role::Ring(node), _) if node.is_replaying() => {}
+            (Role::Ring(node), Message::Ring(message)) => on_ring_message(node, from, message, ctx),
+            (Role::Ring(node), Message::Request(request)) => node.on_request(from, request, ctx),
+            (Role::Ring(node), Message::Put(put)) => {
+                node.on_update(from, put.request, Some(put.context), ctx)
+            }
+            (Role::MySql(server), Message::Sql(message)) => on_mysql_message(server, from, message, ctx),
+            (Role::MySql(server), Message::Request(request)) => server.on_request(from, request, ctx),
+            (Role::ShardProxy(proxy), Message::Request(request)) => proxy.on_request(from, request, ctx),
+            // Whoever has a driver of its own logs in where a server asks for it.
+            (
+                Role::Client(_) | Role::Service(_) | Role::Cache(_) | Role::Consumer(_),
+                Message::Sql(SqlMessage::Greeting { ticket }),
+            ) => {
+                ctx.send(from, SqlMessage::Login { ticket });
+            }
+            (Role::Client(client), Message::Response(response)) => client.on_response(response, ctx),
+            (Role::Client(client), Message::Got(got)) => client.on_got(&got, ctx),
+            (Role::Client(client), Message::Stepped(stepped)) => client.on_stepped(&stepped, ctx),
+            (Role::Client(client), Message::Topology(topology)) => client.on_topology(topology),
+            (Role::QueryProxy(proxy), Message::Request(request)) => proxy.on_request(from, request, ctx),
+            (Role::QueryProxy(proxy), Message::Sql(message)) => match message {
+                SqlMessage::QueryReply { ticket, response }
+                | SqlMessage::ExecuteReply { ticket, response, .. } => proxy.on_reply(ticket, response, ctx),
+                SqlMessage::Rows { ticket, response, rows } => proxy.on_rows(ticket, response, &rows, ctx),
+                SqlMessage::Map(map) => proxy.on_map(map, ctx),
+                _ => {}
+            },
+            (Role::ShardProxy(proxy), Message::Sql(message)) => match message {
+                SqlMessage::Query { ticket, request, stamp, remaining } => {
+                    proxy.on_query(from, ticket, request, stamp, remaining, ctx);
+                }
+                SqlMessage::ExecuteReply { ticket, response, executed } => {
+                    proxy.on_reply(ticket, response, executed, ctx);
+                }
+                SqlMessage::Rows { ticket, response, rows } => proxy.on_rows(ticket, response, rows, ctx),
+                SqlMessage::Lag { executed, lag } => proxy.on_lag(from, executed, lag),
+                SqlMessage::Map(map) => proxy.on_map(map),
+                _ => {}
+            },
+            (Role::Config(config), Message::Sql(message)) => config.on_message(from, message, ctx),
+            (Role::BackupStore(store), Message::Sql(message)) => {
+                on_backup_message(store, from, message, ctx);
+            }
+            (Role::LoadBalancer(balancer), message) => on_balancer_message(balancer, from, message, ctx),
+            (Role::Service(service), message) => on_service_message(service, from, message, ctx),
+            (Role::Cache(cache), message) => on_cache_message(cache, from, message, ctx),
+            (Role::Collector(collector), Message::Request(request)) => {
+                collector.on_request(from, request, ctx)
+            }
+            (Role::Collector(collector), Message::Log(message)) => collector.on_message(message, ctx),
+            (Role::Broker(broker), Message::Log(message)) => broker.on_message(from, message, ctx),
+            (Role::Worker(worker), Message::Log(message)) => worker.on_log_message(message, ctx),
+            (Role::Worker(worker), Message::Service(message)) => worker.on_message(message, ctx),
+            (Role::Worker(worker), Message::Response(response)) => worker.on_response(&response, ctx),
+            (Role::Reader(reader), Message::Request(request)) => reader.on_request(from, request, ctx),
+            (Role::Reader(reader), Message::Response(response)) => reader.on_response(&response, ctx),
+            (Role::Reader(reader), Message::Service(message)) => reader.on_message(&message, ctx),
+            (Role::Reader(reader), Message::Selected(selected)) => reader.on_selected(&selected, ctx),
+            (Role::ObjectStore(store), Message::Service(message)) => store.on_message(from, message, ctx),
+            (Role::ObjectStore(store), Message::Request(request)) => store.on_request(from, request, ctx),
+            (Role::Consumer(consumer), Message::Log(message)) => consumer.on_log_message(message, ctx),
+            (Role::Consumer(consumer), Message::Response(response)) => {
+                consumer.on_response(from, &response, ctx)
+            }
+            (Role::Consumer(consumer), Message::Topology(topology)) => consumer.on_topology(from, &topology),
+            _ => {}
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Self>) {
+        match (self, timer) {
+            (Role::Client(client), Timer::Client(timer)) => client.on_timer(timer, ctx),
+            (Role::QueryProxy(proxy), Timer::Sql(timer)) => proxy.on_timer(timer, ctx),
+            (Role::ShardProxy(proxy), Timer::Sql(timer)) => proxy.on_timer(timer, ctx),
+            (Role::Config(config), Timer::Sql(timer)) => config.on_timer(timer, ctx),
+            (Role::MySql(server), Timer::Sql(timer)) => server.on_timer(timer, ctx),
+            (Role::BackupStore(store), Timer::Sql(_)) => store.on_timer(ctx),
+            (Role::Ring(node), Timer::Ring(timer)) => node.on_timer(timer, ctx),
+            (Role::Collector(collector), Timer::Log(timer)) => collector.on_timer(timer, ctx),
+            (Role::Broker(broker), Timer::Log(timer)) => broker.on_timer(timer, ctx),
+            (Role::Worker(worker), Timer::Service(timer)) => worker.on_timer(timer, ctx),
+            (Role::Reader(reader), Timer::Service(timer)) => reader.on_timer(timer, ctx),
+            (Role::ObjectStore(store), Timer::Service(timer)) => store.on_timer(timer, ctx),
+            (Role::LoadBalancer(balancer), Timer::Front(timer)) => balancer.on_timer(timer, ctx),
+            (Role::Service(service), Timer::Front(timer)) => service.on_timer(timer, ctx),
+            (Role::Service(service), Timer::Log(timer)) => service.on_log_timer(timer, ctx),
+            (Role::Consumer(consumer), Timer::Front(timer)) => consumer.on_timer(timer, ctx),
+            (Role::Cache(cache), Timer::Front(timer)) => cache.on_timer(timer, ctx),
+            _ => {}
+        }
+    }
+
+    fn on_done(&mut self, token: Token, ctx: &mut Context<Self>) {
+        match (self, token) {
+            (Role::MySql(server), Token::Sql(token)) => server.on_token(token, ctx),
+            (Role::Config(config), Token::Sql(token)) => config.on_token(token, ctx),
+            (Role::Ring(node), Token::Ring(token)) => node.on_token(token, ctx),
+            (Role::Broker(broker), Token::Log(token)) => broker.on_token(token, ctx),
+            (Role::Worker(worker), Token::Service(token)) => worker.on_token(token, ctx),
+            _ => {}
+        }
+    }
+
+    fn awaits(&self, message: &Message) -> bool {
+        let is_answer = match message {
+            Message::Response(_) | Message::Stepped(_) => true,
+            Message::Front(message) => message.is_answer(),
+            Message::Log(message) => message.is_answer(),
+            _ => false,
+        };
+        let asks =
+            matches!(self, Role::Service(_) | Role::LoadBalancer(_) | Role::Cache(_) | Role::Consumer(_));
+        is_answer && asks
+    }
+
+    fn on_shed(&mut self, from: NodeId, message: Message, ctx: &mut Context<Self>) {
+        match message {
+            Message::Request(request) | Message::Put(Put { request, .. }) => {
+                ctx.send(from, Response::failed(request.id, Cause::Overloaded));
+            }
+            Message::Steps(steps) => ctx.send(from, Response::failed(steps.id(), Cause::Overloaded)),
+            Message::Sql(SqlMessage::Query { ticket, request, .. }) => {
+                let response = Response::failed(request.id, Cause::Overloaded);
+                ctx.send(from, SqlMessage::QueryReply { ticket, response });
+            }
+            Message::Sql(SqlMessage::Execute { ticket, request, .. }) => {
+                let response = Response::failed(request.id, Cause::Overloaded);
+                ctx.send(from, SqlMessage::ExecuteReply { ticket, response, executed: 0 });
+            }
+            Message::Log(message) => {
+                if let Role::Broker(broker) = self {
+                    broker.on_shed(from, message, ctx);
+                }
+            }
+            // A coordinator waits for the others; health checks and gossip are missed.
+            _ => {}
+        }
+    }
+
+    fn on_broken(&mut self, _peer: NodeId, _ctx: &mut Context<Self>) {
+        // Every request has a time-out of its own, and a replica asks anew when
+        // its source has been silent: nothing more is to be done.
+    }
+
+    fn on_control(&mut self, control: Control, ctx: &mut Context<Self>) {
+        match (self, control) {
+            (Role::Client(client), Control::Client(control)) => client.on_control(control, ctx),
+            (Role::Config(config), Control::Admin(admin)) => config.on_admin(admin, ctx),
+            (Role::MySql(server), Control::Admin(admin)) => server.on_admin(admin, ctx),
+            (Role::Ring(node), Control::Ring(admin)) => node.on_admin(admin, ctx),
+            (Role::Worker(worker), Control::Workers(control)) => worker.on_control(control, ctx),
+            (Role::Reader(reader), Control::Readers(control)) => reader.on_control(control, ctx),
+            (Role::Worker(worker), Control::Bug(device)) => {
+                worker.on_control(WorkerControl::Deploy { leaves_out_device: device }, ctx);
+            }
+            (Role::Reader(reader), Control::Bug(device)) => {
+                reader.on_control(ReaderControl::Deploy { leaves_out_device: device }, ctx);
+            }
+            (Role::Worker(worker), Control::AddField { .. }) => {
+                worker.on_control(WorkerControl::AddField, ctx)
+            }
+            (Role::Reader(reader), Control::AddField { after }) => {
+                reader.on_control(ReaderControl::AddField { after }, ctx);
+            }
+            (Role::Broker(broker), Control::Rebalance) => broker.rebalance(),
+            (role, Control::Arranged { primary, servers }) => role.arrange(primary, servers, ctx),
+            _ => {}
+        }
+    }
+
+    fn service_time(
+        &self,
+        from: NodeId,
+        message: &Message,
+        waited: SimDuration,
+        stream: &mut Stream,
+    ) -> SimDuration {
+        match (self, message) {
+            (Role::Ring(node), message) => ring_service(node, from, message, stream),
+            (Role::QueryProxy(proxy), Message::Request(_)) => {
+                proxy.service_time(stream) + encryption(proxy.settings(), message)
+            }
+            (Role::QueryProxy(proxy), Message::Sql(SqlMessage::Rows { rows, .. })) => {
+                QueryProxy::merge_time(rows) + encryption(proxy.settings(), message)
+            }
+            (Role::QueryProxy(proxy), _) => encryption(proxy.settings(), message),
+            (Role::ShardProxy(proxy), Message::Sql(SqlMessage::Query { remaining, .. })) => {
+                proxy.service_time(*remaining, waited, stream) + encryption(proxy.settings(), message)
+            }
+            (Role::ShardProxy(proxy), Message::Request(_)) => {
+                proxy.service_time(Remaining::UNLIMITED, waited, stream)
+                    + encryption(proxy.settings(), message)
+            }
+            (Role::ShardProxy(proxy), _) => encryption(proxy.settings(), message),
+            (Role::MySql(server), Message::Sql(sql)) => {
+                server.service_time(sql, waited, stream) + encryption(server.settings(), message)
+            }
+            (Role::MySql(server), Message::Request(request)) => {
+                server.direct_service_time(from, request, stream) + encryption(server.settings(), message)
+            }
+            (Role::Config(_), _) => CONTROL_SERVICE,
+            (Role::BackupStore(store), _) => encryption(store.settings(), message),
+            (Role::LoadBalancer(balancer), Message::Request(_) | Message::Steps(_)) => {
+                balancer.service_time(stream)
+            }
+            (Role::Service(service), Message::Request(_) | Message::Steps(_)) => service.service_time(stream),
+            (Role::Cache(cache), _) => cache.service_time(stream),
+            (Role::Consumer(consumer), Message::Log(message)) => consumer.service_time(message, stream),
+            (Role::Consumer(_), Message::Response(_)) => Consumer::answer_time(),
+            (Role::Collector(collector), Message::Request(_)) => collector.service_time(stream),
+            (Role::Broker(broker), Message::Log(message)) => broker.service_time(message, stream),
+            (Role::Worker(_), Message::Log(_) | Message::Service(_) | Message::Response(_)) => {
+                Worker::answer_time()
+            }
+            (Role::Reader(reader), Message::Request(_)) => reader.service_time(stream),
+            (Role::Reader(_), Message::Response(_)) => Reader::answer_time(0),
+            (Role::Reader(_), Message::Selected(selected)) => Reader::answer_time(selected.rows.len()),
+            _ => SimDuration::ZERO,
+        }
+    }
+}
+
+impl Role {
+    /// A person has made a server the primary of its shard, whose servers have numbers from the first to the last.
+    fn arrange(&mut self, primary: NodeId, servers: (NodeId, NodeId), ctx: &mut Context<Role>) {
+        match self {
+            Role::MySql(server) if (servers.0..=servers.1).contains(&ctx.id()) => {
+                server.on_arranged(primary, ctx);
+            }
+            Role::QueryProxy(proxy) => proxy.on_arranged(primary, ctx),
+            Role::ShardProxy(proxy) => proxy.on_arranged(primary),
+            Role::Client(client) => client.on_arranged(primary, servers),
+            Role::Service(service) => service.on_arranged(primary, servers),
+            Role::Cache(cache) => cache.on_arranged(primary, servers),
+            Role::Consumer(consumer) => consumer.on_arranged(primary, servers),
+            _ => {}
+        }
+    }
+}
+
+/// Core time for TLS.
+fn encryption(settings: &SqlSettings, message: &Message) -> SimDuration {
+    settings.encryption.of_message(|| message.bytes())
+}
+
+fn ring_service(node: &RingNode, from: NodeId, message: &Message, stream: &mut Stream) -> SimDuration {
+    let settings = node.settings();
+    let encryption = &settings.encryption;
+    let service = match message {
+        Message::Request(_) | Message::Put(_) | Message::Ring(RingMessage::Forward { .. }) => {
+            settings.coordinator_service.sample(stream)
+        }
+        Message::Ring(RingMessage::Prepare { .. }) => settings.read_service.sample(stream),
+        Message::Ring(RingMessage::Propose { .. }) => {
+            settings.write_service.sample(stream) + encryption.per_io
+        }
+        Message::Ring(RingMessage::Write { .. } | RingMessage::Repair { .. } | RingMessage::Hint { .. }) => {
+            settings.write_service.sample(stream) + encryption.per_io
+        }
+        Message::Ring(
+            RingMessage::Sync { rows, .. }
+            | RingMessage::StreamChunk { rows, .. }
+            | RingMessage::RepairSlice { rows, .. },
+        ) => {
+            let each = settings.write_service.sample(stream) + encryption.per_io;
+            SimDuration(each.0.saturating_mul(rows.len() as u64))
+        }
+        Message::Ring(RingMessage::Read { .. }) => settings.read_service.sample(stream),
+        Message::Ring(RingMessage::ReadSlice { slice, .. }) => {
+            let rows = SimDuration(settings.row_service.sample(stream).0 * u64::from(slice.rows));
+            settings.read_service.sample(stream) + rows
+        }
+        Message::Ring(RingMessage::Gossip { .. }) => settings.gossip_service.sample(stream),
+        _ => SimDuration::ZERO,
+    };
+    // What a coordinator asks of itself crosses no network.
+    if settings.nodes[usize::from(node.index())] == from {
+        return service;
+    }
+    service + encryption.of_message(|| message.bytes())
+}

@@ -1,0 +1,15 @@
+//! The incidents that come with the program, for the command line and the tests.
+
+macro_rules! pair {
+    ($name:literal, $text:expr) => {
+        ($name, $text)
+    };
+}
+
+/// Name and text of each.
+pub const INCIDENTS: &[(&str, &str)] = faultline_content::incidents!(pair);
+
+/// The text of the incident with this name.
+pub fn find(name: &str) -> Option<&'static str> {
+    INCIDENTS.iter().find(|(own, _)| *own == name).map(|(_, text)| *text)
+}

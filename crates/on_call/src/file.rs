@@ -1,0 +1,159 @@
+//! An incident as a data file: `static/incidents/<name>.json`. `docs/on-call.md` says how to write one.
+
+use faultline_challenge::file::Checker;
+use faultline_challenge::rules::merged;
+use faultline_scenario::document::{parse_tree, read};
+use faultline_scenario::fault_model::{FaultModel, Kind};
+use faultline_scenario::parse::{from_tree, read_file};
+use faultline_scenario::promise::Promise;
+use faultline_scenario::{Scenario, ScenarioError};
+use serde::Deserialize;
+use serde_json::{Map, Value, json};
+
+/// The version of the format that this program reads.
+pub const INCIDENT_VERSION: u32 = 1;
+/// Shortest and longest run, in simulated milliseconds. People wait for dozens of runs.
+const DURATION_MS: (f64, f64) = (5_000.0, 60_000.0);
+const RATE_PER_S_MAX: f64 = 1_000.0;
+const KEYS_MAX: f64 = 10_000.0;
+const FAULT_MODELS_MAX: usize = 12;
+/// Faults that a player is asked to name, and the longest of them in milliseconds.
+const FAULTS_MAX: u32 = 2;
+const FAULT_MS_MAX: f64 = 15_000.0;
+const MENDS_MAX: usize = 6;
+const TEXT_CHARS_MAX: usize = 600;
+/// Fields of a scenario that a file can set.
+const WORLD: [&str; 5] = ["duration_ms", "zones", "regions", "network", "workload"];
+
+/// A design, its promise, and what may happen to it.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Incident {
+    /// Version of this format: 1.
+    pub version: u32,
+    /// Lower-case words joined by hyphens, as its file is called. Players see it: it must not tell the fault.
+    pub name: String,
+    pub title: String,
+    /// The situation in one sentence, for lists.
+    pub about: String,
+    /// The note that the owners of the design have left for the night.
+    pub brief: String,
+    /// The lesson, said at the end. It must be true for every seed.
+    pub idea: String,
+    /// Fields of a scenario: length, traffic, zones, network.
+    pub world: Map<String, Value>,
+    pub design: Value,
+    pub promise: Promise,
+    /// Fault models. The seed picks one, and the search finds the faults within it.
+    pub faults: Vec<FaultModel>,
+    /// Changes to choose from. Only a run says which of them help.
+    pub mends: Vec<Mend>,
+}
+
+/// A change of the design.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Mend {
+    pub label: String,
+    /// Its difference from the incident's design, as a JSON Merge Patch.
+    pub design: Value,
+}
+
+impl Incident {
+    /// Reads a file and checks all that can be seen without a run.
+    pub fn parse(text: &str) -> Result<Incident, ScenarioError> {
+        let tree = parse_tree(text.trim_start_matches('\u{feff}')).unwrap_or_default();
+        let checker = Checker { text, tree };
+        // Before anything else: another version has other fields.
+        let found = &checker.tree["version"];
+        if found.is_number() && read(found) != Ok(INCIDENT_VERSION) {
+            return checker
+                .wrong("version", format!("is {found}; this program reads version {INCIDENT_VERSION}"));
+        }
+        let incident: Incident = read_file(text, |_| Vec::new())?;
+        checker.name("name", &incident.name)?;
+        checker.count("faults", incident.faults.len(), 1, FAULT_MODELS_MAX)?;
+        checker.count("mends", incident.mends.len(), 2, MENDS_MAX)?;
+        incident.check_texts(&checker)?;
+        incident.check_world(&checker)?;
+        incident.check_faults(&checker)?;
+        incident.scenario(0, None)?;
+        for (at, mend) in incident.mends.iter().enumerate() {
+            if let Err(error) = incident.scenario(0, Some(mend)) {
+                return checker.wrong(&format!("mends[{at}].design"), format!("cannot be run: {error}"));
+            }
+        }
+        Ok(incident)
+    }
+
+    /// The design in its world, without faults.
+    pub fn scenario(&self, seed: u32, mend: Option<&Mend>) -> Result<Scenario, ScenarioError> {
+        let design = mend.map_or_else(|| self.design.clone(), |mend| merged(&self.design, &mend.design));
+        let own = json!({
+            "version": 1, "name": self.name, "title": self.title, "seed": seed, "clusters": [{"design": design}],
+        });
+        from_tree(&merged(&self.world.clone().into(), &own), None).map_err(|mut error| {
+            // The message names the place in the incident's file, not in the scenario that is made of it.
+            if let ScenarioError::WrongField { field, .. } | ScenarioError::UnknownName { field, .. } =
+                &mut error
+            {
+                if let Some(rest) = field.strip_prefix("clusters[0].") {
+                    *field = rest.to_string();
+                } else if WORLD.iter().any(|name| field.starts_with(name)) {
+                    field.insert_str(0, "world.");
+                }
+            }
+            error
+        })
+    }
+
+    fn check_texts(&self, checker: &Checker) -> Result<(), ScenarioError> {
+        let single =
+            [("title", &self.title), ("about", &self.about), ("brief", &self.brief), ("idea", &self.idea)];
+        let labels =
+            self.mends.iter().enumerate().map(|(at, mend)| (format!("mends[{at}].label"), &mend.label));
+        for (field, text) in single.map(|(field, text)| (field.to_string(), text)).into_iter().chain(labels) {
+            let chars = text.trim().chars().count();
+            if !(1..=TEXT_CHARS_MAX).contains(&chars) {
+                return checker.wrong(
+                    &field,
+                    format!("has {chars} characters; it must have from 1 to {TEXT_CHARS_MAX}"),
+                );
+            }
+        }
+        Ok(())
+    }
+
+    fn check_faults(&self, checker: &Checker) -> Result<(), ScenarioError> {
+        for (at, model) in self.faults.iter().enumerate() {
+            let field = format!("faults[{at}]");
+            if model.in_all > FAULTS_MAX || model.longest_ms > FAULT_MS_MAX {
+                let problem = format!(
+                    "may allow at most {FAULTS_MAX} faults (`in_all`) of {FAULT_MS_MAX} ms (`longest_ms`)"
+                );
+                return checker.wrong(&field, problem);
+            }
+            if model.kinds.contains(&Kind::Loss) {
+                return checker.wrong(&field, "allows `loss`, which no answer names; allow `cut` instead");
+            }
+        }
+        Ok(())
+    }
+
+    fn check_world(&self, checker: &Checker) -> Result<(), ScenarioError> {
+        if let Some(name) = self.world.keys().find(|name| !WORLD.contains(&name.as_str())) {
+            return checker.unknown("world", "field", name, WORLD.map(String::from).to_vec());
+        }
+        let world = &checker.tree["world"];
+        for (field, found, (least, most)) in [
+            ("world.duration_ms", &world["duration_ms"], DURATION_MS),
+            ("world.workload.rate_per_s", &world["workload"]["rate_per_s"], (1.0, RATE_PER_S_MAX)),
+            ("world.workload.keys", &world["workload"]["keys"], (1.0, KEYS_MAX)),
+        ] {
+            if !found.as_f64().is_some_and(|found| (least..=most).contains(&found)) {
+                return checker.wrong(field, format!("must be a number from {least} to {most}"));
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,91 @@
+//! What a night did to the data. It is read from the signals that the player is offered, so it can always be found out.
+
+use super::monitoring::Monitoring;
+use super::signal::{Metric, READING_MS};
+use faultline_texts::text;
+use serde::{Deserialize, Serialize};
+
+/// An answer to "What happened to the data?".
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Harm {
+    Nothing,
+    OldAnswers,
+    Lost,
+    CountedTwice,
+    StoresDiffer,
+}
+
+/// The damage of one run, counted.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Damage {
+    pub failed: u64,
+    pub old_answers: u64,
+    pub lost: u64,
+    pub counted_twice: u64,
+    pub rows_differ: u64,
+    /// The p99 of the worst second.
+    pub latency_ms: f32,
+}
+
+impl Harm {
+    pub const ALL: [Harm; 5] =
+        [Harm::Nothing, Harm::OldAnswers, Harm::Lost, Harm::CountedTwice, Harm::StoresDiffer];
+
+    pub fn label(self) -> &'static str {
+        match self {
+            Harm::Nothing => text!("on_call.harm.nothing"),
+            Harm::OldAnswers => text!("on_call.harm.old"),
+            Harm::Lost => text!("on_call.harm.lost"),
+            Harm::CountedTwice => text!("on_call.harm.twice"),
+            Harm::StoresDiffer => text!("on_call.harm.differ"),
+        }
+    }
+}
+
+impl Damage {
+    pub fn of(monitoring: &Monitoring) -> Damage {
+        let in_all = |metric| {
+            let rates = monitoring
+                .users
+                .signal(metric)
+                .map_or(0.0, |signal| signal.readings.iter().flatten().sum::<f32>());
+            rates as u64 * READING_MS / 1_000
+        };
+        let at_end = |metric| {
+            monitoring.audit.signal(metric).and_then(|signal| *signal.readings.last()?).unwrap_or(0.0) as u64
+        };
+        Damage {
+            failed: in_all(Metric::Failed),
+            old_answers: in_all(Metric::OldAnswers),
+            lost: at_end(Metric::WritesMissing),
+            counted_twice: at_end(Metric::CountedTwice),
+            rows_differ: at_end(Metric::RowsDiffer),
+            latency_ms: monitoring.users.signal(Metric::Latency).map_or(0.0, |signal| signal.peak()),
+        }
+    }
+
+    /// Whether an answer is true of it.
+    pub fn is(&self, harm: Harm) -> bool {
+        let is_whole = self.lost + self.counted_twice + self.rows_differ == 0;
+        match harm {
+            Harm::Nothing => is_whole && self.old_answers == 0,
+            Harm::OldAnswers => is_whole && self.old_answers > 0,
+            Harm::Lost => self.lost > 0,
+            Harm::CountedTwice => self.counted_twice > 0,
+            Harm::StoresDiffer => self.rows_differ > 0,
+        }
+    }
+
+    /// In a few sentences, the worst first.
+    pub fn told(&self) -> String {
+        let Damage { failed, old_answers, lost, counted_twice, rows_differ, latency_ms } = *self;
+        let sentences = [
+            (lost > 0).then(|| text!("on_call.damage.lost", lost)),
+            (counted_twice > 0).then(|| text!("on_call.damage.twice", counted_twice)),
+            (rows_differ > 0).then(|| text!("on_call.damage.differ", rows_differ)),
+            (old_answers > 0).then(|| text!("on_call.damage.old", old_answers)),
+            Some(text!("on_call.damage.requests", failed, time = Metric::Latency.written(latency_ms))),
+        ];
+        sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
+    }
+}

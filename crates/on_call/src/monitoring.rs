@@ -1,0 +1,256 @@
+//! Watches a run as monitoring would: twice a second it asks every process for its numbers.
+//!
+//! A process that has crashed gives no numbers, and neither does one that stands still. Only its age afterwards, and the pings of
+//! other machines, tell the two apart.
+//!
+//! Simplified:
+//! - Monitoring has a network of its own, which is never cut, and it costs the machines nothing.
+//! - Pings are no messages of the run. A ping is answered if the other machine is on, and the way there and back is open.
+//! - A complaint stands for what the checkers found at that moment. Real users notice later, or never.
+
+use super::signal::{Dashboard, Metric, READING_MS};
+use faultline_cluster::role::Role;
+use faultline_cluster::run::ClusterRun;
+use faultline_engine::{NodeId, SimDuration, SimTime};
+use faultline_measure::recorder::Counts;
+use faultline_scenario::fault::Selector;
+use faultline_scenario::{Scenario, ScenarioError};
+use faultline_session::Session;
+use faultline_texts::text;
+use serde::{Deserialize, Serialize};
+
+const READINGS_PER_S: f64 = 1_000.0 / READING_MS as f64;
+/// Users complain of answers that take this many milliseconds, and of old data once some has been this old.
+const PATIENCE_MS: f64 = 500.0;
+
+/// All signals of one run.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Monitoring {
+    /// What users see and say. It costs nothing.
+    pub users: Dashboard,
+    pub traffic: Dashboard,
+    /// What was confirmed, held against what is stored.
+    pub audit: Dashboard,
+    /// Machines by name.
+    pub machines: Vec<(String, Dashboard)>,
+}
+
+/// Something to look into.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Look {
+    Traffic,
+    Audit,
+    /// A machine, by its place in [`Monitoring::machines`].
+    Machine(usize),
+}
+
+/// Counters of a machine at its last reading.
+#[derive(Clone, Copy, Default)]
+struct Counters {
+    incarnation: u32,
+    started_ms: u64,
+    jobs: u64,
+    busy_ns: u64,
+    retries: u64,
+}
+
+impl Monitoring {
+    /// Runs a scenario to its end.
+    pub fn watch(scenario: Scenario) -> Result<(Monitoring, Session), ScenarioError> {
+        let mut session = Session::open(scenario, None, Vec::new(), None)?;
+        let directory = &session.clusters()[0].blueprint().directory;
+        let nodes: Vec<NodeId> = directory.machines(&Selector::all()).iter().collect();
+        let machines = nodes.iter().map(|node| (directory.names[node.index()].clone(), Dashboard::default()));
+        let mut monitoring = Monitoring { machines: machines.collect(), ..Monitoring::default() };
+        let mut counters = vec![Counters::default(); nodes.len()];
+        let (mut counts, mut differing) = (Counts::default(), 0);
+        for reading in 1..=session.end().0 / SimDuration::from_ms(READING_MS).0 {
+            session.run_until(SimTime::ZERO + SimDuration::from_ms(reading * READING_MS));
+            let run = &session.clusters()[0];
+            monitoring.read_users(run, &mut counts);
+            monitoring.read_stores(run, &mut differing);
+            for ((node, counters), (_, dashboard)) in
+                nodes.iter().zip(&mut counters).zip(&mut monitoring.machines)
+            {
+                read_machine(run, *node, &nodes, counters, dashboard);
+            }
+        }
+        session.run_until(session.end());
+        Ok((monitoring, session))
+    }
+
+    pub fn looks(&self) -> impl Iterator<Item = Look> + use<> {
+        (0..self.machines.len()).map(Look::Machine).chain([Look::Traffic, Look::Audit])
+    }
+
+    /// The name of a look, and what it shows.
+    pub fn shown(&self, look: Look) -> (&str, &Dashboard) {
+        match look {
+            Look::Traffic => (text!("on_call.traffic"), &self.traffic),
+            Look::Audit => (text!("on_call.audit"), &self.audit),
+            Look::Machine(place) => (&self.machines[place].0, &self.machines[place].1),
+        }
+    }
+
+    fn complain(&mut self, run: &ClusterRun, has_reason: bool, complaint: &str) {
+        if has_reason {
+            self.users.note(now_ms(run), u64::MAX, complaint.to_string());
+        }
+    }
+
+    fn read_users(&mut self, run: &ClusterRun, before: &mut Counts) {
+        let counts = run.recorder().counts;
+        let since = counts.since(&std::mem::replace(before, counts));
+        let rate = |count: u64| Some(count as f64 * READINGS_PER_S);
+        let [_, read_ms_p99, _, write_ms_p99] = run.recorder().recent_quantiles_ms(run.world().now());
+        let latency_ms = read_ms_p99.max(write_ms_p99);
+        self.users.read(Metric::Failed, rate(since.errors()));
+        self.users.read(Metric::Latency, (latency_ms > 0.0).then_some(latency_ms));
+        // Counts of views are always a little late, and no checker calls that old.
+        if run.blueprint().service.is_none() {
+            self.users.read(Metric::OldAnswers, rate(since.stale_reads));
+        }
+        self.traffic.read(Metric::Requests, rate(since.invoked));
+        self.traffic.read(Metric::Answered, rate(since.ok));
+        self.complain(run, since.errors() > 0, text!("on_call.complaint.failed"));
+        self.complain(run, latency_ms >= PATIENCE_MS, text!("on_call.complaint.slow"));
+        let is_old = since.stale_reads > 0 && run.recorder().stale_age_max.as_ms_f64() >= PATIENCE_MS;
+        self.complain(run, is_old, text!("on_call.complaint.not_there"));
+    }
+
+    fn read_stores(&mut self, run: &ClusterRun, differing_before: &mut u64) {
+        let mut audit = |metric: Metric, count: u64, complaint: &str| {
+            let peak = self.audit.signal(metric).map_or(0.0, |signal| signal.peak());
+            self.audit.read(metric, Some(count as f64));
+            self.complain(run, count as f32 > peak, complaint);
+        };
+        if let Some(views) = run.compared_views() {
+            audit(Metric::WritesMissing, views.overdue, text!("on_call.complaint.count"));
+            audit(Metric::CountedTwice, views.excess, text!("on_call.complaint.count"));
+            return;
+        }
+        // Users cannot know whether a write is lost or late: they say the same.
+        audit(Metric::WritesMissing, run.lost_acknowledged_writes(), text!("on_call.complaint.not_there"));
+        if let Some(differing) = run.diverged_rows() {
+            // A write on its way from one store to the other is there at the next reading.
+            let lasting = differing.min(std::mem::replace(differing_before, differing));
+            audit(Metric::RowsDiffer, lasting, text!("on_call.complaint.differ"));
+            self.complain(run, lasting > 0, text!("on_call.complaint.differ"));
+        }
+    }
+}
+
+fn now_ms(run: &ClusterRun) -> u64 {
+    run.world().now().0 / 1_000_000
+}
+
+/// How much a counter has grown. A crash may have set it back.
+fn grown(before: &mut u64, now: u64) -> f64 {
+    now.saturating_sub(std::mem::replace(before, now)) as f64
+}
+
+fn read_machine(
+    run: &ClusterRun,
+    node: NodeId,
+    all: &[NodeId],
+    counters: &mut Counters,
+    dashboard: &mut Dashboard,
+) {
+    let (body, now_ms) = (run.world().body(node), now_ms(run));
+    let is_new = std::mem::replace(&mut counters.incarnation, body.incarnation()) != body.incarnation();
+    if is_new || body.is_down() {
+        counters.started_ms = now_ms;
+    }
+    let jobs = grown(&mut counters.jobs, body.machine().served_count());
+    let busy_ms = grown(&mut counters.busy_ns, body.machine().busy_time().0) / 1e6;
+    let unreached: Vec<NodeId> =
+        all.iter().copied().filter(|other| !answers_ping(run, node, *other)).collect();
+    let mut readings = vec![
+        (Metric::Jobs, jobs * READINGS_PER_S),
+        (Metric::JobTime, busy_ms / jobs.max(1.0)),
+        (Metric::Busy, (busy_ms / READING_MS as f64 / f64::from(body.machine().cores)).min(1.0)),
+        (Metric::Uptime, (now_ms - counters.started_ms) as f64),
+        (Metric::Unreached, unreached.len() as f64),
+        (Metric::ClockError, body.clock_offset_ns().unsigned_abs() as f64 / 1e6),
+    ];
+    readings.extend(readings_of_role(run, node, &mut counters.retries));
+    let answers = !body.is_down() && !body.is_paused();
+    for (metric, reading) in readings {
+        dashboard.read(metric, (answers && !reading.is_nan()).then_some(reading));
+    }
+    if answers {
+        let pings = listed(run, unreached).map(|machines| text!("on_call.log.no_ping", machines));
+        for note in pings.into_iter().chain(note_of_role(run, node)) {
+            dashboard.note(now_ms, READING_MS, note);
+        }
+    }
+}
+
+/// The system of a machine answers pings even while its process stands still.
+fn answers_ping(run: &ClusterRun, from: NodeId, to: NodeId) -> bool {
+    let mut faults = run.world().active_faults().iter();
+    let is_cut = from != to && faults.any(|fault| fault.kind.cuts(from, to) || fault.kind.cuts(to, from));
+    !is_cut && !run.world().body(to).is_down()
+}
+
+/// The same metrics at every reading of a node.
+fn readings_of_role(run: &ClusterRun, node: NodeId, retries: &mut u64) -> Vec<(Metric, f64)> {
+    match run.world().process(node) {
+        Role::MySql(server) => vec![
+            (Metric::Transactions, server.executed().sequence as f64),
+            // Without its primary, a replica cannot know how far it is behind.
+            (Metric::Lag, run.lag_of(node).unwrap_or(if server.is_primary() { 0.0 } else { f64::NAN })),
+            (Metric::GivenUp, server.errant() as f64),
+        ],
+        Role::Ring(ring) => {
+            vec![(Metric::UnderWay, ring.in_flight() as f64), (Metric::Hints, ring.hints().len() as f64)]
+        }
+        Role::Service(service) => vec![
+            (Metric::UnderWay, service.in_flight() as f64),
+            (Metric::Retries, grown(retries, service.retries()) * READINGS_PER_S),
+        ],
+        Role::Cache(cache) => vec![
+            (Metric::Rows, cache.rows().len() as f64),
+            (Metric::Unwritten, cache.behind().map_or(0, |behind| behind.len()) as f64),
+        ],
+        Role::Consumer(worker) => vec![
+            (Metric::Partitions, worker.partitions().count() as f64),
+            (Metric::Waiting, worker.behind() as f64),
+        ],
+        Role::Worker(worker) => vec![(Metric::Partitions, worker.partitions().count() as f64)],
+        Role::LoadBalancer(balancer) => vec![(Metric::UnderWay, balancer.in_flight() as f64)],
+        Role::QueryProxy(proxy) => vec![(Metric::UnderWay, proxy.in_flight() as f64)],
+        Role::ShardProxy(proxy) => vec![(Metric::UnderWay, proxy.in_flight() as f64)],
+        _ => Vec::new(),
+    }
+}
+
+/// What a process believes, as it would write it to its log.
+fn note_of_role(run: &ClusterRun, node: NodeId) -> Option<String> {
+    match run.world().process(node) {
+        Role::MySql(server) if server.is_primary() => {
+            Some(text!("on_call.log.primary", is_alone = server.is_degraded()))
+        }
+        Role::MySql(server) => Some(text!("on_call.log.replica", takes_copy = server.is_restoring())),
+        Role::Ring(ring) => {
+            let dead = ring.gossip().believed_dead().map(|peer| ring.settings().nodes[usize::from(peer)]);
+            listed(run, dead).map(|machines| text!("on_call.log.dead", machines))
+        }
+        Role::Config(config) if config.leads(run.world().now()) => {
+            let silent = config.health().iter().filter(|health| health.missed > 0).map(|health| health.node);
+            listed(run, silent).map(|machines| text!("on_call.log.unhealthy", machines))
+        }
+        Role::LoadBalancer(balancer) => listed(run, balancer.out(run.world().now()))
+            .map(|machines| text!("on_call.log.left_out", machines)),
+        Role::ShardProxy(proxy) => {
+            listed(run, [proxy.entry().primary]).map(|machine| text!("on_call.log.writes_to", machine))
+        }
+        _ => None,
+    }
+}
+
+/// The names of some nodes, if there are any.
+fn listed(run: &ClusterRun, nodes: impl IntoIterator<Item = NodeId>) -> Option<String> {
+    let names: Vec<&str> = nodes.into_iter().map(|node| run.world().body(node).name()).collect();
+    (!names.is_empty()).then(|| names.join(", "))
+}

@@ -1,0 +1,405 @@
+//! What reaches the page from outside: its address, its files, keys, dropped files, the system's theme.
+
+use super::{App, Message, Page, Popup, Then};
+use crate::board::{self, Boards};
+use crate::challenge;
+use crate::gallery;
+use crate::route::Route;
+use crate::site;
+use crate::teach::folders::dropped;
+use crate::theme::{self, Theme};
+use faultline_session::protocol::ToWorker;
+use faultline_texts::text;
+use gloo::events::{EventListener, EventListenerOptions};
+use wasm_bindgen::JsCast;
+use web_sys::{Element, Event, EventTarget, KeyboardEvent};
+use yew::Callback;
+
+/// Where the browser remembers that it has shown the first minute.
+const VISITED: &str = "faultline-visited";
+
+/// Starts listening, for as long as the result is kept.
+pub(super) fn listen(send: &Callback<Message>) -> Vec<EventListener> {
+    let Some(window) = web_sys::window() else { return Vec::new() };
+    let on = |target: &EventTarget, name: &'static str, hear: Box<dyn Fn(&web_sys::Event)>| {
+        // Some have to be kept from the browser.
+        let options = EventListenerOptions::enable_prevent_default();
+        EventListener::new_with_options(target, name, options, move |event| hear(event))
+    };
+    let mut listeners = Vec::new();
+    let hears = send.clone();
+    listeners.push(on(&window, "hashchange", Box::new(move |_| hears.emit(Message::RouteChanged))));
+    let hears = send.clone();
+    listeners.push(on(
+        &window,
+        "keydown",
+        Box::new(move |event| {
+            if let Some(event) = event.dyn_ref::<KeyboardEvent>() {
+                hears.emit(Message::Key(event.clone()));
+            }
+        }),
+    ));
+    let hears = send.clone();
+    listeners.push(on(
+        &window,
+        "faultline-leave",
+        Box::new(move |event| {
+            // offline.js waits then until it hears that the run is in the address.
+            event.prevent_default();
+            hears.emit(Message::Leave);
+        }),
+    ));
+    listeners.push(on(&window, "dragover", Box::new(|event| event.prevent_default())));
+    let hears = send.clone();
+    listeners.push(on(
+        &window,
+        "drop",
+        Box::new(move |event| {
+            event.prevent_default();
+            hears.emit(Message::OpenFiles(dropped(event)));
+        }),
+    ));
+    if let Some(document) = window.document() {
+        let hears = send.clone();
+        // Escape leaves the full screen, and the page hears no key.
+        listeners.push(on(
+            &document.clone(),
+            "fullscreenchange",
+            Box::new(move |_| {
+                if document.fullscreen_element().is_none() {
+                    hears.emit(Message::Present(false));
+                }
+            }),
+        ));
+    }
+    if let Ok(Some(query)) = window.match_media("(prefers-color-scheme: light)") {
+        let hears = send.clone();
+        listeners.push(on(&query, "change", Box::new(move |_| hears.emit(Message::SystemThemeChanged))));
+    }
+    listeners
+}
+
+/// Whether this browser has never shown the first minute. One that remembers nothing is spared it.
+fn is_new_here() -> bool {
+    theme::storage().is_some_and(|storage| storage.get_item(VISITED) == Ok(None))
+}
+
+fn remember_visit() {
+    let _ = theme::storage().map(|storage| storage.set_item(VISITED, "1"));
+}
+
+/// Says that the page can be reloaded.
+pub(super) fn tell_left() {
+    if let (Some(window), Ok(event)) = (web_sys::window(), Event::new("faultline-left")) {
+        let _ = window.dispatch_event(&event);
+    }
+}
+
+impl App {
+    /// Puts the run into the address, if one is open and shown.
+    pub(super) fn leave(&mut self) -> bool {
+        self.leave_for(Then::Leave)
+    }
+
+    /// Shows a page other than the playground, whose run rests meanwhile.
+    fn show_page(&mut self, page: Page) {
+        self.page = page;
+        if self.player.run.is_some() {
+            self.tell(ToWorker::Rest);
+        }
+    }
+
+    /// Goes where the address says.
+    pub(super) fn go(&mut self, route: Route) -> bool {
+        self.popup = None;
+        self.panel = None;
+        self.notice = None;
+        self.is_drawing = false;
+        self.challenge = None;
+        self.is_interviewed = false;
+        self.boards = Boards::default();
+        self.redrawn_at = None;
+        self.changed = 0;
+        // Who only looked at the first minute and closed the tab gets it again.
+        if self.page == Page::First {
+            remember_visit();
+        }
+        // An empty board is one for newcomers, too.
+        self.is_newcomer = self.page == Page::First && !matches!(route, Route::Build | Route::Challenge(_));
+        if let Some(said) = self.said.take() {
+            self.say(said, false);
+        }
+        match route {
+            Route::First => self.show_page(Page::First),
+            Route::Start if is_new_here() => self.show_page(Page::First),
+            Route::Gallery => {
+                self.show_page(Page::Gallery);
+                gallery::set_title(text!("header.scenarios"));
+            }
+            Route::Sizing => {
+                self.show_page(Page::Sizing);
+                gallery::set_title(text!("cluster.right-size"));
+            }
+            Route::Learn(path) => {
+                self.show_page(Page::Learn);
+                self.learn = path.into();
+            }
+            Route::Interview(path) => {
+                self.show_page(Page::Interview);
+                self.interview = path.into();
+            }
+            Route::OnCall(path) => {
+                self.show_page(Page::OnCall);
+                self.on_call = path.into();
+            }
+            Route::Build => {
+                self.page = Page::Playground;
+                self.opening = Some(text!("app.opening-board").to_string());
+                self.player.run = None;
+                let send = self.send.clone();
+                yew::platform::spawn_local(async move {
+                    match board::load_board().await {
+                        Ok(begin) => begin(send),
+                        Err(_) => {
+                            send.emit(Message::NotOpened(Route::Build, text!("page.part-failed").to_string()))
+                        }
+                    }
+                });
+            }
+            Route::Challenges => {
+                self.show_page(Page::Challenges);
+                gallery::set_title(text!("gallery.challenges"));
+            }
+            Route::Challenge(name) => {
+                self.page = Page::Playground;
+                self.opening = Some(text!("app.opening", scenario = name.replace('-', " ")));
+                self.player.run = None;
+                let send = self.send.clone();
+                yew::platform::spawn_local(async move {
+                    match challenge::load_challenges().await {
+                        Ok(begin) => begin(name, send),
+                        Err(_) => send.emit(Message::NotOpened(
+                            Route::Challenge(name),
+                            text!("page.part-failed").to_string(),
+                        )),
+                    }
+                });
+            }
+            Route::Start => {
+                self.page = Page::Playground;
+                self.opening = Some(text!("app.opening-first").to_string());
+                match self.first_scenario.clone() {
+                    Some(name) => self.open_scenario(name),
+                    None => self.load_names(),
+                }
+            }
+            Route::Scenario(name) => {
+                self.page = Page::Playground;
+                self.open_scenario(name);
+            }
+            Route::Link(link) => {
+                self.page = Page::Playground;
+                self.opening = Some(text!("app.opening-link").to_string());
+                self.player.run = None;
+                if let (_, Some(ms)) = faultline_session::packed::without_moment(&link) {
+                    self.opens_at = Some((u64::from(ms) * 1_000_000, None));
+                }
+                self.tell(ToWorker::OpenLink { link, play: self.opens_at.is_none() });
+            }
+            Route::Traffic(link) => {
+                self.page = Page::Playground;
+                self.opening = Some(text!("app.opening-link").to_string());
+                self.player.run = None;
+                match self.traffic.clone() {
+                    Some((file_name, text)) => {
+                        self.tell(ToWorker::OpenLink { link, play: false });
+                        self.tell(ToWorker::Record {
+                            file_name,
+                            text: text.to_string(),
+                            time_scale: 1.0,
+                            key: self.key_parts,
+                        });
+                    }
+                    // The page was loaded anew: nobody keeps whole files for it.
+                    None => {
+                        self.tell(ToWorker::OpenLink { link, play: true });
+                        self.say(text!("open.traffic-gone"), true);
+                    }
+                }
+            }
+        }
+        true
+    }
+
+    pub(super) fn open_challenge(&mut self, name: String, scenario: String) -> bool {
+        // Somebody may have gone elsewhere meanwhile.
+        if Route::current() != Route::Challenge(name.clone()) {
+            return false;
+        }
+        self.challenge = Some(name.into());
+        self.tell(ToWorker::Open { scenario, seed: None, commands: Vec::new(), play: true })
+    }
+
+    /// Shows what there is to choose from, in place of waiting for ever.
+    pub(super) fn not_opened(&mut self, route: &Route, why: String) -> bool {
+        // Somebody may have gone elsewhere meanwhile.
+        if Route::current() != *route {
+            return false;
+        }
+        self.opening = None;
+        self.show_page(if matches!(route, Route::Challenge(_)) { Page::Challenges } else { Page::Gallery });
+        self.refuse(why)
+    }
+
+    pub(super) fn open_interview_board(&mut self, scenario: String) -> bool {
+        if self.page == Page::Interview {
+            (self.page, self.is_interviewed, self.is_newcomer) = (Page::Playground, true, false);
+            self.opening = Some(text!("app.opening-board").to_string());
+            self.player.run = None;
+            self.tell(ToWorker::Open { scenario, seed: None, commands: Vec::new(), play: true });
+        }
+        true
+    }
+
+    fn load_names(&mut self) {
+        let send = self.send.clone();
+        yew::platform::spawn_local(
+            async move { send.emit(Message::NamesLoaded(gallery::read_names().await)) },
+        );
+    }
+
+    pub(super) fn names_loaded(&mut self, names: Result<Vec<String>, String>) -> bool {
+        match names {
+            Ok(names) => {
+                self.first_scenario = names.into_iter().next();
+                // Somebody may have gone elsewhere meanwhile.
+                if let (Route::Start, Some(first)) = (Route::current(), &self.first_scenario) {
+                    self.open_scenario(first.clone());
+                }
+            }
+            // Whoever looks there finds the same, and why.
+            Err(_) => {
+                self.opening = None;
+                self.page = Page::Gallery;
+            }
+        }
+        true
+    }
+
+    fn open_scenario(&mut self, name: String) {
+        self.player.run = None;
+        if !gallery::is_name(&name) {
+            return self.no_such_scenario(&name);
+        }
+        self.opening = Some(text!("app.opening", scenario = name.replace('-', " ")));
+        let send = self.send.clone();
+        yew::platform::spawn_local(async move {
+            let text = site::read(&gallery::file_of(&name)).await;
+            send.emit(Message::ScenarioLoaded { name, text });
+        });
+    }
+
+    pub(super) fn scenario_loaded(&mut self, name: &str, text: Result<String, String>) -> bool {
+        let is_wanted = match Route::current() {
+            Route::Start => true,
+            Route::Scenario(wanted) => wanted == name,
+            _ => false,
+        };
+        match text {
+            // Somebody went elsewhere meanwhile.
+            _ if !is_wanted => false,
+            Ok(scenario) => {
+                self.tell(ToWorker::Open { scenario, seed: None, commands: Vec::new(), play: true })
+            }
+            Err(_) => {
+                self.no_such_scenario(name);
+                true
+            }
+        }
+    }
+
+    fn no_such_scenario(&mut self, name: &str) {
+        self.opening = None;
+        self.page = Page::Gallery;
+        self.load_names();
+        self.say(text!("app.no-scenario", name), true);
+    }
+
+    pub(super) fn hear_key(&mut self, event: &KeyboardEvent) -> bool {
+        let has_modifier = event.ctrl_key() || event.meta_key();
+        if let (Some(sought), false, true) = (&self.sought, has_modifier, event.key().chars().count() == 1) {
+            sought.borrow_mut().push_str(&event.key());
+        }
+        if event.default_prevented() || event.alt_key() || self.popup.is_some() || self.panel.is_some() {
+            return false;
+        }
+        if has_modifier && event.key().eq_ignore_ascii_case("k") {
+            event.prevent_default();
+            return self.find();
+        }
+        if has_modifier {
+            return false;
+        }
+        let focused = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+        let is_in = |selector: &str| {
+            focused.as_ref().and_then(|element| element.closest(selector).ok().flatten()).is_some()
+        };
+        if is_in("input:not([type=range]), select, textarea") {
+            return false;
+        }
+        if event.key() == "/" {
+            event.prevent_default();
+            return self.find();
+        }
+        if self.page != Page::Playground {
+            return false;
+        }
+        let arrows_are_taken = is_in("[role=slider], [type=range], .node");
+        match event.key().as_str() {
+            " " if !is_in("button, a, summary, [role=button]") => {
+                event.prevent_default();
+                self.play_or_pause()
+            }
+            "ArrowLeft" if !arrows_are_taken => {
+                event.prevent_default();
+                self.step_back()
+            }
+            "ArrowRight" if !arrows_are_taken => {
+                event.prevent_default();
+                self.step_event()
+            }
+            "d" | "D" => {
+                // Or the letter would land in the search, which has the focus by then.
+                event.prevent_default();
+                self.switch_board()
+            }
+            "p" | "P" => self.present(!self.is_presented),
+            "?" => self.open_popup(Popup::Shortcuts, None),
+            "Escape" if self.is_drawing => self.stop_drawing(),
+            "Escape" if self.is_presented => self.present(false),
+            "Escape" if self.inspected.is_some() => self.inspect(None),
+            _ => false,
+        }
+    }
+
+    /// Shows the run large. Where the browser gives no full screen, it has the window.
+    pub(super) fn present(&mut self, is_presented: bool) -> bool {
+        let document = web_sys::window().and_then(|window| window.document());
+        if let Some(document) = document.filter(|_| self.is_presented != is_presented) {
+            if is_presented {
+                let _ = document.document_element().map(|root| root.request_fullscreen());
+            } else if document.fullscreen_element().is_some() {
+                document.exit_fullscreen();
+            }
+        }
+        std::mem::replace(&mut self.is_presented, is_presented) != is_presented
+    }
+
+    pub(super) fn follow_system_theme(&mut self) -> bool {
+        if Theme::is_remembered() {
+            return false;
+        }
+        self.theme = Theme::of_system();
+        self.apply_theme()
+    }
+}

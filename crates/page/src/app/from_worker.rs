@@ -1,0 +1,115 @@
+//! What the worker says.
+
+use super::{App, Clip, Page, Popup};
+use crate::route::{self, Route};
+use crate::running::Running;
+use crate::shared::Shared;
+use crate::{failure, gallery};
+use faultline_session::frame::{Frame, Layout};
+use faultline_session::protocol::{FromWorker, ToWorker};
+use faultline_texts::text;
+use std::rc::Rc;
+
+impl App {
+    pub(super) fn hear(&mut self, said: FromWorker) -> bool {
+        match said {
+            // The one worker that plays a run measures none, and reports on no other.
+            FromWorker::Ready
+            | FromWorker::Followed(_)
+            | FromWorker::Measured(_)
+            | FromWorker::Reported(_)
+            | FromWorker::Standing(_) => false,
+            FromWorker::Opened(layout) => self.opened(*layout),
+            FromWorker::Redrawn(layout) => {
+                if let Some(run) = &mut self.player.run {
+                    run.layout = Shared::new(*layout);
+                }
+                true
+            }
+            FromWorker::Scenario { running, as_opened, kept } => {
+                self.described(running, as_opened, kept);
+                if let Some(cluster) = self.sizes_next.take() {
+                    self.right_size(cluster);
+                }
+                true
+            }
+            FromWorker::Frame(frame) => self.show(*frame),
+            FromWorker::Remark(what) => {
+                // It stays until it is dismissed, as refusals do.
+                self.say(what, true);
+                true
+            }
+            FromWorker::Link(link) => {
+                if let Some(then) = self.then.take() {
+                    return self.go_on(then, Some(link));
+                }
+                route::replace_with_link(&link);
+                self.copy(Clip::Link, route::address());
+                false
+            }
+            // The page asks for none.
+            FromWorker::Recorded { taken, skipped, first_skipped, notes } => {
+                self.notice = None;
+                self.popup = Some((Popup::Recorded { taken, skipped, first_skipped, notes }, None));
+                self.tell(ToWorker::Play);
+                true
+            }
+            FromWorker::Told(answer) => {
+                self.told = Some(Rc::new(answer));
+                true
+            }
+            FromWorker::File { name, text } => self.save_file(&name, &text),
+            FromWorker::Refused(why) => self.refused(why),
+            FromWorker::RedesignRefused { field, problem } => self.change_refused(field, problem),
+        }
+    }
+
+    fn opened(&mut self, layout: Layout) -> bool {
+        gallery::set_title(&layout.title);
+        let is_new = self.opening.take().is_some();
+        if is_new {
+            // What was told is about another scenario.
+            let answers = self.running.answers;
+            self.running = Shared::new(Running { answers, ..Running::default() });
+        }
+        self.choose_board(&layout, is_new);
+        self.inspected = None;
+        self.player.opened(layout);
+        self.arrives_at = self.opens_at.take();
+        if let Some((time_ns, _)) = self.arrives_at {
+            self.tell(ToWorker::Seek { time_ns });
+        }
+        true
+    }
+
+    fn show(&mut self, frame: Frame) -> bool {
+        let is_shown = self.player.show(frame) && self.page == Page::Playground;
+        let now_ns = self.player.run.as_ref().map_or(0, |run| run.moment.time_ns);
+        match self.arrives_at.take_if(|(time_ns, _)| now_ns >= *time_ns) {
+            Some((_, Some(sight))) if is_shown => self.look(sight),
+            _ => is_shown,
+        }
+    }
+
+    /// Nothing changed, unless it was what should have been opened that was refused.
+    fn refused(&mut self, why: String) -> bool {
+        if let Some(then) = self.then.take() {
+            return self.go_on(then, None);
+        }
+        (self.sizes_next, self.opens_at) = (None, None);
+        // It would wait for ever, and hide why.
+        self.popup.take_if(|(popup, _)| matches!(popup, Popup::Evidence(_)));
+        if self.opening.take().is_some() && matches!(Route::current(), Route::Link(_) | Route::Traffic(_)) {
+            route::replace_with_link("/");
+            self.go(Route::Gallery);
+        }
+        self.say(why, true);
+        true
+    }
+
+    pub(super) fn worker_failed(&mut self, details: &str) -> bool {
+        self.player.stop();
+        failure::show(text!("app.simulation-broke"), details);
+        false
+    }
+}

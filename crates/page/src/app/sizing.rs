@@ -1,0 +1,40 @@
+//! From a run to the search for a cheaper design of it.
+
+use super::{App, Message};
+use crate::route;
+use crate::sizing::{self, AnySizing};
+use faultline_scenario::document::parse_tree;
+use faultline_texts::text;
+use std::rc::Rc;
+
+impl App {
+    /// Takes the run's scenario along, with what was changed of it.
+    pub(super) fn right_size(&mut self, cluster: u8) -> bool {
+        if self.running.text.is_empty() {
+            self.sizes_next = Some(cluster);
+            return false;
+        }
+        let Some(run) = &self.player.run else { return false };
+        let seed = run.layout.seed;
+        let running = Rc::new(parse_tree(&self.running.text).unwrap_or_default());
+        let send = self.send.clone();
+        let recorded = self.replayed();
+        let traffic = recorded.map(|(_, text)| (Rc::clone(text), self.key_parts));
+        yew::platform::spawn_local(async move {
+            let sizing = sizing::open(running, traffic, seed, cluster, send.reform(Message::Sizing)).await;
+            send.emit(Message::SizingOpened(sizing.ok().flatten()));
+        });
+        false
+    }
+
+    pub(super) fn sizing_opened(&mut self, sizing: Option<Box<dyn AnySizing>>) -> bool {
+        if sizing.is_none() {
+            self.say(text!("sizing.not-loaded"), true);
+            return true;
+        }
+        // The old one's workers end with it.
+        self.sizing = sizing;
+        route::go_to_sizing();
+        true
+    }
+}

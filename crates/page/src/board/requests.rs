@@ -1,0 +1,50 @@
+//! Where kinds of requests are written, a line for each.
+
+use super::BoardEditor;
+use super::state::{Act, Editor};
+use crate::view::{View, draw};
+use faultline_board::requests::{requests_of, write_requests};
+use faultline_texts::text;
+use serde_json::Value;
+use web_sys::HtmlTextAreaElement;
+use yew::prelude::*;
+
+struct Requests {
+    written: String,
+    done: Callback<String>,
+}
+
+/// What people ask for, and what that takes. It is drawn anew only when it is something else: somebody may be typing.
+pub(super) fn requests(scenario: &Value, act: &Callback<Act>) -> Html {
+    draw(Requests { written: requests_of(scenario), done: act.reform(Act::WriteRequests) })
+}
+
+impl PartialEq for Requests {
+    fn eq(&self, other: &Requests) -> bool {
+        self.written == other.written
+    }
+}
+
+impl View for Requests {
+    fn view(&self) -> Html {
+        // Long lines take two.
+        let rows = (self.written.lines().map(|line| 1 + line.len() / 34).sum::<usize>()).max(3);
+        let typed = |event: Event| event.target_unchecked_into::<HtmlTextAreaElement>().value();
+        html! {
+            <details class="board-asked" open={!self.written.is_empty()}>
+                <summary>{ text!("board.steps") }</summary>
+                <p id="asked-about">{ text!("board.steps-about") }</p>
+                <textarea rows={rows.to_string()} spellcheck="false" aria-label={text!("board.steps")} aria-describedby="asked-about"
+                    placeholder={text!("board.steps-such-as")} value={self.written.clone()} onchange={self.done.reform(typed)} />
+            </details>
+        }
+    }
+}
+
+impl Editor {
+    pub(super) fn write_requests(&mut self, props: &BoardEditor, written: &str) {
+        let mut draft = (*self.design.draft).clone();
+        write_requests(&mut draft, written);
+        self.apply(props, draft, text!("board.steps-changed").to_string());
+    }
+}

@@ -1,0 +1,186 @@
+//! What stands beside the stage while no part is selected: settings of the scenario as a whole, and one search over all
+//! settings. Those of a part are changed at the part, whereto the search leads.
+
+use super::BoardEditor;
+use super::inspector::few;
+use super::requests::requests;
+use super::state::{Act, Editor};
+use crate::design::{self, Change, Design, SettingRows, Switch};
+use crate::route::Route;
+use crate::shared::Shared;
+use crate::view::{View, draw};
+use faultline_session::frame::Layout;
+use faultline_texts::text;
+use web_sys::{HtmlInputElement, MouseEvent};
+use yew::prelude::*;
+
+const READS: &str = "workload.reads";
+
+#[derive(PartialEq)]
+struct ScenarioSettings {
+    /// The design whose board is open.
+    cluster: u8,
+    layout: Shared<Layout>,
+    design: Shared<Design>,
+    is_as_opened: bool,
+    /// Who builds from nothing has other things to look at first.
+    is_folded: bool,
+    act: Callback<Act>,
+    change: Callback<Change>,
+}
+
+impl Editor {
+    pub(super) fn scenario(&self, props: &BoardEditor) -> Html {
+        draw(ScenarioSettings {
+            cluster: props.cluster,
+            layout: props.layout.clone(),
+            design: self.design.clone(),
+            is_as_opened: self.is_as_opened,
+            is_folded: self.home == Route::Build,
+            act: self.act.clone(),
+            change: self.change.clone(),
+        })
+    }
+}
+
+/// Whoever opened a board to change something can type what.
+pub fn focus_search(design: &Design) {
+    // There the field would cover the page with a keyboard.
+    let query = web_sys::window().and_then(|window| window.match_media("(pointer: coarse)").ok().flatten());
+    if !query.is_some_and(|query| query.matches()) {
+        design::focus(search_id(design));
+    }
+}
+
+fn search_id(design: &Design) -> String {
+    format!("search-{}", design.number)
+}
+
+impl View for ScenarioSettings {
+    fn view(&self) -> Html {
+        let design = &self.design;
+        let search = self.change.reform(|event: InputEvent| {
+            Change::Search(event.target_unchecked_into::<HtmlInputElement>().value())
+        });
+        let settings = match &design.switches {
+            Some(Err(why)) => html! { <p role="alert">{ why.clone() }</p> },
+            Some(Ok(_)) if !design.scopes.is_empty() && design.search.is_empty() => self.common(),
+            Some(Ok(_)) if !design.scopes.is_empty() => self.found(),
+            _ => html! { <p role="status">{ text!("design.loading") }</p> },
+        };
+        let all = html! {
+            <>
+                <div class="design board-settings">
+                    <input type="search" id={search_id(design)} aria-label={text!("design.search")} placeholder={text!("design.search")}
+                        autocomplete="off" value={design.search.clone()} oninput={search} />
+                    { settings }
+                </div>
+                { self.foot() }
+            </>
+        };
+        let title = text!("board.scenario");
+        html! {
+            <section class="board-part" aria-label={title}>
+                if self.is_folded {
+                    <details class="board-folded"><summary>{ title }</summary>{ all }</details>
+                } else {
+                    <h3>{ title }</h3>
+                    { all }
+                }
+            </section>
+        }
+    }
+}
+
+impl ScenarioSettings {
+    fn rows(&self) -> SettingRows {
+        SettingRows { design: self.design.clone(), send: self.change.clone() }
+    }
+
+    /// Switches that have what is searched for: those that all parts share, and those of parts.
+    fn switches(&self) -> (Vec<Switch<'_>>, Vec<Switch<'_>>) {
+        let all = (0..self.design.scopes.len()).flat_map(|scope| self.design.found(scope));
+        all.partition(|switch| {
+            let scope = switch.scope;
+            scope.kind.is_empty() || scope.part.is_none() && scope.number == usize::from(self.cluster)
+        })
+    }
+
+    /// A few matter first.
+    fn common(&self) -> Html {
+        let few = few("scenario");
+        let (all, _) = self.switches();
+        // The share of reads counts for nothing where it is said what each request does.
+        let counts =
+            |switch: &Switch| switch.path() != READS || self.design.draft["workload"]["requests"].is_null();
+        let (first, others): (Vec<_>, Vec<_>) =
+            all.into_iter().filter(counts).partition(|switch| few.iter().any(|path| path == switch.path()));
+        let rows = self.rows();
+        html! {
+            <>
+                <>{ for first.iter().map(|switch| rows.row(switch)) }</>
+                { requests(&self.design.draft, &self.act) }
+                <details>
+                    <summary>{ text!("board.all-settings", count = others.len()) }</summary>
+                    { rows.rows(&others) }
+                </details>
+            </>
+        }
+    }
+
+    fn found(&self) -> Html {
+        let (shared, of_parts) = self.switches();
+        if shared.is_empty() && of_parts.is_empty() {
+            return html! { <p role="status">{ text!("design.not-found") }</p> };
+        }
+        html! {
+            <>
+                if !of_parts.is_empty() {
+                    <ul class="board-found">{ for of_parts.iter().map(|switch| self.way_to(switch)) }</ul>
+                }
+                { self.rows().rows(&shared) }
+            </>
+        }
+    }
+
+    /// To a setting that stands at its part.
+    fn way_to(&self, switch: &Switch) -> Html {
+        let place = switch.place;
+        let lead = self.act.reform(move |_: MouseEvent| Act::LeadTo(place));
+        let cluster =
+            self.layout.clusters.get(switch.scope.number).map_or("", |cluster| cluster.name.as_str());
+        let mut stands_in = vec![cluster, switch.scope.name.as_str(), switch.text("part")];
+        stands_in.dedup();
+        html! {
+            <li>
+                <button class="plain" onclick={lead}><b>{ switch.text("label").to_string() }</b><span>{ stands_in.join(" · ") }</span></button>
+            </li>
+        }
+    }
+
+    /// How far the run is from its scenario, and the way back.
+    fn foot(&self) -> Html {
+        let Design { pending, changed, .. } = *self.design;
+        let status = match (pending, changed) {
+            (0, 0) if self.is_as_opened => text!("design.as-opened").to_string(),
+            (0, 0) => text!("design.other-parts").to_string(),
+            (0, count) => text!("design.differs", count),
+            (count, _) => text!("design.pending", count),
+        };
+        let start_over = self.act.reform(|_: MouseEvent| Act::StartOver);
+        let save = self.act.reform(|_: MouseEvent| Act::SaveScenario);
+        // Who builds from nothing has no scenario to go back to.
+        if self.is_folded {
+            return html! { <div class="board-ways"><button onclick={save}>{ text!("design.save") }</button></div> };
+        }
+        html! {
+            <>
+                <p class="hint" role="status">{ status }</p>
+                <div class="board-ways">
+                    <button disabled={self.is_as_opened} onclick={start_over}>{ text!("design.reset-all") }</button>
+                    <button onclick={save}>{ text!("design.save") }</button>
+                </div>
+            </>
+        }
+    }
+}

@@ -1,0 +1,160 @@
+//! How somebody begins: with nothing, with a few parts, or with a scenario of the site. What was built is kept by the browser.
+
+use super::state::{Act, Editor};
+use crate::app::Message;
+use crate::route::Route;
+use crate::{gallery, site};
+use faultline_board::{Drawing, Kind};
+use faultline_scenario as scenario;
+use faultline_scenario::design::draw;
+use faultline_scenario::schema::ClusterSection;
+use faultline_session::protocol::ToWorker;
+use faultline_texts::text;
+use serde_json::{Value, json};
+use web_sys::{HtmlSelectElement, MouseEvent, Storage};
+use yew::prelude::*;
+
+/// Where the browser keeps what was built last.
+const KEPT: &str = "faultline-board";
+/// The longest text that is kept; what is larger can be saved as a file.
+const KEPT_BYTES_MAX: usize = 512 << 10;
+
+/// One server, and whoever asks it.
+const SERVER: &[Kind] = &[Kind::Users, Kind::Database];
+/// What an interview ends with.
+const DIAGRAM: &[Kind] = &[Kind::Users, Kind::Service, Kind::Database];
+const RING: &[Kind] = &[Kind::Users, Kind::Ring];
+
+/// Opens the board that was kept, or an empty one.
+pub fn begin(send: Callback<Message>) {
+    open(&send, kept(&Route::Build).unwrap_or_else(|| empty().to_string()));
+}
+
+/// The entry of the browser's storage for the board at an address. An interview keeps its own, and the address all others.
+fn entry(route: &Route) -> Option<String> {
+    match route {
+        Route::Build => Some(KEPT.to_string()),
+        Route::Challenge(name) => Some(format!("{KEPT}-challenge-{name}")),
+        _ => None,
+    }
+}
+
+/// The scenario that was last on the board at an address.
+pub fn kept(route: &Route) -> Option<String> {
+    let text = storage()?.get_item(&entry(route)?).ok()??;
+    scenario::parse(&text).is_ok().then_some(text)
+}
+
+pub fn keep(route: &Route, scenario: &str) {
+    if scenario.len() <= KEPT_BYTES_MAX
+        && let Some((storage, entry)) = storage().zip(entry(route))
+    {
+        // Where there is no room, the last one stays.
+        let _ = storage.set_item(&entry, scenario);
+    }
+}
+
+/// A scenario of the site, as it is changed here.
+pub async fn read(name: &str) -> Result<String, String> {
+    written_out(&site::read(&gallery::file_of(name)).await?)
+}
+
+/// The same scenario with its clusters as parts and wires, and with every setting that can be changed.
+pub fn written_out(text: &str) -> Result<String, String> {
+    let mut scenario = scenario::parse(text).map_err(|error| error.to_string())?;
+    draw(&mut scenario);
+    for cluster in &mut scenario.clusters {
+        if let ClusterSection::Design(drawn) = cluster
+            && drawn.parts.values().any(|part| part.kind().counts_views())
+        {
+            drawn.counting.get_or_insert_default();
+        }
+    }
+    serde_json::to_string(&scenario).map_err(|error| error.to_string())
+}
+
+fn open(send: &Callback<Message>, scenario: String) {
+    // Somebody may have gone elsewhere meanwhile.
+    if Route::current() == Route::Build {
+        send.emit(Message::Send(ToWorker::Open { scenario, seed: None, commands: Vec::new(), play: true }));
+    }
+}
+
+/// Puts parts on an empty board, each joined to the one before.
+pub fn put(drawing: &mut Drawing, kinds: &[Kind]) {
+    let mut last: Option<String> = None;
+    for kind in kinds {
+        // There is room for a few.
+        last = drawing.add(*kind, last.as_deref(), None).ok().map(|added| added.key);
+    }
+    if kinds == DIAGRAM {
+        let shards = json!([{"from": "A", "to": "M"}, {"from": "N", "to": "Z"}]);
+        drawing.set("app", "nodes", json!(2));
+        drawing.set("db", "query_proxies", json!(2));
+        drawing.set("db", "shard_proxies", json!(1));
+        drawing.set("db", "config_nodes", json!(3));
+        drawing.set("db", "replicas", json!(1));
+        drawing.set("db", "shards", shards);
+        drawing.open("db", true);
+    }
+}
+
+/// A scenario with an empty board.
+fn empty() -> Value {
+    json!({
+        "version": 1,
+        "name": "board",
+        "title": text!("board.mine"),
+        "duration_ms": 60_000,
+        "workload": {"rate_per_s": 200, "reads": 0.9, "keys": 1_000},
+        "clusters": [{"design": {"name": text!("board.mine"), "parts": {}}}],
+    })
+}
+
+fn storage() -> Option<Storage> {
+    web_sys::window()?.local_storage().ok().flatten()
+}
+
+impl Editor {
+    /// Makes a change that was proposed elsewhere, once.
+    pub(super) fn take_proposal(&self, all: &super::BoardEditors) {
+        if let Some(scenario) = &all.boards.proposed {
+            self.act.emit(Act::Fetched(written_out(scenario)));
+            all.send.emit(Message::ShowBoards(super::Boards { proposed: None, ..all.boards.clone() }));
+        }
+    }
+
+    /// What stands on an empty board.
+    pub(super) fn start(&self, act: &Callback<Act>) -> Html {
+        let way = |words: &'static str, kinds: &'static [Kind]| {
+            let onclick = act.reform(move |_: MouseEvent| Act::Begin(kinds));
+            html! { <button {onclick}>{ words }</button> }
+        };
+        let onchange =
+            act.reform(|event: Event| Act::Fetch(event.target_unchecked_into::<HtmlSelectElement>().value()));
+        // In an interview nothing hands the candidate a design.
+        if matches!(Route::current(), Route::Interview(_)) {
+            return html! { <div class="board-start"><p>{ text!("room.empty-board") }</p></div> };
+        }
+        // A scenario takes the place of all designs.
+        let is_alone = self.design.draft["clusters"].as_array().is_none_or(|clusters| clusters.len() == 1);
+        let scenario =
+            |name: &String| html! { <option value={name.clone()}>{ name.replace('-', " ") }</option> };
+        html! {
+            <div class="board-start">
+                <p>{ text!("board.empty") }</p>
+                <div class="chips">
+                    { way(text!("board.start-server"), SERVER) }
+                    { way(text!("board.start-diagram"), DIAGRAM) }
+                    { way(text!("board.start-ring"), RING) }
+                    if is_alone && !self.scenarios.is_empty() {
+                        <select aria-label={text!("board.start-scenario")} {onchange}>
+                            <option value="" selected=true disabled=true>{ text!("board.start-scenario") }</option>
+                            { for self.scenarios.iter().map(scenario) }
+                        </select>
+                    }
+                </div>
+            </div>
+        }
+    }
+}

@@ -1,0 +1,158 @@
+//! How far a search is, and what it found.
+
+use super::dialog::{Act, SCHEDULES};
+use super::hunt::Hunt;
+use crate::app::Message;
+use crate::icon::icon;
+use crate::playground::marked;
+use faultline_quantity::Unit;
+use faultline_scenario::fault::ScheduledFault;
+use faultline_search::remedies::Weighed;
+use faultline_search::stage::end_ms;
+use faultline_search::words::steps;
+use faultline_search::{Break, Finding};
+use faultline_session::question::Sight;
+use faultline_texts::text;
+use yew::prelude::*;
+
+pub fn progress(hunt: &Hunt) -> Html {
+    let search = &hunt.search;
+    let (tried, most) = (search.schedules(), search.quest().schedules);
+    let trying = search.trying().filter(|faults| !faults.is_empty());
+    let now = match trying {
+        _ if !hunt.is_under_way() => text!("break.stopped").to_string(),
+        Some(faults) => text!("break.trying", steps = steps(search.stage(), faults)),
+        None => text!("break.calm").to_string(),
+    };
+    let (value, words) = match search.has_found() {
+        true => (most, text!("break.shrinking").to_string()),
+        false => (tried, text!("break.progress", tried, most)),
+    };
+    html! {
+        <>
+            <label class="progress"><progress max={most.to_string()} value={value.to_string()} />{ words }</label>
+            <p class="hint trying">{ now }</p>
+        </>
+    }
+}
+
+pub fn answer(hunt: &Hunt, finding: &Finding, act: &Callback<Act>, send: &Callback<Message>) -> Html {
+    let is_broken = finding.broken.is_some();
+    html! {
+        <>
+            <div class={classes!("found", if is_broken { "broken" } else { "held" })} role="status">
+                <h3>{ icon(if is_broken { "bad" } else { "ok" }) }{ if is_broken { text!("break.yes") } else { text!("break.not-yet") } }</h3>
+                <p>{ finding.sentence() }</p>
+                <p class="hint">{ finding.caveat() }</p>
+            </div>
+            if let Some(broken) = &finding.broken {
+                if !broken.faults.is_empty() { { bands(broken) } }
+                if !broken.story.is_empty() { { story(broken) } }
+                <div class="form-foot">
+                    { open_at_moment(broken, send) }
+                    if hunt.remedies.is_empty() { <button onclick={act.reform(|_| Act::Remedies)}>{ text!("break.remedies") }</button> }
+                </div>
+                if !hunt.remedies.is_empty() { { remedies(&hunt.remedies, act, send) } }
+            } else {
+                if let Some(closest) = &finding.closest { <p>{ closest.sentence.clone() }</p> }
+                <div class="form-foot">
+                    <button class="primary" onclick={act.reform(|_| Act::More)}>{ text!("break.more", count = SCHEDULES) }</button>
+                    if let Some(address) = finding.closest.as_ref().and_then(|closest| closest.address.as_ref()) {
+                        <button onclick={opens(address, send)}>{ text!("break.open-closest") }</button>
+                    }
+                </div>
+            }
+        </>
+    }
+}
+
+fn opens(address: &str, send: &Callback<Message>) -> Callback<MouseEvent> {
+    let hash = address.trim_start_matches('#').to_string();
+    send.reform(move |_| Message::GoTo { hash: hash.clone(), said: text!("break.opened").to_string() })
+}
+
+fn open_at_moment(broken: &Break, send: &Callback<Message>) -> Html {
+    let Some(address) = &broken.address else {
+        return html! { <p class="hint">{ text!("break.too-large") }</p> };
+    };
+    let sight = broken.evidence.as_ref().map(|evidence| Sight::Mark { cluster: 0, at_ns: evidence.at_ns });
+    let (time_ns, open, send) = (libm::round(broken.at_ms * 1e6) as u64, opens(address, send), send.clone());
+    let onclick = move |event| {
+        send.emit(Message::OpenNextAt { time_ns, sight });
+        open.emit(event);
+    };
+    html! { <button class="primary" {onclick}>{ icon("play") }{ text!("break.open") }</button> }
+}
+
+/// Each fault as a band in time, and the moment at which the promise broke.
+fn bands(broken: &Break) -> Html {
+    let until_ms = broken.faults.iter().map(end_ms).fold(broken.at_ms, f64::max) * 1.05;
+    let row = |words: String, when: String, from_ms: f64, for_ms: f64| {
+        let [x, width] = [from_ms, for_ms].map(|ms| format!("{:.1}%", ms / until_ms * 100.0));
+        html! {
+            <li>
+                <span>{ words }</span>
+                <svg aria-hidden="true">if for_ms > 0.0 { <rect {x} {width} height="14" rx="4" /> } else { <circle cx={x} cy="7" r="6" /> }</svg>
+                <time>{ when }</time>
+            </li>
+        }
+    };
+    let time = |ms| Unit::Ms.written(ms);
+    let band = |one: &ScheduledFault| {
+        let when = format!("{} – {}", time(one.at_ms), time(end_ms(one)));
+        row(one.fault.describe(), when, one.at_ms, end_ms(one) - one.at_ms)
+    };
+    html! {
+        <ol class="fault-bands">
+            { for broken.faults.iter().map(band) }
+            { row(text!("break.moment").to_string(), time(broken.at_ms),  broken.at_ms, 0.0) }
+        </ol>
+    }
+}
+
+fn story(broken: &Break) -> Html {
+    let line = |(ms, line): &(f64, String)| html! { <li><time>{ Unit::Ms.written(*ms) }</time><span>{ marked(line) }</span></li> };
+    html! {
+        <details class="how"><summary>{ text!("break.story") }</summary><ol>{ for broken.story.iter().map(line) }</ol></details>
+    }
+}
+
+fn remedies(all: &[(String, Option<Weighed>)], act: &Callback<Act>, send: &Callback<Message>) -> Html {
+    let row = |(number, (label, weighed)): (usize, &(String, Option<Weighed>))| {
+        let Some((weighed, unchanged)) = weighed.as_ref().zip(all[0].1.as_ref()) else {
+            return html! { <li>{ icon("open") }<div><b>{ label.clone() }</b><p class="hint">{ text!("break.waits") }</p></div></li> };
+        };
+        let mark = match (weighed.holds, weighed.holds_further) {
+            (true, true) => "ok",
+            (true, false) => "warning",
+            (false, _) => "bad",
+        };
+        let figures = weighed
+            .figures(unchanged)
+            .map(|(title, figure)| html! { <div><dt>{ title }</dt><dd>{ figure }</dd></div> });
+        html! {
+            <li data-mark={mark}>
+                { icon(mark) }
+                <div><b>{ label.clone() }</b><p>{ weighed.verdict.clone() }</p><dl>{ for figures }</dl></div>
+                <div class="ways">
+                    if number > 0 {
+                        <button aria-label={text!("break.use-named", label)} onclick={act.reform(move |_| Act::Use(number))}>{ text!("break.use") }</button>
+                    }
+                    if let Some(address) = &weighed.address {
+                        <button aria-label={text!("break.open-remedy-named", label)} onclick={opens(address, send)}>{ text!("break.open-remedy") }</button>
+                    }
+                </div>
+            </li>
+        }
+    };
+    let none_holds =
+        all.iter().all(|(_, weighed)| weighed.as_ref().is_some_and(|weighed| !weighed.holds_further));
+    html! {
+        <section class="remedies" aria-label={text!("break.remedies")}>
+            <h3>{ text!("break.remedies") }</h3>
+            <p class="hint">{ text!("break.remedies-about") }</p>
+            <ul>{ for all.iter().enumerate().map(row) }</ul>
+            if none_holds { <p>{ text!("break.no-remedy") }</p> }
+        </section>
+    }
+}

@@ -1,0 +1,238 @@
+//! The question: which design, which promise, and what may happen.
+
+use super::dialog::Act;
+use crate::icon::icon;
+use crate::number_field::NumberField;
+use crate::playground::bring_card;
+use faultline_quantity::typed::{Field, Typed};
+use faultline_report::promises::misfit;
+use faultline_scenario::Scenario;
+use faultline_scenario::design::{Content, Design};
+use faultline_scenario::fault_model::{FAULTS_MAX, FaultModel, Kind, LONGEST_MS_MAX};
+use faultline_scenario::promise::{LIMIT_MS_MAX, Promise};
+use faultline_search::{Quest, likely_promise};
+use faultline_texts::text;
+use yew::prelude::*;
+
+#[derive(Clone)]
+pub enum Change {
+    Cluster(usize),
+    Promise(Promise),
+    Model(FaultModel),
+    Kind(Kind),
+    Spare(String),
+    Number(Number, Typed),
+}
+
+/// The numbers that can be typed.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Number {
+    Limit,
+    AtATime,
+    InAll,
+    Longest,
+}
+
+pub struct Form {
+    pub scenario: Scenario,
+    cluster: usize,
+    promise: Promise,
+    model: FaultModel,
+    /// Fields in which no usable number stands.
+    unclear: Vec<(Number, Typed)>,
+}
+
+impl Form {
+    /// A design that was only changed is asked the same as before.
+    pub fn new(scenario: Scenario, cluster: usize, before: Option<Form>) -> Form {
+        let cluster = cluster.min(scenario.clusters.len() - 1);
+        let (promise, model) = match before.filter(|before| before.scenario.name == scenario.name) {
+            Some(before) => (before.promise, before.model),
+            None => (likely_promise(&scenario, cluster), FaultModel::default()),
+        };
+        let mut form = Form { scenario, cluster, promise, model, unclear: Vec::new() };
+        form.change(Change::Cluster(cluster));
+        form
+    }
+
+    pub fn change(&mut self, change: Change) {
+        match change {
+            Change::Cluster(cluster) => {
+                self.cluster = cluster;
+                let design = self.design();
+                self.model.spare.retain(|key| design.parts.iter().any(|part| part.key == *key));
+                if misfit(self.promise, &design, &self.scenario.workload).is_some() {
+                    self.change(Change::Promise(likely_promise(&self.scenario, cluster)));
+                }
+            }
+            Change::Promise(promise) => {
+                self.promise = promise;
+                self.unclear.retain(|(number, _)| *number != Number::Limit);
+            }
+            Change::Model(model) => {
+                self.model = model;
+                self.unclear.retain(|(number, _)| *number == Number::Limit);
+            }
+            Change::Kind(kind) => {
+                let is_on = |other: &Kind| self.model.kinds.contains(other) != (*other == kind);
+                self.model.kinds = Kind::ALL.into_iter().filter(is_on).collect();
+            }
+            Change::Spare(key) if self.model.spare.contains(&key) => {
+                self.model.spare.retain(|other| *other != key)
+            }
+            Change::Spare(key) => self.model.spare.push(key),
+            Change::Number(which, typed) => {
+                self.unclear.retain(|(number, _)| *number != which);
+                match (which, typed.number()) {
+                    (_, None) => self.unclear.push((which, typed)),
+                    (Number::Limit, Some(limit)) => self.promise = self.promise.with_limit(limit),
+                    (Number::AtATime, Some(faults)) => self.model.at_a_time = faults as u32,
+                    (Number::InAll, Some(faults)) => self.model.in_all = faults as u32,
+                    (Number::Longest, Some(seconds)) => self.model.longest_ms = libm::round(seconds * 1e3),
+                }
+            }
+        }
+    }
+
+    pub fn quest(&self, schedules: u32) -> Result<Quest, String> {
+        if let Some((number, _)) = self.unclear.first() {
+            return Err(text!("break.unclear", field = number.label()));
+        }
+        Ok(Quest {
+            schedules,
+            ..Quest::new(self.scenario.clone(), self.cluster, self.promise, self.model.clone())
+        })
+    }
+
+    fn design(&self) -> Design {
+        Design::of(&self.scenario.clusters[self.cluster])
+    }
+
+    pub fn view(&self, act: &Callback<Act>) -> Html {
+        let design = self.design();
+        let clusters = self.scenario.clusters.iter().enumerate();
+        let clusters = clusters.map(|(place, one)| {
+            chip(one.name().to_string(), place == self.cluster, Change::Cluster(place), act)
+        });
+        let fitting = Promise::ALL
+            .into_iter()
+            .filter(|promise| misfit(*promise, &design, &self.scenario.workload).is_none());
+        let promises = fitting.map(|promise| {
+            let promise = if promise.name() == self.promise.name() { self.promise } else { promise };
+            chip(promise.describe(), promise == self.promise, Change::Promise(promise), act)
+        });
+        let models = FaultModel::ready_made().into_iter();
+        let models = models
+            .map(|(_, title, model)| chip(title.to_string(), model == self.model, Change::Model(model), act));
+        html! {
+            <>
+                <p>{ text!("break.about") }</p>
+                if self.scenario.clusters.len() > 1 { { group(text!("break.design"), clusters.collect()) } }
+                { group(text!("break.promise"), promises.collect()) }
+                <p class="hint">{ meaning(self.promise) }</p>
+                if let Some((limit, unit)) = self.promise.limit() {
+                    { self.number(Number::Limit, limit, unit, (0.0, if unit == "%" { 100.0 } else { LIMIT_MS_MAX }), act) }
+                }
+                { group(text!("break.model"), models.collect()) }
+                <p class="hint">{ self.model.describe() }</p>
+                <details><summary>{ text!("break.own-model") }</summary>{ self.own_model(&design, act) }</details>
+                <details ontoggle={bring_card("fault-model")}><summary>{ text!("break.card") }</summary><p class="model-card"></p></details>
+                <div class="form-foot">
+                    <button class="primary" onclick={act.reform(|_| Act::Begin)}>{ icon("inspect") }{ text!("break.begin") }</button>
+                </div>
+            </>
+        }
+    }
+
+    fn own_model(&self, design: &Design, act: &Callback<Act>) -> Html {
+        let model = &self.model;
+        let kinds = Kind::ALL.map(|kind| {
+            chip(kind.describe().to_string(), model.kinds.contains(&kind), Change::Kind(kind), act)
+        });
+        let parts = design
+            .parts
+            .iter()
+            .filter(|part| !matches!(part.content, Content::Users(_) | Content::ObjectStore(_)));
+        let parts = parts.map(|part| {
+            chip(
+                part.name().to_string(),
+                model.spare.contains(&part.key),
+                Change::Spare(part.key.clone()),
+                act,
+            )
+        });
+        let parts: Vec<Html> = parts.collect();
+        let faults = (1.0, f64::from(FAULTS_MAX));
+        html! {
+            <div class="own-model">
+                { group(text!("break.kinds"), kinds.into()) }
+                if parts.len() > 1 { { group(text!("break.spare"), parts) } }
+                <div class="numbers">
+                    { self.number(Number::AtATime, f64::from(model.at_a_time), "", faults, act) }
+                    { self.number(Number::InAll, f64::from(model.in_all), "", faults, act) }
+                    { self.number(Number::Longest, model.longest_ms / 1e3, "s", (model.shortest_ms / 1e3, LONGEST_MS_MAX / 1e3), act) }
+                </div>
+            </div>
+        }
+    }
+
+    fn number(
+        &self,
+        which: Number,
+        value: f64,
+        unit: &'static str,
+        (least, most): (f64, f64),
+        act: &Callback<Act>,
+    ) -> Html {
+        let id = format!("break-number-{}", which as u8);
+        let unclear = self.unclear.iter().find(|(number, _)| *number == which);
+        let value = unclear.map_or(Typed::Number(value), |(_, typed)| typed.clone());
+        html! {
+            <div class="break-number">
+                <label for={id.clone()}>{ which.label() }</label>
+                <NumberField {id} {value} {unit} field={Field::called(unit).whole(unit.is_empty()).within(least, most)} is_live=true
+                    on_typed={act.reform(move |typed| Act::Change(Change::Number(which, typed)))} />
+            </div>
+        }
+    }
+}
+
+impl Number {
+    fn label(self) -> &'static str {
+        match self {
+            Number::Limit => text!("break.limit"),
+            Number::AtATime => text!("break.at-a-time"),
+            Number::InAll => text!("break.in-all"),
+            Number::Longest => text!("break.longest"),
+        }
+    }
+}
+
+fn meaning(promise: Promise) -> &'static str {
+    match promise {
+        Promise::NoAcknowledgedWriteLost => text!("break.means.kept"),
+        Promise::Linearizable => text!("break.means.linearizable"),
+        Promise::NeverOlderThan { .. } => text!("break.means.fresh"),
+        Promise::EveryViewCountedOnce => text!("break.means.counted"),
+        Promise::Answered { .. } => text!("break.means.answered"),
+        Promise::P99Below { .. } => text!("break.means.fast"),
+        Promise::BackWithin { .. } => text!("break.means.back"),
+        Promise::OnePrimary => text!("break.means.one-primary"),
+        Promise::StoresAgree => text!("break.means.agree"),
+    }
+}
+
+fn group(title: &'static str, chips: Vec<Html>) -> Html {
+    html! { <fieldset><legend>{ title }</legend><div class="chips">{ for chips }</div></fieldset> }
+}
+
+fn chip(words: String, checked: bool, change: Change, act: &Callback<Act>) -> Html {
+    let (kind, name) = match change {
+        Change::Cluster(_) => ("radio", "break-design"),
+        Change::Promise(_) => ("radio", "break-promise"),
+        Change::Model(_) => ("radio", "break-model"),
+        _ => ("checkbox", "break-own"),
+    };
+    let onchange = act.reform(move |_| Act::Change(change.clone()));
+    html! { <label class="chip-choice"><input type={kind} {name} {checked} {onchange} /><span>{ words }</span></label> }
+}

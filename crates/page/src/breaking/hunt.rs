@@ -1,0 +1,160 @@
+//! A search whose jobs are done by workers of the page. It can be stopped, and go on later.
+
+use crate::worker_link::{WorkerLink, pool_size};
+use faultline_scenario::document::{parse_tree, read};
+use faultline_search::remedies::{Weighed, remedies};
+use faultline_search::rig::{Done, Job};
+use faultline_search::{Finding, Quest, Search};
+use faultline_session::protocol::{FromWorker, ToWorker};
+use faultline_session::question::{Answer, Question};
+use std::cell::Cell;
+use yew::Callback;
+
+/// Workers at most: each holds a world with its checkpoints.
+const WORKERS_MAX: usize = 32;
+
+thread_local! {
+    /// Workers that were started by any hunt. A stopped worker's last words must not be taken for another's.
+    static STARTED: Cell<u32> = const { Cell::new(0) };
+}
+
+/// What a worker said, or how it broke, with the worker's number.
+pub struct Heard(u32, Result<FromWorker, String>);
+
+#[derive(Clone, Copy, PartialEq)]
+enum Task {
+    Ticket(u32),
+    Remedy(usize),
+}
+
+struct Worker {
+    number: u32,
+    link: WorkerLink,
+    task: Option<Task>,
+}
+
+impl Drop for Worker {
+    fn drop(&mut self) {
+        self.link.stop();
+    }
+}
+
+pub struct Hunt {
+    pub search: Search,
+    /// The answer, while the search is over.
+    pub finding: Option<Finding>,
+    /// The label of each remedy that was asked for, and its result once it is there.
+    pub remedies: Vec<(String, Option<Weighed>)>,
+    pub failure: Option<String>,
+    /// The quest as workers get it.
+    quest: String,
+    workers: Vec<Worker>,
+}
+
+impl Hunt {
+    pub fn new(quest: Quest) -> Result<Hunt, String> {
+        let text = serde_json::to_string(&quest).expect("a quest is JSON");
+        let search = Search::new(quest).map_err(|error| error.to_string())?;
+        Ok(Hunt {
+            search,
+            finding: None,
+            remedies: Vec::new(),
+            failure: None,
+            quest: text,
+            workers: Vec::new(),
+        })
+    }
+
+    pub fn is_under_way(&self) -> bool {
+        !self.workers.is_empty()
+    }
+
+    /// Whether there is work left, be it under way or not.
+    pub fn has_work(&self) -> bool {
+        !self.search.is_over() || self.remedies.iter().any(|(_, weighed)| weighed.is_none())
+    }
+
+    /// Starts workers on every core but one, which is the page's. Pass what `heard` gets on to [`Hunt::hear`].
+    pub fn go_on(&mut self, heard: &Callback<Heard>) {
+        self.stop();
+        self.failure = None;
+        self.finding.take_if(|_| !self.search.is_over());
+        for _ in 0..pool_size(WORKERS_MAX) {
+            let number = STARTED.replace(STARTED.get() + 1);
+            let hears = heard.reform(move |said| Heard(number, Ok(said)));
+            match WorkerLink::start(hears, heard.reform(move |why| Heard(number, Err(why)))) {
+                Ok(link) => self.workers.push(Worker { number, link, task: None }),
+                Err(why) => return self.fail(why),
+            }
+        }
+        self.feed();
+    }
+
+    pub fn stop(&mut self) {
+        self.workers.clear();
+        self.search.cancel();
+    }
+
+    /// Adds the remedies against what was found to the work.
+    pub fn ask_for_remedies(&mut self) {
+        if let Some(broken) = self.finding.as_ref().and_then(|finding| finding.broken.as_ref()) {
+            let all = remedies(self.search.stage(), &broken.faults);
+            self.remedies = all.into_iter().map(|remedy| (remedy.label, None)).collect();
+        }
+    }
+
+    pub fn hear(&mut self, Heard(number, said): Heard) {
+        let Some(worker) = self.workers.iter_mut().find(|worker| worker.number == number) else { return };
+        let done = match said {
+            Ok(FromWorker::Told(bytes)) => done_in(&bytes),
+            Ok(FromWorker::Refused(why)) | Err(why) => return self.fail(why),
+            Ok(_) => return,
+        };
+        match (worker.task.take(), done) {
+            (Some(Task::Ticket(ticket)), Some(done)) => self.search.hear(ticket, done),
+            (Some(Task::Remedy(number)), Some(Done::Weighed(weighed))) => {
+                self.remedies[number].1 = Some(*weighed)
+            }
+            _ => return self.fail(faultline_texts::text!("break.not-understood").to_string()),
+        }
+        self.feed();
+    }
+
+    fn fail(&mut self, why: String) {
+        self.stop();
+        self.failure = Some(why);
+    }
+
+    fn feed(&mut self) {
+        if self.search.is_over() && self.finding.is_none() {
+            self.finding = Some(self.search.finding());
+        }
+        if !self.has_work() {
+            return self.stop();
+        }
+        while let Some(idle) = self.workers.iter().position(|worker| worker.task.is_none())
+            && let Some((task, job)) = self.take()
+        {
+            let job = serde_json::to_string(&job).expect("a job is JSON");
+            let worker = &mut self.workers[idle];
+            worker.link.send(ToWorker::Ask(Question::Work { quest: self.quest.clone(), job }.to_bytes()));
+            worker.task = Some(task);
+        }
+    }
+
+    fn take(&mut self) -> Option<(Task, Job)> {
+        if let Some((ticket, job)) = self.search.take() {
+            return Some((Task::Ticket(ticket), job));
+        }
+        let is_taken = |number| self.workers.iter().any(|worker| worker.task == Some(Task::Remedy(number)));
+        let number = (0..self.remedies.len())
+            .find(|number| self.remedies[*number].1.is_none() && !is_taken(*number))?;
+        let faults = self.finding.as_ref()?.broken.as_ref()?.faults.clone();
+        Some((Task::Remedy(number), Job::Remedy { faults, number }))
+    }
+}
+
+fn done_in(answer: &[u8]) -> Option<Done> {
+    let Answer::Worked(done) = postcard::from_bytes(answer).ok()? else { return None };
+    read(&parse_tree(&done).ok()?).ok()
+}

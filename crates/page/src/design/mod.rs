@@ -1,0 +1,32 @@
+//! Settings of a scenario: each is a switch, which is changed where it stands.
+//!
+//! What can be changed is data: a list of switches, `static/switches.json`, which is made from what is written
+//! at the settings (`scenario/switches.rs`), and loaded when the first of them is shown. Here stands how a switch finds its
+//! value in a scenario ([`scope`], [`switch`]), what was changed and does not run yet ([`state`]), and how a row of it
+//! looks ([`row`]). Boards show them ([`board`](super::board)), and so do live figures. The worker says whether a
+//! scenario can be run.
+
+mod row;
+mod scope;
+mod state;
+mod switch;
+
+use super::site;
+use faultline_texts::text;
+use serde_json::Value;
+use std::rc::Rc;
+
+pub use row::{SettingRows, focus};
+pub use state::{Change, Design};
+pub use switch::{Place as SwitchPlace, Switch};
+
+const FILE: &str = "static/switches.json";
+
+/// The site's switches, in order.
+pub async fn read_switches() -> Result<Rc<Vec<Value>>, String> {
+    let text = site::read(FILE).await?;
+    match faultline_scenario::document::parse_tree(&text) {
+        Ok(Value::Array(switches)) => Ok(Rc::new(switches)),
+        _ => Err(text!("design.no-switches", file = FILE)),
+    }
+}

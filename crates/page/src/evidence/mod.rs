@@ -1,0 +1,72 @@
+//! What went wrong, and what went on: the space-time diagram of a moment, drawn by the worker (`report::space_time`).
+//!
+//! It opens above the page for a broken promise or for any stretch of time ([`EvidencePanel`]), looks for a smaller run that
+//! breaks the same promise ([`smaller`]), and shows the verdict on a history that was dropped on the page ([`HistoryPanel`]).
+
+mod history;
+mod panel;
+mod smaller;
+
+use super::site;
+use crate::download::download;
+use crate::playground::marked;
+use crate::share_bar::share_bar;
+use faultline_session::question::Picture;
+use faultline_texts::text;
+use yew::prelude::*;
+
+pub use history::HistoryPanel;
+pub use panel::EvidencePanel;
+
+/// The style sheet of diagrams, which files of them bring along.
+const STYLE: &str = "space-time.css";
+
+/// So many steps in words are in sight without being asked for.
+const READ_AT_ONCE: usize = 12;
+
+/// The sentence, the diagram and the same in words.
+pub fn show(picture: &Picture, legend: &'static str) -> Html {
+    let steps = picture.steps.iter().map(|(at, what)| {
+        html! { <li>if !at.is_empty() { <time>{ at.clone() }</time> }<span>{ what.clone() }</span></li> }
+    });
+    let drawing = Html::from_html_unchecked(picture.svg.clone().into());
+    html! {
+        <>
+            <link rel="stylesheet" href={site::address(STYLE)} />
+            if !picture.sentence.is_empty() { <p class="evidence-sentence" role="status">{ marked(&picture.sentence) }</p> }
+            if !picture.svg.is_empty() {
+                // Scrollable regions must be reachable by keyboard.
+                <div class="scroll drawing" tabindex="0" role="group" aria-label={text!("evidence.drawing")}>{ drawing }</div>
+                <p class="hint">{ legend }{ " " }{ picture.note.clone() }</p>
+            }
+            if !picture.parts.is_empty() { { bar(&picture.parts) } }
+            if let Some((head, rows)) = picture.table.split_first() { { table(head, rows) } }
+            // A few lines are read sooner than the diagram.
+            <details class="evidence-steps" open={picture.steps.len() <= READ_AT_ONCE}><summary>{ text!("evidence.steps") }</summary><ol>{ for steps }</ol></details>
+        </>
+    }
+}
+
+fn bar(parts: &[(String, u64)]) -> Html {
+    let all = parts.iter().map(|(_, count)| *count).sum::<u64>() as f64;
+    share_bar(parts.iter().map(|(name, count)| (name.as_str(), *count as f64 / all)))
+}
+
+fn table(head: &[String], rows: &[Vec<String>]) -> Html {
+    let row = |cells: &Vec<String>| {
+        let numbers = cells.iter().skip(1).map(|cell| html! { <td>{ cell.clone() }</td> });
+        html! { <tr><th scope="row">{ cells.first().cloned() }</th>{ for numbers }</tr> }
+    };
+    html! {
+        <div class="scroll"><table>
+            <thead><tr>{ for head.iter().map(|cell| html! { <th scope="col">{ cell.clone() }</th> }) }</tr></thead>
+            <tbody>{ for rows.iter().map(row) }</tbody>
+        </table></div>
+    }
+}
+
+fn save(picture: &Picture) {
+    // Where the browser refuses, it says so itself.
+    let name = if picture.svg.is_empty() { "writes.csv" } else { "space-time.svg" };
+    let _ = download(name, &picture.file);
+}

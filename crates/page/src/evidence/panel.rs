@@ -1,0 +1,246 @@
+//! The panel of a moment: from one broken promise to the next, or earlier, later, closer and farther.
+
+use super::smaller::Smaller;
+use super::{save, show};
+use crate::app::Message;
+use crate::dialog::Dialog;
+use crate::icon::icon;
+use crate::number;
+use crate::view::View;
+use faultline_engine::SimTime;
+use faultline_session::frame::MarkFrame;
+use faultline_session::protocol::ToWorker;
+use faultline_session::question::{Answer, Picture, Question, Sight};
+use faultline_texts::text;
+use std::rc::Rc;
+use web_sys::HtmlSelectElement;
+use yew::prelude::*;
+
+/// The shortest and the longest time that is looked at, in nanoseconds.
+const SHORTEST_NS: u64 = 100_000;
+const LONGEST_NS: u64 = 20_000_000_000;
+/// How long before the first operation of a violation the run is taken up again.
+const BEFORE_NS: u64 = 100_000_000;
+
+#[derive(PartialEq)]
+pub struct EvidencePanel {
+    pub sight: Sight,
+    /// All broken promises that were found.
+    pub marks: Rc<Vec<MarkFrame>>,
+    /// The names of the clusters.
+    pub clusters: Vec<String>,
+    pub end_ns: u64,
+    /// An [`Answer`], as the worker sent it; none until then.
+    pub told: Option<Rc<Vec<u8>>>,
+    pub send: Callback<Message>,
+}
+
+impl View for EvidencePanel {
+    fn view(&self) -> Html {
+        let title = match self.sight {
+            Sight::Mark { .. } => text!("evidence.title"),
+            Sight::Turn { .. } => text!("evidence.turn"),
+            Sight::Stretch { .. } => text!("evidence.closer"),
+            Sight::Cut { .. } => text!("cut.title"),
+        };
+        let told = self.told.as_ref().and_then(|told| postcard::from_bytes(told).ok());
+        let picture = match told {
+            Some(Answer::Seen(picture)) => Some(Rc::new(picture)),
+            _ => None,
+        };
+        let onkeydown = {
+            let (send, sights) = (self.send.clone(), self.ways());
+            Callback::from(move |event: KeyboardEvent| {
+                let way = sights.iter().find(|way| way.keys.contains(&event.key().as_str()));
+                if let Some(sight) = way.and_then(|way| way.to) {
+                    event.prevent_default();
+                    send.emit(Message::Look(sight));
+                }
+            })
+        };
+        html! {
+            <Dialog {title} class="evidence" on_close={self.send.reform(|()| Message::ClosePopup)}>
+                <div class="evidence-body" {onkeydown}>
+                    <Asker sight={self.sight} send={self.send.clone()} />
+                    { self.tools() }
+                    if let Some(picture) = picture {
+                        { show(&picture, self.legend()) }
+                        { self.foot(picture) }
+                    } else {
+                        <p class="hint" role="status">{ text!("evidence.looking") }</p>
+                    }
+                </div>
+            </Dialog>
+        }
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct AskerProps {
+    sight: Sight,
+    send: Callback<Message>,
+}
+
+/// Asks the worker for what is to be seen, now and whenever that is something else.
+#[component]
+fn Asker(props: &AskerProps) -> Html {
+    let send = props.send.clone();
+    use_effect_with(props.sight, move |sight| {
+        send.emit(Message::Send(ToWorker::Ask(Question::Look(*sight).to_bytes())));
+    });
+    Html::default()
+}
+
+/// A way to another moment, by a button and by keys.
+struct Way {
+    icon: &'static str,
+    words: &'static str,
+    keys: [&'static str; 2],
+    /// None where it leads nowhere.
+    to: Option<Sight>,
+}
+
+impl EvidencePanel {
+    fn ways(&self) -> Vec<Way> {
+        match self.sight {
+            Sight::Mark { .. } => {
+                let place = self.place();
+                let to = |place: Option<usize>| {
+                    let MarkFrame { cluster, at_ns, .. } = *self.marks.get(place?)?;
+                    Some(Sight::Mark { cluster, at_ns })
+                };
+                vec![
+                    Way {
+                        icon: "step-back",
+                        words: text!("evidence.previous"),
+                        keys: ["ArrowLeft", "PageUp"],
+                        to: to(place.checked_sub(1)),
+                    },
+                    Way {
+                        icon: "step",
+                        words: text!("evidence.next"),
+                        keys: ["ArrowRight", "PageDown"],
+                        to: to(place.checked_add(1)),
+                    },
+                ]
+            }
+            Sight::Stretch { cluster, from_ns, to_ns } => {
+                let (length, middle) = (to_ns - from_ns, from_ns + (to_ns - from_ns) / 2);
+                let to = |middle: u64, length: u64| {
+                    let length = length.clamp(SHORTEST_NS, LONGEST_NS).min(self.end_ns);
+                    let from_ns = middle.saturating_sub(length / 2).min(self.end_ns - length);
+                    let sight = Sight::Stretch { cluster, from_ns, to_ns: from_ns + length };
+                    (sight != self.sight).then_some(sight)
+                };
+                let way = |icon, words, keys, to| Way { icon, words, keys, to };
+                vec![
+                    way(
+                        "step-back",
+                        text!("evidence.earlier"),
+                        ["ArrowLeft", "PageUp"],
+                        to(middle.saturating_sub(length / 2), length),
+                    ),
+                    way(
+                        "step",
+                        text!("evidence.later"),
+                        ["ArrowRight", "PageDown"],
+                        to(middle + length / 2, length),
+                    ),
+                    way("zoom-in", text!("evidence.zoom-in"), ["+", "="], to(middle, length / 2)),
+                    way("zoom-out", text!("evidence.zoom-out"), ["-", "_"], to(middle, length * 2)),
+                ]
+            }
+            Sight::Turn { .. } | Sight::Cut { .. } => Vec::new(),
+        }
+    }
+
+    fn legend(&self) -> &'static str {
+        match self.sight {
+            Sight::Turn { .. } => text!("evidence.turn.legend"),
+            _ => text!("evidence.legend"),
+        }
+    }
+
+    /// Which of the broken promises is looked at.
+    fn place(&self) -> usize {
+        let is_it = |mark: &MarkFrame| self.sight == Sight::Mark { cluster: mark.cluster, at_ns: mark.at_ns };
+        self.marks.iter().position(is_it).unwrap_or(0)
+    }
+
+    fn tools(&self) -> Html {
+        let button = |way: Way| {
+            let onclick = {
+                let (send, to) = (self.send.clone(), way.to);
+                Callback::from(move |_: MouseEvent| {
+                    to.into_iter().for_each(|to| send.emit(Message::Look(to)));
+                })
+            };
+            html! { <button aria-label={way.words} title={way.words} disabled={way.to.is_none()} {onclick}>{ icon(way.icon) }</button> }
+        };
+        let where_we_are = match self.sight {
+            Sight::Mark { .. } => text!("evidence.place", number = self.place() + 1, all = self.marks.len()),
+            Sight::Stretch { from_ns, to_ns, .. } => {
+                text!("evidence.stretch", from = SimTime(from_ns), to = SimTime(to_ns))
+            }
+            Sight::Turn { .. } | Sight::Cut { .. } => String::new(),
+        };
+        html! {
+            <div class="evidence-tools">
+                { for self.ways().into_iter().map(button) }
+                <span>{ where_we_are }</span>
+                { self.choose_cluster() }
+            </div>
+        }
+    }
+
+    /// What went on can be looked at in each cluster; a broken promise is that of one.
+    fn choose_cluster(&self) -> Html {
+        let chosen = self.sight.cluster();
+        if matches!(self.sight, Sight::Mark { .. } | Sight::Turn { .. }) || self.clusters.len() < 2 {
+            return html! { <b>{ self.clusters.get(usize::from(chosen)).cloned().unwrap_or_default() }</b> };
+        }
+        let sight = self.sight;
+        let onchange = self.send.reform(move |event: Event| {
+            let choice = event.target_unchecked_into::<HtmlSelectElement>().selected_index();
+            let cluster = choice.max(0) as u8;
+            Message::Look(match sight {
+                Sight::Stretch { from_ns, to_ns, .. } => Sight::Stretch { cluster, from_ns, to_ns },
+                Sight::Cut { fault, .. } => Sight::Cut { cluster, fault },
+                other => other,
+            })
+        });
+        let option = |(at, name): (usize, &String)| html! { <option selected={at == usize::from(chosen)}>{ name.clone() }</option> };
+        html! {
+            <select aria-label={text!("evidence.cluster")} {onchange}>{ for self.clusters.iter().enumerate().map(option) }</select>
+        }
+    }
+
+    fn foot(&self, picture: Rc<Picture>) -> Html {
+        let begins_ns = picture.from_ns.saturating_sub(BEFORE_NS);
+        let go = {
+            let send = self.send.clone();
+            Callback::from(move |_: MouseEvent| {
+                send.emit(Message::Send(ToWorker::Pause));
+                send.emit(Message::Send(ToWorker::Seek { time_ns: begins_ns }));
+                send.emit(Message::ClosePopup);
+            })
+        };
+        let smaller = picture.search.clone().map(|(link, broken)| {
+            html! { <Smaller key={picture.from_ns} {link} cluster={self.sight.cluster()} {broken} /> }
+        });
+        let is_cut = matches!(self.sight, Sight::Cut { .. });
+        html! {
+            <>
+                <div class="form-foot">
+                    if !is_cut {
+                        <button onclick={go}>{ icon("restart") }{ text!("evidence.go", time = number::clock(begins_ns)) }</button>
+                    }
+                    <button onclick={move |_| save(&picture)}>
+                        { icon("save") }{ if is_cut { text!("cut.save") } else { text!("evidence.save") } }
+                    </button>
+                </div>
+                { smaller }
+            </>
+        }
+    }
+}

@@ -1,0 +1,224 @@
+//! The few questions that a fault asks before it begins.
+
+use super::draft::{DURATIONS_MS, Draft};
+use super::kind::{Kind, Lasts, Whom};
+use super::target::{self, TargetList};
+use crate::app::Message;
+use crate::dialog::{Anchor, Dialog};
+use crate::number;
+use crate::shared::Shared;
+use crate::view::{View, draw};
+use faultline_session::frame::Layout;
+use faultline_texts::text;
+use web_sys::SubmitEvent;
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq, Clone)]
+pub struct FaultForm {
+    pub kind: Kind,
+    pub layout: Shared<Layout>,
+    pub anchor: Anchor,
+    /// Names of the databases that take writes now.
+    pub primaries: Vec<String>,
+    /// The duration that was chosen last.
+    pub for_ms: Option<f64>,
+    pub send: Callback<Message>,
+}
+
+impl View for FaultForm {
+    fn view(&self) -> Html {
+        html! { <Form ..self.clone() /> }
+    }
+}
+
+/// It has a state of its own: what was answered so far.
+#[component]
+fn Form(props: &FaultForm) -> Html {
+    let layout = use_memo((), |()| Shared::new(target::at_present(&props.layout, &props.primaries)));
+    let draft = use_state(|| Draft::new(props.kind, &layout, props.for_ms));
+    // Changes one thing of the draft.
+    let change = |apply: fn(&mut Draft, String)| {
+        let draft = draft.clone();
+        Callback::from(move |value: String| {
+            let mut new = (*draft).clone();
+            apply(&mut new, value);
+            draft.set(new);
+        })
+    };
+    let questions = props.kind.questions();
+    let fault = draft.fault(&layout);
+    let onsubmit = {
+        let (send, fault, for_ms) = (props.send.clone(), fault.clone(), draft.for_ms);
+        Callback::from(move |event: SubmitEvent| {
+            event.prevent_default();
+            if let Ok(fault) = &fault {
+                send.emit(Message::Begin(fault.clone(), for_ms));
+            }
+        })
+    };
+    let target_list = |label: &'static str, with_everything, value: &str, on_choose| {
+        html! {
+                   { draw(TargetList {
+        label: label.into(), layout: (*layout).clone(), with_everything, value: value.to_string().into(), on_choose,
+        }) }
+               }
+    };
+    html! {
+        <Dialog title={props.kind.face().title} anchor={props.anchor} on_close={props.send.reform(|()| Message::ClosePopup)}>
+            <form class="fault-form" {onsubmit}>
+                <p>{ questions.meaning }</p>
+                if questions.whom == Whom::Sides { { sides(props, &draft, &change) } }
+                if matches!(questions.whom, Whom::Nodes | Whom::Spare | Whom::RingNode | Whom::RingNodeAndSpare) {
+                    { target_list(text!("faults.which"), false, &draft.target, change(|draft, value| draft.target = value)) }
+                }
+                if questions.whom == Whom::RingNodeAndSpare {
+                    { target_list(text!("faults.by-which"), false, &draft.from, change(|draft, value| draft.from = value)) }
+                }
+                if matches!(questions.whom, Whom::Way | Whom::WayFromZone) {
+                    { target_list(text!("faults.sent-by"), true, &draft.from, change(|draft, value| draft.from = value)) }
+                    { target_list(text!("faults.meant-for"), true, &draft.to, change(|draft, value| draft.to = value)) }
+                }
+                if let Some(amounts) = questions.amounts {
+                    { choices(
+                        "amount",
+                        amounts.question,
+                        amounts.choices.iter().map(|amount| (amount.to_string(), amounts.describe(*amount))),
+                        &draft.amount.to_string(),
+                        change(|draft, value| draft.amount = finite(&value).unwrap_or(draft.amount)),
+                    ) }
+                }
+                if let Some(place) = questions.place {
+                    { choices(
+                        "place",
+                        place.question,
+                        place.choices.iter().map(|place| (place.to_string(), place_words(place).to_string())),
+                        &draft.from,
+                        change(|draft, value| draft.from = value),
+                    ) }
+                }
+                if props.kind == Kind::Crash {
+                    { check(text!("faults.disk-lost"), draft.disk_lost, change(|draft, _| draft.disk_lost = !draft.disk_lost)) }
+                }
+                if questions.lasts != Lasts::NotAtAll {
+                    { choices(
+                        "duration",
+                        text!("faults.how-long"),
+                        DURATIONS_MS.iter().map(|duration| (duration_value(*duration), duration_words(*duration))),
+                        &duration_value(draft.for_ms),
+                        change(|draft, value| draft.for_ms = finite(&value)),
+                    ) }
+                }
+                if let Err(missing) = &fault { <p class="hint" role="status">{ *missing }</p> }
+                <div class="form-foot">
+                    <button type="submit" class="primary" disabled={fault.is_err()} autofocus=true>{ text!("faults.begin") }</button>
+                    if questions.whom == Whom::Sides {
+                        <button type="button" onclick={props.send.reform(|_| Message::StartDrawing)}>{ text!("faults.draw") }</button>
+                    }
+                </div>
+            </form>
+        </Dialog>
+    }
+}
+
+fn place_words(place: &'static str) -> &'static str {
+    if place == "newest" { text!("faults.newest") } else { place }
+}
+
+fn duration_value(duration: Option<f64>) -> String {
+    duration.map_or("lifted".to_string(), |ms| ms.to_string())
+}
+
+fn duration_words(duration: Option<f64>) -> String {
+    duration.map_or(text!("faults.until-lifted").to_string(), |ms| {
+        format!("{} s", number::seconds((ms * 1e6) as u64))
+    })
+}
+
+/// A few choices beside each other.
+fn choices(
+    name: &'static str,
+    question: &'static str,
+    choices: impl Iterator<Item = (String, String)>,
+    chosen: &str,
+    on_choose: Callback<String>,
+) -> Html {
+    let choice = |(value, words): (String, String)| {
+        let checked = value == chosen;
+        let onchange = on_choose.reform({
+            let value = value.clone();
+            move |_: Event| value.clone()
+        });
+        html! {
+            <label class="chip-choice"><input type="radio" {name} {value} {checked} {onchange} /><span>{ words }</span></label>
+        }
+    };
+    html! {
+        <fieldset class="field"><legend>{ question }</legend><div class="chips">{ for choices.map(choice) }</div></fieldset>
+    }
+}
+
+fn check(words: &str, checked: bool, on_change: Callback<String>) -> Html {
+    let onchange = on_change.reform(|_: Event| String::new());
+    html! { <label class="check"><input type="checkbox" {checked} {onchange} /><span>{ words.to_string() }</span></label> }
+}
+
+/// Who is on which side of a cut.
+fn sides(
+    props: &FaultForm,
+    draft: &Draft,
+    change: &impl Fn(fn(&mut Draft, String)) -> Callback<String>,
+) -> Html {
+    let toggle_zone = change(|draft, zone| toggle(&mut draft.zones, zone));
+    let toggle_node = change(|draft, node| toggle(&mut draft.cut_nodes, node));
+    let zone = |zone: &String| {
+        let onchange = toggle_zone.reform({
+            let zone = zone.clone();
+            move |_: Event| zone.clone()
+        });
+        let checked = draft.zones.contains(zone);
+        html! { <label class="chip-choice"><input type="checkbox" {checked} {onchange} /><span>{ text!("faults.zone", zone) }</span></label> }
+    };
+    let node = |name: &String| {
+        let onchange = toggle_node.reform({
+            let name = name.clone();
+            move |_: Event| name.clone()
+        });
+        let checked = draft.cut_nodes.contains(name);
+        html! { <label class="chip-choice"><input type="checkbox" {checked} {onchange} /><span>{ name.clone() }</span></label> }
+    };
+    let cluster = |(clusters, names): (Vec<&str>, Vec<String>)| {
+        html! { <><h3>{ clusters.join(", ") }</h3><div class="chips">{ for names.iter().map(node) }</div></> }
+    };
+    html! {
+        <>
+            { choices(
+                "sides",
+                text!("faults.which-line"),
+                [("zone", text!("faults.between-zones")), ("node", text!("faults.by-node"))].map(|(value, words)| (value.to_string(), words.to_string())).into_iter(),
+                if draft.is_by_node { "node" } else { "zone" },
+                change(|draft, value| draft.is_by_node = value == "node"),
+            ) }
+            <fieldset class="field">
+                <legend>{ text!("faults.cut-off") }</legend>
+                if draft.is_by_node {
+                    <div class="node-sides">{ for target::by_clusters(&props.layout).into_iter().map(cluster) }</div>
+                } else {
+                    <div class="chips">{ for props.layout.zones.iter().map(zone) }</div>
+                }
+            </fieldset>
+        </>
+    }
+}
+
+fn toggle(list: &mut Vec<String>, entry: String) {
+    let count = list.len();
+    list.retain(|other| *other != entry);
+    if list.len() == count {
+        list.push(entry);
+    }
+}
+
+/// By the browser's own reader of numbers.
+fn finite(text: &str) -> Option<f64> {
+    Some(js_sys::parse_float(text)).filter(|number| number.is_finite())
+}

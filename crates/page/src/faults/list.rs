@@ -1,0 +1,135 @@
+//! What is broken now and what was, with what each fault touched.
+
+use super::kind::{Effect, Kind};
+use crate::app::Message;
+use crate::icon::icon;
+use crate::number;
+use crate::view::View;
+use faultline_engine::order::places_by;
+use faultline_session::active::describe;
+use faultline_session::command::Command;
+use faultline_session::frame::{FaultFrame, FaultTouch};
+use faultline_session::protocol::ToWorker;
+use faultline_session::question::Sight;
+use faultline_texts::text;
+use std::rc::Rc;
+use yew::prelude::*;
+
+/// Lines that are shown; the timeline shows all.
+const LINES_MAX: usize = 5;
+
+#[derive(PartialEq)]
+pub struct FaultList {
+    pub faults: Rc<Vec<FaultFrame>>,
+    /// Short names of the clusters.
+    pub names: Rc<Vec<String>>,
+    pub now_s: u64,
+    /// Whether the ledger of a cut can be looked at.
+    pub opens_ledger: bool,
+    pub send: Callback<Message>,
+}
+
+impl View for FaultList {
+    fn view(&self) -> Html {
+        if self.faults.is_empty() { Html::default() } else { self.list() }
+    }
+}
+
+impl FaultList {
+    fn list(&self) -> Html {
+        // Acting first, then the latest that were lifted, then what is to come.
+        let rank = |fault: &&FaultFrame| {
+            let is_to_come =
+                fault.begin_ns > self.now_s * 1_000_000_000 && !fault.active && !has_touched(fault);
+            (
+                if fault.active {
+                    0
+                } else if is_to_come {
+                    2
+                } else {
+                    1
+                },
+                if is_to_come { fault.begin_ns } else { u64::MAX - fault.begin_ns },
+            )
+        };
+        let order = places_by(self.faults.len(), |at| {
+            rank(&&self.faults[at]).0 << 62 | rank(&&self.faults[at]).1 >> 2
+        });
+        // What became of those that are over, the story tells.
+        let is_told = |fault: &&FaultFrame| {
+            !fault.active && rank(fault).0 == 1 && (fault.groups.is_empty() || !self.opens_ledger)
+        };
+        let faults: Vec<&FaultFrame> =
+            order.iter().map(|at| &self.faults[*at as usize]).filter(|fault| !is_told(fault)).collect();
+        let line = |fault: &&FaultFrame| {
+            let is_to_come = rank(fault).0 == 2;
+            let words = if is_to_come {
+                html! { <>{ text!("faults.to-come", begin = number::seconds(fault.begin_ns)) }</> }
+            } else {
+                touched(fault, &self.names)
+            };
+            let lift = fault.active.then(|| {
+            let number = fault.number;
+            let onclick = self.send.reform(move |_| Message::Send(ToWorker::Act(Command::Lift { fault: number })));
+            html! { <button class="lift" {onclick}>{ text!("faults.lift") }<span class="hidden">{ format!(": {}", fault.label) }</span></button> }
+        });
+            let was_cut = !fault.active && !is_to_come && !fault.groups.is_empty() && self.opens_ledger;
+            let ledger = was_cut.then(|| {
+                let sight = Sight::Cut { cluster: 0, fault: fault.number };
+                let onclick = self.send.reform(move |_: MouseEvent| Message::Look(sight));
+                html! { <button class="lift" {onclick}>{ text!("cut.open") }</button> }
+            });
+            html! {
+                <li key={fault.number} class={classes!(fault.active.then_some("active"), is_to_come.then_some("to-come"))}>
+                    { icon(icon_of(&fault.name)) }
+                    <div><b>{ fault.label.clone() }</b>{ words }</div>
+                    { lift }{ ledger }
+                </li>
+            }
+        };
+        if faults.is_empty() {
+            return Html::default();
+        }
+        html! {
+            <section class="fault-list" aria-label={text!("faults.list")}>
+                <ul>{ for faults.iter().take(LINES_MAX).map(line) }</ul>
+            </section>
+        }
+    }
+}
+
+fn icon_of(name: &str) -> &'static str {
+    Kind::named(name).map_or("partition", |kind| kind.face().icon)
+}
+
+fn has_touched(fault: &FaultFrame) -> bool {
+    fault.touched.iter().any(|touch| *touch != FaultTouch::default())
+}
+
+/// What it did to each cluster; to all at once, if that is the same.
+fn touched(fault: &FaultFrame, names: &[String]) -> Html {
+    if !has_touched(fault) {
+        let stops_nothing = |kind: Kind| {
+            kind.face().effect == Effect::Changes || matches!(kind, Kind::LoadSpike | Kind::HotKey)
+        };
+        if Kind::named(&fault.name).is_none_or(stops_nothing) {
+            let words = if fault.active { text!("faults.under-way") } else { text!("faults.over") };
+            return html! { <>{ words }</> };
+        }
+        let nothing =
+            if fault.active { text!("faults.stops-nothing") } else { text!("faults.stopped-nothing") };
+        return html! { <>{ nothing }</> };
+    }
+    // Others may act at the same time: it is not to blame for all of it.
+    let told = |touch: &FaultTouch| {
+        let touched = describe(touch);
+        if fault.active { text!("faults.since", touched) } else { text!("faults.meanwhile", touched) }
+    };
+    if let [touch] = &fault.touched[..] {
+        return html! { <>{ told(touch) }</> };
+    }
+    let of_cluster = |(touch, name): (&FaultTouch, &String)| {
+        html! { <p><strong>{ name.clone() }</strong>{ " " }{ told(touch) }</p> }
+    };
+    fault.touched.iter().zip(names).map(of_cluster).collect()
+}

@@ -1,0 +1,196 @@
+//! What a fault is pointed at, as one choice of a list.
+
+use crate::view::View;
+use faultline_scenario::fault::Selector;
+use faultline_session::frame::{ClusterLayout, Layout, NodeLayout};
+use faultline_texts::text;
+use yew::prelude::*;
+
+/// A choice: its value in the list and what it selects.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Target {
+    pub value: String,
+    pub words: String,
+    pub selector: Selector,
+}
+
+/// Choices under one heading.
+pub struct Group {
+    pub heading: String,
+    pub targets: Vec<Target>,
+}
+
+/// Everything that a fault can be pointed at, in the order in which it is offered.
+pub fn groups(layout: &Layout, with_everything: bool) -> Vec<Group> {
+    let mut groups = Vec::new();
+    let mut together = Vec::new();
+    if with_everything {
+        together.push(Target {
+            value: "all".to_string(),
+            words: text!("faults.anywhere").to_string(),
+            selector: Selector::all(),
+        });
+    } else if let Some(target) = one_of_each(layout) {
+        together.push(target);
+    }
+    if !together.is_empty() {
+        groups.push(Group { heading: text!("faults.every-cluster").to_string(), targets: together });
+    }
+    groups.push(Group {
+        heading: text!("faults.zones").to_string(),
+        targets: layout.zones.iter().map(|zone| of_zone(zone)).collect(),
+    });
+    for cluster in &layout.clusters {
+        // An object store has no machine of yours; messages reach it all the same.
+        let is_there = |role: &str| role != "client" && (with_everything || role != "object-store");
+        let nodes = cluster.nodes.iter().filter(|node| is_there(&node.role));
+        groups.push(Group {
+            heading: cluster.name.clone(),
+            targets: nodes.map(|node| of_one(cluster, node)).collect(),
+        });
+    }
+    // Every cluster has the same clients.
+    let clients: Vec<&str> = layout
+        .clusters
+        .iter()
+        .take(1)
+        .flat_map(|cluster| cluster.nodes.iter().filter(|node| node.role == "client"))
+        .map(|node| node.name.as_str())
+        .collect();
+    if !clients.is_empty() {
+        let all = Target {
+            value: "role:client".to_string(),
+            words: text!("faults.all-clients").to_string(),
+            selector: Selector { roles: vec!["client".to_string()], ..Selector::default() },
+        };
+        groups.push(Group { heading: text!("faults.clients").to_string(), targets: vec![all] });
+    }
+    groups
+}
+
+/// The layout with whoever takes writes now before its replicas, in the places of those that did so at the beginning.
+pub fn at_present(layout: &Layout, primaries: &[String]) -> Layout {
+    let mut layout = layout.clone();
+    for cluster in &mut layout.clusters {
+        if !cluster.nodes.iter().any(|node| primaries.contains(&node.name)) {
+            continue;
+        }
+        for node in cluster.nodes.iter_mut().filter(|node| node.role == "mysql") {
+            node.ordinal = u16::from(!primaries.contains(&node.name));
+        }
+        cluster.nodes.sort_by_key(|node| node.role == "mysql" && node.ordinal > 0);
+    }
+    layout
+}
+
+/// The names of all nodes, each once, with the clusters that have it: a fault acts on all of that name.
+pub fn by_clusters(layout: &Layout) -> Vec<(Vec<&str>, Vec<String>)> {
+    let mut parts: Vec<(Vec<&str>, Vec<String>)> = Vec::new();
+    for node in layout.clusters.iter().flat_map(|cluster| &cluster.nodes) {
+        let has_it = |cluster: &&ClusterLayout| cluster.nodes.iter().any(|other| other.name == node.name);
+        let clusters: Vec<&str> =
+            layout.clusters.iter().filter(has_it).map(|cluster| cluster.name.as_str()).collect();
+        match parts.iter_mut().find(|(of, _)| *of == clusters) {
+            Some((_, names)) if names.contains(&node.name) => {}
+            Some((_, names)) => names.push(node.name.clone()),
+            None => parts.push((clusters, vec![node.name.clone()])),
+        }
+    }
+    parts
+}
+
+/// Whom a fault is pointed at until somebody chooses: whoever keeps data, in each cluster.
+pub fn first(layout: &Layout) -> Option<Target> {
+    match chiefs(layout)?.as_slice() {
+        [only] => Some(of_node(only)),
+        _ => one_of_each(layout),
+    }
+}
+
+/// A primary and a ring node: the fair comparison.
+fn one_of_each(layout: &Layout) -> Option<Target> {
+    let selector = Selector { nodes: chiefs(layout)?, ..Selector::default() };
+    (selector.nodes.len() > 1).then(|| Target {
+        value: "each".to_string(),
+        words: text!("faults.one-of-each", nodes = selector.describe()),
+        selector,
+    })
+}
+
+/// The first that keeps data in each cluster.
+fn chiefs(layout: &Layout) -> Option<Vec<String>> {
+    let mut names: Vec<String> = Vec::new();
+    for cluster in &layout.clusters {
+        let is_chief = |role: &str| role == "mysql" || role == "ring-node";
+        let chief = cluster.nodes.iter().find(|node| is_chief(&node.role))?;
+        if !names.contains(&chief.name) {
+            names.push(chief.name.clone());
+        }
+    }
+    Some(names)
+}
+
+pub fn of_zone(zone: &str) -> Target {
+    Target {
+        value: format!("zone:{zone}"),
+        words: text!("faults.zone", zone),
+        selector: Selector::zone(zone),
+    }
+}
+
+/// A database with copies says whether it is the one that takes writes.
+fn of_one(cluster: &ClusterLayout, node: &NodeLayout) -> Target {
+    let target = of_node(&node.name);
+    let is_copied =
+        |other: &NodeLayout| other.role == "mysql" && other.shard == node.shard && other.ordinal > 0;
+    if node.role == "mysql" && node.ordinal == 0 && cluster.nodes.iter().any(is_copied) {
+        return Target { words: text!("faults.primary", node = node.name), ..target };
+    }
+    target
+}
+
+pub fn of_node(name: &str) -> Target {
+    Target { value: format!("node:{name}"), words: name.to_string(), selector: Selector::node(name) }
+}
+
+/// All zones but one, by name.
+pub fn other_zones(layout: &Layout, zones: &[String]) -> Selector {
+    let others = layout.zones.iter().filter(|zone| !zones.contains(zone)).cloned();
+    Selector { zones: others.collect(), ..Selector::default() }
+}
+
+#[derive(PartialEq)]
+pub struct TargetList {
+    pub label: AttrValue,
+    pub layout: crate::shared::Shared<Layout>,
+    pub with_everything: bool,
+    pub value: AttrValue,
+    pub on_choose: Callback<String>,
+}
+
+/// The list itself.
+impl View for TargetList {
+    fn view(&self) -> Html {
+        let onchange = {
+            let on_choose = self.on_choose.clone();
+            Callback::from(move |event: Event| {
+                if let Some(list) = event.target_dyn_into::<web_sys::HtmlSelectElement>() {
+                    on_choose.emit(list.value());
+                }
+            })
+        };
+        let option = |target: Target| {
+            let selected = target.value == *self.value;
+            html! { <option value={target.value} {selected}>{ target.words }</option> }
+        };
+        let group = |group: Group| {
+            html! { <optgroup label={group.heading}>{ for group.targets.into_iter().map(option) }</optgroup> }
+        };
+        html! {
+            <label class="field">
+                <span>{ self.label.clone() }</span>
+                <select {onchange}>{ for groups(&self.layout, self.with_everything).into_iter().map(group) }</select>
+            </label>
+        }
+    }
+}

@@ -1,0 +1,254 @@
+//! How a live figure looks: the parts that are listed, then what can be done, then what it says of itself.
+
+use super::{FigureMessage, LiveFigure, Props};
+use crate::app::Message;
+use crate::design::{Change, Design, SettingRows};
+use crate::faults::Kind;
+use crate::icon::icon;
+use crate::number;
+use crate::picture::Picture;
+use crate::playground::{Announcer, Charts, FigureRow, Speed, Story, Timeline, marks, reached};
+use crate::run::Run;
+use crate::shared::Shared;
+use crate::view::{View, draw};
+use faultline_learn::figure::{Control, Part};
+use faultline_session::frame::ClusterLayout;
+use faultline_session::protocol::ToWorker;
+use faultline_sweep::path::{resolve, written};
+use faultline_texts::text;
+use std::collections::VecDeque;
+use std::rc::Rc;
+use yew::prelude::*;
+
+impl LiveFigure {
+    pub(super) fn draw(&self, props: &Props) -> Html {
+        let run = self.player.run.as_ref();
+        html! {
+            <figure ref={self.element.clone()} class="live">
+                if let Some(run) = run { { self.parts(props, run) } }
+                else { <div class="live-waiting"></div> }
+                if let Some(problem) = &self.problem { <p class="live-problem" role="alert">{ problem.clone() }</p> }
+                if let Some(run) = run {
+                    if let Some(what) = &props.waits_for { <p class="live-waits" role="status">{ what.clone() }</p> }
+                    else if props.on_still.is_some() {
+                        <p class="still-at">{ text!("print.moment", time = (run.moment.time_ns as f64 / 1e9), end = number::length(run.layout.end_ns), seed = run.layout.seed) }</p>
+                    }
+                    else { { self.controls(props, run) } }
+                }
+                <figcaption>
+                    if !props.figure.caption.is_empty() { <p>{ props.figure.caption.clone() }</p> }
+                    { props.children.clone() }
+                    if let Some(run) = run.filter(|_| props.on_still.is_none()) { { self.about(props, run) } }
+                </figcaption>
+            </figure>
+        }
+    }
+
+    fn shows(&self, props: &Props, part: Part) -> bool {
+        props.figure.show.contains(&part)
+    }
+
+    fn parts(&self, props: &Props, run: &Run) -> Html {
+        let shown = |index: &usize| !self.player.hidden.contains(&(*index as u8));
+        let shown: Vec<usize> = (0..run.clusters.len()).filter(shown).collect();
+        let only = Rc::new(props.figure.charts.clone());
+        let has_time = props.figure.controls.contains(&Control::Time);
+        let has_clusters = self.shows(props, Part::Picture) || self.shows(props, Part::Figures);
+        html! {
+            <>
+                if has_clusters {
+                    <div class="live-clusters">{ for shown.iter().map(|index| self.cluster(props, run, *index)) }</div>
+                }
+                if has_time || self.shows(props, Part::Charts) {
+                    <div class={classes!("time", (!has_time).then_some("without-slider"))}>
+                        if has_time {
+                            <Timeline moment={run.moment} end_ns={run.layout.end_ns} faults={run.faults.clone()}
+                                branches={run.branches.clone()} story={run.story.clone()} marks={run.marks.clone()} can_look=false send={self.ask.clone()} />
+                        }
+                        if let Some(data) = self.player.charts.as_ref().filter(|_| self.shows(props, Part::Charts)) {
+                            <Charts data={data.clone()} {only} />
+                        }
+                    </div>
+                }
+                if self.shows(props, Part::Story) {
+                    <div class="live-story">
+                        <Story story={self.story(run)} hues={run.hues.clone()} names={self.player.names.clone()} />
+                    </div>
+                }
+                <Announcer story={self.story(run)} />
+            </>
+        }
+    }
+
+    /// What is told of the clusters that are shown.
+    fn story(&self, run: &Run) -> Rc<VecDeque<faultline_session::frame::Line>> {
+        let hidden = &self.player.hidden;
+        if hidden.is_empty() {
+            return run.story.clone();
+        }
+        let is_shown = |line: &&faultline_session::frame::Line| {
+            !line.cluster.is_some_and(|cluster| hidden.contains(&cluster))
+        };
+        Rc::new(run.story.iter().filter(is_shown).cloned().collect())
+    }
+
+    fn cluster(&self, props: &Props, run: &Run, index: usize) -> Html {
+        let (now, cluster) = (&run.clusters[index], index as u8);
+        let Some(ClusterLayout { name, summary, .. }) = run.layout.clusters.get(index) else {
+            return Html::default();
+        };
+        let shows_bands = self.player.fast.shows_bands(cluster);
+        let meanings = marks(&run.layout.clusters[index], now, shows_bands).map(|mark| mark.words);
+        let meanings: Vec<&str> = meanings.collect();
+        let draws_cuts = props.figure.faults.iter().any(|name| name == Kind::Partition.face().name);
+        html! {
+            <div key={index} class={classes!("cluster", format!("k{}", run.hues[index]))} role="group" aria-label={name.clone()}>
+                <div class="cluster-head"><p class="name">{ name.clone() }</p><p>{ summary.clone() }</p></div>
+                if self.shows(props, Part::Figures) {
+                    { draw(FigureRow {
+                        cluster, figures: now.figures.clone(), only: Rc::new(props.figure.figures.clone()), opens_bill: false,
+                        send: self.ask.clone(),
+                    }) }
+                }
+                if self.shows(props, Part::Picture) {
+                    <Picture {cluster} layout={run.layout.clone()} nodes={now.nodes.clone()} cuts={now.cuts.clone()}
+                        partitions={now.partitions.clone()} selected={None::<u16>} doubted={Rc::<Vec<u16>>::default()} is_drawing={false} per_second={now.figures.throughput_per_second}
+                        opens_nodes={false} {draws_cuts} fast={self.player.fast.clone()} send={self.ask.clone()} />
+                    <p class="legend">
+                        { meanings.join(" · ") }
+                    </p>
+                }
+            </div>
+        }
+    }
+
+    fn controls(&self, props: &Props, run: &Run) -> Html {
+        let figure = &props.figure;
+        let has = |control: Control| figure.controls.contains(&control);
+        let asks = |message: fn() -> Message| self.ask.reform(move |_: MouseEvent| message());
+        let small = |sign: &str, words: String, message: fn() -> Message| {
+            html! { <button class="plain" aria-label={words.clone()} title={words} onclick={asks(message)}>{ icon(sign) }</button> }
+        };
+        let moment = &run.moment;
+        let (sign, words) = match (moment.is_playing, moment.is_finished) {
+            (true, _) => ("pause", text!("figure.pause")),
+            (false, true) => ("restart", text!("figure.again")),
+            (false, false) => ("play", text!("figure.play")),
+        };
+        html! {
+            <div class="live-controls">
+                <div class="transport" role="group" aria-label={text!("figure.controls")}>
+                    if has(Control::Play) {
+                        <button class="play" onclick={asks(|| Message::PlayOrPause)}>{ icon(sign) }<span>{ words }</span></button>
+                        { small("restart", text!("figure.restart").to_string(), || Message::Send(ToWorker::Restart { seed: None })) }
+                    }
+                    if has(Control::Step) { { small("step", text!("figure.step").to_string(), || Message::StepEvent) } }
+                    if has(Control::End) && !moment.is_finished {
+                        { small("end", text!("figure.end").to_string(), || Message::Send(ToWorker::RunToEnd)) }
+                    }
+                    if has(Control::Seed) {
+                        <button class="chip" onclick={asks(|| Message::NewSeed)}>
+                            { icon("dice") }{ text!("figure.seed", seed = run.layout.seed) }
+                        </button>
+                    }
+                </div>
+                <p class="clock"><b>{ number::clock(moment.time_ns) }</b><span>{ text!("transport.of", end = number::length(run.layout.end_ns)) }</span></p>
+                if has(Control::Speed) {
+                    { draw(Speed { asked: self.player.speed(), reached: reached(moment, self.player.speed()), send: self.ask.clone() }) }
+                }
+                { self.faults(props, run) }
+                if !props.figure.switches.is_empty() {
+                    { draw(Switches { design: self.design.clone(), paths: props.figure.switches.clone(), send: self.change.clone() }) }
+                }
+            </div>
+        }
+    }
+
+    /// Faults and actions: pressed while they act, and pressed again they are lifted.
+    fn faults(&self, props: &Props, run: &Run) -> Html {
+        let disabled = run.moment.is_finished;
+        let tile = |sign: &str, words: String, acts: bool, message: Callback<MouseEvent>| {
+            html! {
+                <button class={classes!("tile", acts.then_some("on"))} aria-pressed={acts.to_string()} {disabled} onclick={message}>
+                    { icon(sign) }<span>{ words }</span>
+                </button>
+            }
+        };
+        let fault = |kind: Kind| {
+            let acts = self.acting(props, run, kind).is_some();
+            tile(
+                kind.face().icon,
+                kind.face().title.to_string(),
+                acts,
+                self.send.reform(move |_| FigureMessage::Toggle(kind)),
+            )
+        };
+        let action = |(number, action): (usize, &faultline_learn::figure::Action)| {
+            let words = action.fault.describe();
+            let acts = run.faults.iter().any(|fault| fault.active && fault.label == words);
+            let sign = Kind::named(action.fault.name()).map_or("bad", |kind| kind.face().icon);
+            tile(sign, action.label.clone(), acts, self.send.reform(move |_| FigureMessage::Do(number)))
+        };
+        let kinds = props.figure.faults.iter().filter_map(|name| Kind::named(name));
+        if props.figure.faults.is_empty() && props.figure.actions.is_empty() {
+            return Html::default();
+        }
+        html! {
+            <div class="tiles" role="group" aria-label={text!("figure.faults")}>
+                { for props.figure.actions.iter().enumerate().map(action) }
+                { for kinds.map(fault) }
+            </div>
+        }
+    }
+
+    /// What is taken for granted, and the way to everything that is left out here.
+    fn about(&self, props: &Props, run: &Run) -> Html {
+        let layout = &run.layout;
+        let cluster =
+            |cluster: &ClusterLayout| html! { <li>{ format!("{}: {}", cluster.name, cluster.summary) }</li> };
+        let length = number::length(layout.end_ns);
+        let run_of = text!("figure.run", title = layout.title, seconds = length, seed = layout.seed);
+        let hash = match (&self.link, &props.link) {
+            (Some(link), _) => link.clone(),
+            (None, Some(link)) => link.to_string(),
+            (None, None) => format!("/s/{}", props.figure.scenario),
+        };
+        html! {
+            <div class="live-about">
+                <details>
+                    <summary>{ text!("figure.assumed") }</summary>
+                    <ul>
+                        { for layout.clusters.iter().map(cluster) }
+                        <li>{ run_of }</li>
+                        <li>{ text!("figure.prices", sheet = layout.price_sheet) }</li>
+                    </ul>
+                </details>
+                // In an iframe it must not take the frame's place.
+                <a href={format!("./#{hash}")} target="_blank" rel="noopener">{ text!("figure.open") }</a>
+            </div>
+        }
+    }
+}
+
+/// The settings that are offered. A view of its own: what somebody types must not be drawn over.
+#[derive(PartialEq)]
+struct Switches {
+    design: Shared<Design>,
+    paths: Vec<String>,
+    send: Callback<Change>,
+}
+
+impl View for Switches {
+    fn view(&self) -> Html {
+        let rows = SettingRows { design: self.design.clone(), send: self.send.clone() };
+        let switch = |path: &String| {
+            let field = written(&resolve(&self.design.running, path).ok()?);
+            self.design.switch_of(&field).map(|switch| rows.row(&switch))
+        };
+        html! {
+            <div class="live-switches" role="group" aria-label={text!("figure.switches")}>
+                { for self.paths.iter().filter_map(switch) }
+            </div>
+        }
+    }
+}

@@ -1,0 +1,180 @@
+//! What can be found, and how well it fits.
+
+use crate::faults::Kind;
+use crate::gallery;
+use crate::site;
+use faultline_scenario::document::parse_tree;
+use faultline_texts::text;
+use serde_json::Value;
+
+pub struct Entry {
+    /// What it is, in a word.
+    pub kind: &'static str,
+    pub title: String,
+    pub about: String,
+    /// Other words under which it is found.
+    also: String,
+    pub to: To,
+}
+
+/// Where an entry leads.
+pub enum To {
+    /// An address of the page.
+    Page(String),
+    /// The form of a fault.
+    Fault(Kind),
+    /// The search for what breaks the design.
+    Breaking,
+    /// The setting of this title.
+    Setting,
+}
+
+impl Entry {
+    pub fn fault(kind: Kind) -> Entry {
+        let face = kind.face();
+        let about = kind.questions().meaning.to_string();
+        Entry {
+            kind: text!("finder.fault"),
+            title: face.title.to_string(),
+            about,
+            also: face.name.replace('_', " "),
+            to: To::Fault(kind),
+        }
+    }
+
+    /// Of a list's entry on the site.
+    fn listed(
+        kind: &'static str,
+        value: &Value,
+        [title, about, also]: [&str; 3],
+        to: impl Fn(&Value) -> To,
+    ) -> Entry {
+        let string = |field: &str| value[field].as_str().unwrap_or_default().to_string();
+        let also = match &value[also] {
+            Value::Array(words) => words.iter().filter_map(Value::as_str).collect::<Vec<_>>().join(" "),
+            _ => string(also),
+        };
+        Entry { kind, title: string(title), about: string(about), also, to: to(value) }
+    }
+
+    /// How badly it fits the words that somebody typed, in small letters; none if it lacks one.
+    fn misfit(&self, wanted: &str) -> Option<u8> {
+        let title = self.title.to_ascii_lowercase();
+        let has_all = |text: &str| wanted.split_whitespace().all(|word| text.contains(word));
+        match () {
+            () if title.starts_with(wanted) => Some(0),
+            () if has_all(&title) => Some(1),
+            () if has_all(&format!(
+                "{title} {} {}",
+                self.also.to_ascii_lowercase(),
+                self.about.to_ascii_lowercase()
+            )) =>
+            {
+                Some(2)
+            }
+            () => None,
+        }
+    }
+}
+
+/// All that have the words, the best first.
+pub fn found<'a>(entries: &'a [Entry], wanted: &str) -> Vec<&'a Entry> {
+    let wanted = wanted.trim().to_ascii_lowercase();
+    let mut found: Vec<_> =
+        entries.iter().filter_map(|entry| Some((entry.misfit(&wanted)?, entry))).collect();
+    found.sort_by_key(|(misfit, _)| *misfit);
+    found.into_iter().map(|(_, entry)| entry).collect()
+}
+
+/// The pages that are no entry of a list.
+pub fn pages(has_run: bool) -> Vec<Entry> {
+    let page = |title: &'static str, address: &str| Entry {
+        kind: text!("finder.page"),
+        title: title.to_string(),
+        about: String::new(),
+        also: String::new(),
+        to: To::Page(address.to_string()),
+    };
+    let mut pages = vec![
+        page(text!("gallery.first"), "/first"),
+        page(text!("header.scenarios"), "/"),
+        page(text!("header.build"), "/build"),
+        page(text!("gallery.challenges"), "/challenges"),
+        page(text!("header.learn"), "/learn"),
+        page(text!("teach.link"), "/learn/for-teachers"),
+        page(text!("on_call.title"), "/on-call"),
+        page(text!("header.interview"), "/interview"),
+    ];
+    if has_run {
+        let about = text!("cluster.right-size-about").to_string();
+        pages.push(Entry { about, ..page(text!("cluster.right-size"), "/right-size") });
+        pages.push(Entry {
+            about: text!("break.about").to_string(),
+            to: To::Breaking,
+            ..page(text!("break.title"), "")
+        });
+    }
+    pages
+}
+
+/// What the site lists. A list that cannot be read is left out: the others are found all the same.
+pub async fn read() -> Vec<Entry> {
+    let named = |folder: &'static str| {
+        move |entry: &Value| {
+            let name = entry["name"].as_str().or(entry["file"].as_str()).unwrap_or_default();
+            To::Page(format!("/{folder}/{}", name.trim_end_matches(".md")))
+        }
+    };
+    let names = gallery::read_index().await.unwrap_or_default();
+    let cards = gallery::read_cards(names).await.unwrap_or_default();
+    let mut entries: Vec<Entry> = cards
+        .into_iter()
+        .map(|card| Entry {
+            kind: text!("finder.scenario"),
+            title: card.title,
+            about: card.question,
+            also: format!("{} {} {}", card.group, card.things_to_try.join(" "), card.faults.join(" ")),
+            to: To::Page(format!("/s/{}", card.name)),
+        })
+        .collect();
+    for entry in listed("static/lessons/index.json").await {
+        entries.push(Entry::listed(
+            text!("finder.lesson"),
+            &entry,
+            ["title", "about", "file"],
+            named("learn"),
+        ));
+    }
+    for entry in listed("static/challenges/index.json").await {
+        entries.push(Entry::listed(
+            text!("finder.challenge"),
+            &entry,
+            ["title", "about", "name"],
+            named("challenge"),
+        ));
+    }
+    for entry in listed("static/glossary.json").await {
+        let glossary = |_: &Value| To::Page("/learn/glossary".to_string());
+        entries.push(Entry::listed(text!("finder.word"), &entry, ["term", "means", "also"], glossary));
+    }
+    for entry in listed("static/switches.json").await {
+        let mut setting =
+            Entry::listed(text!("finder.setting"), &entry, ["label", "help", "part"], |_| To::Setting);
+        // As files call it: `pool_size`.
+        let path = entry["path"].as_str().unwrap_or_default().replace(['_', '.'], " ");
+        setting.also = format!("{} {path}", setting.also);
+        // Several parts can have the same.
+        if !entries.iter().any(|other| matches!(other.to, To::Setting) && other.title == setting.title) {
+            entries.push(setting);
+        }
+    }
+    entries
+}
+
+async fn listed(file: &str) -> Vec<Value> {
+    let read = site::read(file).await.ok().and_then(|text| parse_tree(&text).ok());
+    match read {
+        Some(Value::Array(entries)) => entries,
+        _ => Vec::new(),
+    }
+}

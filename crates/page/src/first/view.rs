@@ -1,0 +1,99 @@
+//! How the first minute looks: a sentence, the picture, why it came so, and one large button.
+
+use super::{Act, First};
+use crate::number;
+use crate::picture::{Arrangement, Picture};
+use crate::playground::{Announcer, marked};
+use crate::run::Run;
+use faultline_learn::first_minute::Step;
+use faultline_session::frame::{Line, NodeFrame, NodeLayout};
+use faultline_texts::text;
+use std::collections::VecDeque;
+use std::rc::Rc;
+use yew::prelude::*;
+
+impl First {
+    pub(super) fn draw(&self) -> Html {
+        let skip = html! { <a class="skip" href="#/s/video-views">{ text!("first.skip") }</a> };
+        let (Some(data), Some(run)) = (&self.data, &self.player.run) else {
+            let problem = self.problem.clone();
+            return html! {
+                <main class="minute">
+                    <p role="status">{ problem.unwrap_or_else(|| text!("page.loading").to_string()) }</p>{ skip }
+                </main>
+            };
+        };
+        let step = self.step.checked_sub(1).and_then(|step| data.steps.get(step));
+        let is_told = step.is_some() && self.report.is_some();
+        let (tag, sentence) = match step {
+            None => (text!("first.before"), data.say.clone()),
+            Some(step) if !is_told => (text!("first.now"), step.meanwhile.clone()),
+            Some(step) if self.step == 1 => (text!("first.after"), self.told(&step.say)),
+            Some(step) => (text!("first.again"), self.told(&step.say)),
+        };
+        let shown = step.or(data.steps.first());
+        let cluster = shown.and_then(|step| run.layout.clusters.iter().position(|it| it.name == step.design));
+        let cluster = cluster.unwrap_or(0);
+        // The other design runs too, and is not seen.
+        let is_of_shown = |line: &&Line| line.cluster.is_none_or(|own| usize::from(own) == cluster);
+        let press = match step {
+            None => Some((&data.press, &data.ask, "big")),
+            Some(step) => is_told.then_some((&step.press, &step.note, "go")),
+        };
+        html! {
+            <main class="minute">
+                <div role="status"><p class="tag">{ tag }</p><h1>{ marked(&sentence) }</h1></div>
+                { self.picture(run, cluster, step.filter(|_| is_told)) }
+                if let Some(step) = step.filter(|_| is_told) {
+                    <ol class="reasons">{ for step.why.iter().map(|reason| html! { <li><p>{ marked(&reason.say) }</p></li> }) }</ol>
+                }
+                if let Some(problem) = &self.problem { <p role="alert">{ problem.clone() }</p> }
+                <div class="act">
+                    if let Some((words, note, class)) = press {
+                        <button {class} onclick={self.send.reform(|_: MouseEvent| Act::Press)}>{ words.clone() }</button>
+                        <p class="tag">{ note.clone() }</p>
+                    }
+                    if is_told && self.step == data.steps.len() { <a class="skip" href="#/learn">{ text!("first.learn") }</a> } else { { skip } }
+                </div>
+                if !is_told { <Announcer story={Rc::new(run.story.iter().filter(is_of_shown).cloned().collect::<VecDeque<Line>>())} /> }
+            </main>
+        }
+    }
+
+    /// Nodes as they are, called as the data has it.
+    fn named(&self, layouts: &[NodeLayout], nodes: &[NodeFrame], per_second: f64) -> Vec<NodeFrame> {
+        let names = self.data.as_ref().map(|data| &data.nodes);
+        let named = |(layout, node): (&NodeLayout, &NodeFrame)| {
+            let name = names.and_then(|names| names.get(&layout.name)).map_or("", String::as_str);
+            let state = match () {
+                () if layout.role == "client" => {
+                    text!("first.a-second", count = number::count(per_second as u64))
+                }
+                () if !node.up => text!("first.no-power", name),
+                // Whoever is called first was it from the beginning.
+                () if node.primary && layout.ordinal > 0 => text!("first.took-over", name),
+                () => name.to_string(),
+            };
+            NodeFrame { state, ..node.clone() }
+        };
+        layouts.iter().zip(nodes).map(named).collect()
+    }
+
+    fn picture(&self, run: &Run, cluster: usize, step: Option<&Step>) -> Html {
+        let now = &run.clusters[cluster];
+        let Some(layout) = &self.layout else { return Html::default() };
+        let nodes = &run.layout.clusters[cluster].nodes;
+        let per_second = now.figures.throughput_per_second;
+        let reasons = step.map_or(&[][..], |step| &step.why).iter().zip(1..);
+        let place = |name: &String| nodes.iter().position(|node| node.name == *name);
+        let numbers = reasons.filter_map(|(reason, number)| Some((place(&reason.at)? as u16, number)));
+        html! {
+            <div key={cluster} class={format!("minute-picture k{}", run.hues[cluster])}>
+                <Picture cluster={cluster as u8} layout={layout.clone()} nodes={Rc::new(self.named(nodes, &now.nodes, per_second))} cuts={now.cuts.clone()}
+                    partitions={now.partitions.clone()} selected={None::<u16>} doubted={Rc::<Vec<u16>>::default()} is_drawing={false}
+                    arrangement={Arrangement::Row} opens_nodes=false draws_cuts=false numbers={Rc::new(numbers.collect::<Vec<(u16, u8)>>())}
+                    fast={self.player.fast.clone()} send={Callback::noop()} />
+            </div>
+        }
+    }
+}

@@ -1,0 +1,62 @@
+//! All scenarios, to choose one from: a folder of files on the site, in the order of its `index.json`. Their page is loaded
+//! when it is wanted.
+
+mod card;
+mod design_sketch;
+mod sketch;
+mod view;
+
+use super::site;
+use faultline_texts::text;
+
+pub use card::{Card, Listed};
+pub use view::{Gallery, card as show};
+
+const FOLDER: &str = "static/scenarios";
+
+/// Whether a scenario can have this name: lower-case letters, digits, hyphens.
+pub fn is_name(name: &str) -> bool {
+    !name.is_empty()
+        && name.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-')
+}
+
+/// Its file on the site.
+pub fn file_of(name: &str) -> String {
+    format!("{FOLDER}/{name}.json")
+}
+
+/// The names of all, in order.
+pub async fn read_names() -> Result<Vec<String>, String> {
+    Ok(read_index().await?.into_iter().map(|listed| listed.name).collect())
+}
+
+/// The same with their groups.
+pub async fn read_index() -> Result<Vec<Listed>, String> {
+    let text = site::read(&format!("{FOLDER}/index.json")).await?;
+    let names = card::parse_index(&text);
+    if names.is_empty() { Err(text!("gallery.no-names", folder = FOLDER)) } else { Ok(names) }
+}
+
+/// The scenarios of these names. One that can't be read is left out, unless all are.
+pub async fn read_cards(names: Vec<Listed>) -> Result<Vec<Card>, String> {
+    let mut cards = Vec::new();
+    let mut failure = None;
+    // All at once: one after the other, each would wait for the way to the host and back.
+    let texts: Vec<_> = names.iter().map(|listed| site::begin_to_read(&file_of(&listed.name))).collect();
+    for (listed, text) in names.into_iter().zip(texts) {
+        match text.await {
+            Ok(text) => cards.extend(Card::parse(&listed, &text)),
+            Err(why) => failure = Some(why),
+        }
+    }
+    match failure {
+        Some(why) if cards.is_empty() => Err(why),
+        _ => Ok(cards),
+    }
+}
+
+pub fn set_title(title: &str) {
+    if let Some(document) = web_sys::window().and_then(|window| window.document()) {
+        document.set_title(&format!("{title} – Faultline"));
+    }
+}

@@ -1,0 +1,130 @@
+//! The page of all scenarios.
+
+use super::card::Card;
+use super::sketch::sketch;
+use crate::first_words;
+use crate::icon::icon;
+use crate::number;
+use crate::view::View;
+use faultline_texts::text;
+use std::rc::Rc;
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+#[derive(PartialEq)]
+pub struct Gallery;
+
+impl View for Gallery {
+    fn view(&self) -> Html {
+        html! { <Scenarios /> }
+    }
+}
+
+/// Reads what each scenario says of itself, and shows it.
+struct Scenarios {
+    cards: Option<Result<Rc<Vec<Card>>, String>>,
+}
+
+impl Component for Scenarios {
+    type Message = Result<Vec<Card>, String>;
+    type Properties = ();
+
+    fn create(context: &Context<Self>) -> Self {
+        context.link().send_future(async {
+            match super::read_index().await {
+                Ok(names) => super::read_cards(names).await,
+                Err(why) => Err(why),
+            }
+        });
+        Scenarios { cards: None }
+    }
+
+    fn update(&mut self, _: &Context<Self>, cards: Self::Message) -> bool {
+        self.cards = Some(cards.map(Rc::new));
+        true
+    }
+
+    fn view(&self, _: &Context<Self>) -> Html {
+        let content = match &self.cards {
+            None => match first_words::of("gallery") {
+                Some(first_words) => return first_words,
+                None => html! { <p class="loading" role="status">{ text!("gallery.loading") }</p> },
+            },
+            Some(Err(why)) => html! { <p class="loading" role="alert">{ why.clone() }</p> },
+            Some(Ok(cards)) => html! { <Groups cards={cards.clone()} /> },
+        };
+        html! {
+            <main class="gallery">
+                <div class="gallery-head">
+                    <h1>{ text!("gallery.title") }</h1>
+                    <p>{ text!("gallery.about") }</p>
+                    <p class="gallery-ways">
+                        <a class="button" href="#/first">{ icon("play") }{ text!("gallery.first") }</a>
+                        <a class="button" href="#/build">{ icon("build") }{ text!("gallery.build") }</a>
+                        <a class="button" href="#/challenges">{ icon("task") }{ text!("gallery.challenges") }</a>
+                    </p>
+                </div>
+                { content }
+                <p class="gallery-foot"><a href="kept.html">{ text!("gallery.kept") }</a></p>
+            </main>
+        }
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct GroupsProps {
+    cards: Rc<Vec<Card>>,
+}
+
+/// The scenarios that somebody looks for, group by group.
+#[component]
+fn Groups(props: &GroupsProps) -> Html {
+    let wanted = use_state(String::new);
+    let oninput = {
+        let wanted = wanted.clone();
+        Callback::from(move |event: InputEvent| {
+            wanted.set(event.target_unchecked_into::<HtmlInputElement>().value());
+        })
+    };
+    let words = wanted.to_ascii_lowercase();
+    let is_wanted = |card: &&Card| words.split_whitespace().all(|word| card.has_word(word));
+    let found: Vec<&Card> = props.cards.iter().filter(is_wanted).collect();
+    let group = |cards: &[&Card]| {
+        html! {
+            <section class="group" key={cards[0].name.clone()}>
+                if !cards[0].group.is_empty() { <h2>{ cards[0].group.clone() }</h2> }
+                <ul class="cards">{ for cards.iter().map(|one| card(one)) }</ul>
+            </section>
+        }
+    };
+    html! {
+        <>
+            <input class="gallery-search" type="search" aria-label={text!("gallery.search")} placeholder={text!("gallery.search")} {oninput} />
+            // In a list of their own: the field stays the same one, whatever is found.
+            <div>
+                if found.is_empty() { <p role="status">{ text!("gallery.none-found", wanted = *wanted) }</p> }
+                { for found.chunk_by(|one, next| one.group == next.group).map(group) }
+            </div>
+        </>
+    }
+}
+
+/// A scenario, as an entry of a list.
+pub fn card(card: &Card) -> Html {
+    let has_try = !card.things_to_try.is_empty();
+    html! {
+        <li key={card.name.clone()} class="card">
+            { sketch(card) }
+            <h3><a href={format!("#/s/{}", card.name)}>{ card.title.clone() }</a></h3>
+            <p class="question">{ card.question.clone() }</p>
+            if has_try {
+                <h4>{ text!("gallery.try") }</h4>
+                <ul class="try">{ for card.things_to_try.iter().map(|thing| html! { <li>{ thing.clone() }</li> }) }</ul>
+            }
+            <p class="card-foot">
+                { text!("gallery.duration", seconds = number::seconds((card.duration_ms * 1e6) as u64)) }
+                if !card.level.is_empty() { { " · " }{ card.level.clone() } }
+            </p>
+        </li>
+    }
+}

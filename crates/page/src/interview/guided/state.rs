@@ -1,0 +1,343 @@
+//! What the page knows of a walk, and everything that can happen to it.
+
+use super::Guided;
+use super::pool::{Job, Pool};
+use crate::gallery::set_title;
+use crate::route::Route;
+use crate::{clipboard, route};
+use faultline_guided::answers::Answers;
+use faultline_guided::evidence::Evidence;
+use faultline_guided::question::{Part, Question};
+use faultline_guided::scorecard::Runs;
+use faultline_guided::walk::{Place, Walk};
+use faultline_scenario::Scenario;
+use faultline_session::link::ShareLink;
+use faultline_session::protocol::FromWorker;
+use faultline_texts::text;
+use gloo::timers::callback::Interval;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use web_sys::HtmlElement;
+use yew::prelude::*;
+
+/// The address is brought up to date so often while only time passes.
+const REMEMBER_EVERY_S: u32 = 15;
+
+/// Everything that can happen here.
+pub enum Message {
+    Ask(String),
+    /// A decision, and the option taken.
+    Choose(String, String),
+    /// An estimate or a predicted number; none if what was typed is none yet.
+    Estimate(String, Option<f64>),
+    Predict(String, String),
+    Run(Vec<String>),
+    /// Nobody wants to wait for these runs any longer.
+    Stop(Vec<String>),
+    /// A worker said something.
+    Heard(u32, FromWorker),
+    /// A worker broke.
+    Broke(u32, String),
+    /// An experiment could not be run.
+    Failed(String, String),
+    SetTimed(bool),
+    Tick,
+    CopyLink,
+    Copied(bool),
+    Print,
+}
+
+/// A run of the design as it stands.
+pub struct Plan {
+    scenario: Scenario,
+    json: String,
+}
+
+pub struct Interview {
+    pub send: Callback<Message>,
+    pub walk: Option<Walk>,
+    pub step: usize,
+    /// Of the design as it stands.
+    pub runs: Runs,
+    /// By experiment: what is run for it, or why it cannot be run.
+    pub plans: BTreeMap<String, Result<Plan, String>>,
+    /// Why runs did not come to their end.
+    pub failed: BTreeMap<String, String>,
+    pub pool: Pool,
+    pub failure: Option<String>,
+    /// Whether the link was copied, once somebody wanted it.
+    pub copied: Option<bool>,
+    pub heading: NodeRef,
+    has_moved: bool,
+    ticking: Option<Interval>,
+    last_tick_ms: f64,
+}
+
+impl Component for Interview {
+    type Message = Message;
+    type Properties = Guided;
+
+    fn create(context: &Context<Self>) -> Self {
+        let send = context.link().callback(|message| message);
+        let mut interview = Interview {
+            pool: Pool::new(send.clone()),
+            send,
+
+            walk: None,
+            step: 0,
+            runs: Runs::new(),
+            plans: BTreeMap::new(),
+            failed: BTreeMap::new(),
+            failure: None,
+            copied: None,
+            heading: NodeRef::default(),
+            has_moved: false,
+            ticking: None,
+            last_tick_ms: 0.0,
+        };
+        interview.go(context.props());
+        interview
+    }
+
+    fn changed(&mut self, context: &Context<Self>, _: &Guided) -> bool {
+        self.go(context.props());
+        true
+    }
+
+    fn update(&mut self, _: &Context<Self>, message: Message) -> bool {
+        self.copied = None;
+        match message {
+            Message::Ask(inquiry) => self.change(|walk| walk.ask(&inquiry)),
+            Message::Choose(decision, option) => {
+                self.change(|walk| walk.choose(&decision, &option));
+                self.plan();
+            }
+            Message::Estimate(name, number) => self.change(|walk| walk.estimate(&name, number)),
+            Message::Predict(key, value) => self.change(|walk| walk.predict(&key, &value)),
+            Message::Run(experiments) => {
+                self.failed.retain(|name, _| !experiments.contains(name));
+                self.change(|walk| experiments.iter().for_each(|experiment| walk.has_run(experiment)));
+                self.run_what_is_missing();
+            }
+            Message::Stop(experiments) => {
+                for name in experiments {
+                    self.pool.stop(&name);
+                    self.failed.insert(name, text!("interview.stopped").to_string());
+                }
+            }
+            Message::Heard(worker, said) => self.hear(worker, said),
+            Message::Broke(worker, why) => {
+                if let Some(job) = self.pool.broke(worker) {
+                    self.failed.insert(job.experiment, why);
+                }
+            }
+            Message::Failed(experiment, why) => drop(self.failed.insert(experiment, why)),
+            Message::SetTimed(timed) => {
+                self.change(|walk| walk.set_timed(timed));
+                self.tick_if_timed();
+            }
+            Message::Tick => self.tick(),
+            Message::CopyLink => self.copy_link(),
+            Message::Copied(done) => self.copied = Some(done),
+            Message::Print => {
+                // Fails only where there is nothing to print with.
+                let _ = web_sys::window().map(|window| window.print());
+            }
+        }
+        true
+    }
+
+    fn view(&self, _: &Context<Self>) -> Html {
+        self.page()
+    }
+
+    fn rendered(&mut self, _: &Context<Self>, _: bool) {
+        // Whoever went on by keyboard or hears the page goes on reading at the new step.
+        if std::mem::take(&mut self.has_moved)
+            && let Some(heading) = self.heading.cast::<HtmlElement>()
+        {
+            let _ = heading.focus();
+        }
+    }
+}
+
+impl Interview {
+    /// Goes where the address says.
+    fn go(&mut self, Guided { text, path }: &Guided) {
+        self.failure = None;
+        let mut parts = path.splitn(3, '/').skip(1);
+        let (step, link) = (parts.next().unwrap_or_default(), parts.next().unwrap_or_default());
+        // Back and forth within a walk: what was answered meanwhile stays.
+        if self.walk.is_some() && (link.is_empty() || route::is_kept()) {
+            return self.go_to(step);
+        }
+        self.walk = None;
+        self.ticking = None;
+        self.runs.clear();
+        self.plans.clear();
+        self.failed.clear();
+        self.pool.forget();
+        match opened(text, link) {
+            Ok(walk) => {
+                self.walk = Some(walk);
+                self.tick_if_timed();
+                self.go_to(step);
+                self.plan();
+            }
+            Err(why) => self.failure = Some(why),
+        }
+    }
+
+    fn go_to(&mut self, step: &str) {
+        let Some(walk) = &self.walk else { return };
+        let number = walk.question().step(step).unwrap_or(0);
+        self.has_moved = self.step != number;
+        self.step = number;
+        set_title(&format!("{}: {}", walk.question().title, walk.question().steps[number].title));
+        self.remember();
+    }
+
+    fn change(&mut self, change: impl FnOnce(&mut Walk)) {
+        if let Some(walk) = &mut self.walk {
+            change(walk);
+            self.remember_here();
+        }
+    }
+
+    /// Puts the walk into the address, unless somebody is on the way to another step: the address says already where to, and
+    /// the page hears of it a little later. There it is remembered.
+    fn remember_here(&self) {
+        let Some(walk) = &self.walk else { return };
+        let step = &walk.question().steps[self.step].name;
+        let is_here =
+            matches!(Route::current(), Route::Interview(path) if path.split('/').nth(1) == Some(step));
+        if is_here {
+            self.remember();
+        }
+    }
+
+    /// Puts the walk into the address.
+    fn remember(&self) {
+        let Some(walk) = &self.walk else { return };
+        let step = &walk.question().steps[self.step].name;
+        if let Ok(answers) = walk.answers().encode() {
+            route::keep(&format!("/interview/{}/{step}/{answers}", walk.question().name));
+        }
+    }
+
+    /// The runs that the design allows as it stands now. What was run of another one is forgotten.
+    fn plan(&mut self) {
+        let Some(walk) = &self.walk else { return };
+        let mut plans = BTreeMap::new();
+        for (place, part) in walk.places().filter(|(place, part)| walk.has_part(*place, part)) {
+            for experiment in part.experiments() {
+                let plan = walk.scenario_of(place, experiment).map(|scenario| {
+                    let json = serde_json::to_string(&scenario).expect("a scenario is JSON");
+                    Plan { scenario, json }
+                });
+                plans.insert(experiment.name.clone(), plan.map_err(|error| error.to_string()));
+            }
+        }
+        let before = std::mem::replace(&mut self.plans, plans);
+        let is_same = |name: &String| match (before.get(name), self.plans.get(name)) {
+            (Some(Ok(before)), Some(Ok(now))) => before.json == now.json,
+            _ => false,
+        };
+        self.runs.retain(|name, _| is_same(name));
+        self.failed.retain(|name, _| is_same(name));
+        self.run_what_is_missing();
+    }
+
+    /// Runs what has been run in this walk and is not at hand: all of it, when a link was opened.
+    fn run_what_is_missing(&mut self) {
+        let Some(walk) = &self.walk else { return };
+        let is_missing = |name: &&String| !self.runs.contains_key(*name) && !self.failed.contains_key(*name);
+        for name in walk.answers().ran.iter().filter(is_missing) {
+            if let Some(Ok(plan)) = self.plans.get(name) {
+                self.pool.add(Job { experiment: name.clone(), scenario: plan.json.clone() });
+            }
+        }
+    }
+
+    fn hear(&mut self, worker: u32, said: FromWorker) {
+        let Some(job) = self.pool.done(worker) else { return };
+        let is_wanted =
+            matches!(self.plans.get(&job.experiment), Some(Ok(plan)) if plan.json == job.scenario);
+        let Some(walk) = self.walk.as_ref().filter(|_| is_wanted) else { return };
+        let came = match said {
+            FromWorker::Reported(json) => Evidence::read(&json, &walk.question().asked()),
+            FromWorker::Refused(why) => Err(why),
+            _ => return,
+        };
+        match came {
+            Ok(evidence) => drop(self.runs.insert(job.experiment, Rc::new(evidence))),
+            Err(why) => drop(self.failed.insert(job.experiment, why)),
+        }
+    }
+
+    fn tick_if_timed(&mut self) {
+        const SECOND_MS: u32 = 1_000;
+        let is_timed = self.walk.as_ref().is_some_and(|walk| walk.answers().timed);
+        self.last_tick_ms = now_ms();
+        self.ticking = is_timed.then(|| {
+            let send = self.send.clone();
+            Interval::new(SECOND_MS, move || send.emit(Message::Tick))
+        });
+    }
+
+    /// Whole seconds that have passed, however seldom a hidden page is woken.
+    fn tick(&mut self) {
+        let passed = ((now_ms() - self.last_tick_ms) / 1_000.0) as u32;
+        self.last_tick_ms += f64::from(passed) * 1_000.0;
+        let Some(walk) = &mut self.walk else { return };
+        walk.spend(self.step, passed);
+        if walk.answers().seconds.values().sum::<u32>() % REMEMBER_EVERY_S == 0 {
+            self.remember_here();
+        }
+    }
+
+    fn copy_link(&mut self) {
+        self.remember();
+        let send = self.send.clone();
+        yew::platform::spawn_local(async move {
+            send.emit(Message::Copied(clipboard::write(&route::address()).await));
+        });
+    }
+
+    /// The address at which an experiment opens in the playground.
+    pub fn playground(&self, experiment: &str) -> Option<String> {
+        link_of(self.plans.get(experiment)?.as_ref().ok()?.scenario.clone())
+    }
+
+    /// The same for the design as it stands at the end of a step.
+    pub fn design(&self) -> Option<String> {
+        link_of(self.walk.as_ref()?.scenario(Place::begin(self.step + 1)).ok()?)
+    }
+
+    /// Whether the design is being worked on in this step: it has decisions or runs.
+    pub fn has_design(&self) -> bool {
+        let step = self.walk.as_ref().map(|walk| &walk.question().steps[self.step]);
+        step.is_some_and(|step| {
+            step.parts.iter().any(|part| matches!(part, Part::Decide(_)) || !part.experiments().is_empty())
+        })
+    }
+}
+
+/// A question's file, with the answers of a link.
+fn opened(text: &str, link: &str) -> Result<Walk, String> {
+    let question = Question::parse(text).map_err(|error| error.to_string())?;
+    let answers = match link {
+        "" => Answers::default(),
+        link => Answers::decode(link).map_err(|error| error.to_string())?,
+    };
+    Walk::new(Rc::new(question), answers).map_err(|error| error.to_string())
+}
+
+fn link_of(scenario: Scenario) -> Option<String> {
+    let link = ShareLink { seed: scenario.seed, scenario, commands: Vec::new(), trace_hash: None, at: None };
+    link.encode().ok().map(|link| format!("#{link}"))
+}
+
+fn now_ms() -> f64 {
+    web_sys::window().and_then(|window| window.performance()).map_or(0.0, |performance| performance.now())
+}

@@ -1,0 +1,167 @@
+//! Loads what the address names: the list of questions, a question, or somebody's finished interview.
+
+use super::guided::Guided;
+use super::room::Room;
+use super::{InterviewPage, kept};
+use crate::gallery::{is_name, set_title};
+use crate::later::later;
+use crate::shared::Shared;
+use crate::site;
+use faultline_interview::question::{Level, Question, is_guided};
+use faultline_interview::sitting::{Phase, SHARED, Sitting};
+use faultline_scenario::parse::read_file;
+use faultline_texts::text;
+use serde::Deserialize;
+use yew::prelude::*;
+
+const FOLDER: &str = "static/interviews";
+
+/// A question of the list.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Entry {
+    name: String,
+    title: String,
+    about: String,
+    #[serde(default)]
+    level: Option<Level>,
+}
+
+pub enum Loaded {
+    /// With the reason why the address led no further.
+    List(Vec<Entry>, Option<String>),
+    Question(Shared<Question>, Option<Shared<Sitting>>),
+    Guided(AttrValue),
+}
+
+pub struct Lobby(Option<Loaded>);
+
+impl Component for Lobby {
+    type Message = (AttrValue, Loaded);
+    type Properties = InterviewPage;
+
+    fn create(context: &Context<Self>) -> Lobby {
+        let (path, link) = (context.props().path.clone(), context.link().clone());
+        yew::platform::spawn_local(async move {
+            let loaded = match path.as_str() {
+                "" => list(None).await,
+                path => match question(path).await {
+                    Ok(loaded) => loaded,
+                    Err(why) => list(Some(why)).await,
+                },
+            };
+            link.send_message((path, loaded));
+        });
+        Lobby(None)
+    }
+
+    fn changed(&mut self, context: &Context<Self>, old: &InterviewPage) -> bool {
+        let ([name, step, _], [old_name, ..]) = (parts(&context.props().path), parts(&old.path));
+        let is_next_step = matches!(self.0, Some(Loaded::Guided(_))) && name == old_name && is_step(step);
+        if context.props().path != old.path && !is_next_step {
+            *self = Component::create(context);
+        }
+        true
+    }
+
+    fn update(&mut self, context: &Context<Self>, (path, loaded): (AttrValue, Loaded)) -> bool {
+        // Somebody may have gone elsewhere meanwhile.
+        if path == context.props().path {
+            set_title(if let Loaded::Question(question, _) = &loaded {
+                &question.title
+            } else {
+                text!("interview.title")
+            });
+            self.0 = Some(loaded);
+        }
+        true
+    }
+
+    fn view(&self, context: &Context<Self>) -> Html {
+        let InterviewPage { path, board, send, .. } = context.props().clone();
+        match &self.0 {
+            None => html! { <p class="notice loads" role="status">{ text!("page.loading") }</p> },
+            Some(Loaded::List(entries, failure)) => listed(entries, failure),
+            Some(Loaded::Question(question, shared)) => {
+                html! { <Room question={question.clone()} shared={shared.clone()} {board} {send} /> }
+            }
+            Some(Loaded::Guided(text)) => later!(guided, Guided { text: text.clone(), path }),
+        }
+    }
+}
+
+/// Question, step and packed answers.
+fn parts(path: &str) -> [&str; 3] {
+    let mut parts = path.splitn(3, '/');
+    [(); 3].map(|()| parts.next().unwrap_or_default())
+}
+
+/// Only addresses of format version 1 name a step.
+fn is_step(part: &str) -> bool {
+    !["", SHARED].contains(&part)
+}
+
+async fn question(path: &str) -> Result<Loaded, String> {
+    let [name, step, link] = parts(path);
+    if !is_name(name) {
+        return Err(text!("interview.no-such", name));
+    }
+    let file = format!("{FOLDER}/{name}.json");
+    let text = site::read(&file).await?;
+    if is_guided(&text) {
+        return Ok(Loaded::Guided(text.into()));
+    }
+    if is_step(step) {
+        return Ok(Loaded::Guided(site::read(&format!("{FOLDER}/guided/{name}.json")).await?.into()));
+    }
+    let question =
+        Question::parse(&text).map_err(|error| text!("interview.unreadable", name = file, error))?;
+    let shared =
+        (step == SHARED).then(|| Sitting::decode(link)).transpose().map_err(|error| error.to_string())?;
+    let shared = shared.map(|sitting| Shared::new(Sitting { phase: Phase::Verdict, ..sitting }));
+    Ok(Loaded::Question(Shared::new(Question { name: name.to_string(), ..question }), shared))
+}
+
+async fn list(failure: Option<String>) -> Loaded {
+    let name = format!("{FOLDER}/index.json");
+    let read = |text: String| {
+        read_file(&text, |_| Vec::new()).map_err(|error| text!("interview.unreadable", name, error))
+    };
+    match site::read(&name).await.and_then(read) {
+        Ok(entries) => Loaded::List(entries, failure),
+        Err(why) => Loaded::List(Vec::new(), failure.or(Some(why))),
+    }
+}
+
+fn listed(entries: &[Entry], failure: &Option<String>) -> Html {
+    let card = |entry: &Entry| {
+        let state = kept::read(&entry.name).map(|sitting| match sitting.phase {
+            Phase::Verdict => text!("room.finished").to_string(),
+            phase => text!("room.continue", phase = phase.title()),
+        });
+        html! {
+            <li class="card">
+                <h3><a href={format!("#/interview/{}", entry.name)}>{ entry.title.clone() }</a></h3>
+                <p class="question">{ entry.about.clone() }</p>
+                if let Some(state) = state { <p class="sat">{ state }</p> }
+            </li>
+        }
+    };
+    let group = |(level, title): (Option<Level>, &'static str)| {
+        let cards: Vec<Html> = entries.iter().filter(|entry| entry.level == level).map(card).collect();
+        html! { if !cards.is_empty() { <h2 class="level">{ title }</h2><ul class="cards">{ for cards }</ul> } }
+    };
+    let groups = [
+        (Some(Level::Easy), text!("room.level.easy")),
+        (Some(Level::Medium), text!("room.level.medium")),
+        (Some(Level::Hard), text!("room.level.hard")),
+        (None, text!("room.level.other")),
+    ];
+    html! {
+        <main class="gallery interview-list">
+            if let Some(why) = failure { <p class="refusal" role="alert">{ why.clone() }</p> }
+            <div class="gallery-head"><h1>{ text!("interview.title") }</h1><p>{ text!("interview.intro") }</p></div>
+            { for groups.map(group) }
+        </main>
+    }
+}

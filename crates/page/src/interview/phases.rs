@@ -1,0 +1,288 @@
+//! What the room shows in each phase.
+
+use super::room::{Act, Judged, Room};
+use super::talk::says;
+use super::verdict::points;
+use crate::breaking::Attacked;
+use crate::number_field::NumberField;
+use crate::view::draw;
+use faultline_interview::brief::Brief;
+use faultline_interview::follow_up::{FollowUp, Probe};
+use faultline_interview::question::{Decision, Estimate, named_in};
+use faultline_interview::sitting::{Phase, REASON_CHARS_MAX, SECONDS, Sitting};
+use faultline_interview::verdict::{estimated, gives_away};
+use faultline_interview::work::Work;
+use faultline_quantity::typed::Field;
+use faultline_scenario::design::{Design, Part};
+use faultline_scenario::names::{CLIENT, seats};
+use faultline_texts::text;
+use web_sys::HtmlTextAreaElement;
+use yew::prelude::*;
+
+impl Room {
+    pub fn page(&self, is_beside_board: bool) -> Html {
+        let sitting = self.sitting.as_ref().filter(|_| !self.begins_anew);
+        if is_beside_board {
+            let class = classes!(
+                "room",
+                "beside",
+                self.sitting.as_ref().is_some_and(|sitting| sitting.is_mock).then_some("mock")
+            );
+            return html! { <section {class} aria-label={text!("interview.title")}>{ sitting.map_or_else(|| self.door(), |sitting| self.at_board(sitting)) }</section> };
+        }
+        let Some(sitting) = sitting else {
+            return html! { <main class="room"><article>{ self.door() }</article></main> };
+        };
+        let phase = |(phase, _): (Phase, u32)| html! { <li aria-current={(phase == sitting.phase).then_some("step")}>{ phase.title() }</li> };
+        let is_over = sitting.phase == Phase::Verdict;
+        html! {
+            <main class={classes!("room", (!is_over).then_some("with-notes"))}>
+                if !is_over { <div class="room-head"><ol aria-label={text!("interview.steps")}>{ for Phase::TIMED.map(phase) }</ol>{ self.clock(sitting) }</div> }
+                <article>
+                    <h1 tabindex="-1" ref={self.heading.clone()}>{ self.question.title.clone() }{ ": " }{ sitting.phase.title() }</h1>
+                    { match sitting.phase {
+                        Phase::Ask => html! { <>{ says(self.question.opening.clone()) }{ self.talk(sitting, usize::MAX) }{ self.help(sitting) }</> },
+                        Phase::Estimate => self.sheet(sitting),
+                        Phase::Explain => self.reasons(sitting),
+                        _ => self.judgement(sitting),
+                    } }
+                    if !is_over { { self.way_on(sitting) } }
+                </article>
+                if !is_over {
+                    <section class="notebook" aria-label={text!("room.notes")}>
+                        if sitting.phase > Phase::Draw { { self.design(sitting) } }
+                        <h2>{ text!("room.notes") }</h2>{ self.notes(sitting) }
+                        { self.button(text!("room.anew"), "more", Act::Anew(true)) }
+                    </section>
+                }
+            </main>
+        }
+    }
+
+    pub fn button(&self, words: impl Into<AttrValue>, class: &'static str, act: Act) -> Html {
+        html! { <button {class} onclick={self.act.reform(move |_| act.clone())}>{ words.into() }</button> }
+    }
+
+    /// The choice between practice and mock.
+    fn door(&self) -> Html {
+        html! {
+            <>
+                <a href="#/interview">{ text!("interview.all") }</a>
+                <h1 tabindex="-1" ref={self.heading.clone()}>{ self.question.title.clone() }</h1>
+                <p>{ text!("room.how") }</p>
+                <div class="modes">
+                    <div class="box"><p>{ text!("room.practice-about") }</p>{ self.button(text!("room.begin-practice"), "primary", Act::Begin { is_mock: false }) }</div>
+                    <div class="box"><p>{ text!("room.mock-about") }</p>{ self.button(text!("room.begin-mock"), "primary", Act::Begin { is_mock: true }) }</div>
+                </div>
+                if self.sitting.is_some() { <p>{ text!("room.replaces") }</p><div>{ self.button(text!("room.return"), "", Act::Anew(false)) }</div> }
+                else { <p class="hint">{ text!("room.kept") }</p> }
+            </>
+        }
+    }
+
+    fn clock(&self, sitting: &Sitting) -> Html {
+        let shown = |seconds: u32| format!("{}:{:02}", seconds / 60, seconds % 60);
+        let mode = if sitting.is_mock { text!("room.mock") } else { text!("room.practice") };
+        html! {
+            <>
+                <p class="room-clock">{ mode }{ " " }<b role="timer">{ shown(sitting.spent()) }</b>{ " / " }{ shown(SECONDS) }</p>
+                if sitting.is_mock && sitting.runs_over() {
+                    <div class="hurry" role="alert">{ says(text!("room.hurry", minutes = SECONDS.saturating_sub(sitting.spent()).div_ceil(60))) }</div>
+                }
+                if !self.is_kept { <p class="refusal hurry" role="alert">{ text!("room.not-kept") }</p> }
+            </>
+        }
+    }
+
+    fn way_on(&self, sitting: &Sitting) -> Html {
+        let hands_in = !sitting.is_mock && !sitting.is_handed_in;
+        let is_predicted =
+            |all: &[FollowUp]| all.iter().all(|one| sitting.predictions.contains_key(&one.key));
+        let words = match (sitting.phase, &self.judged) {
+            (Phase::Ask, _) => text!("room.to-estimate"),
+            (Phase::Estimate | Phase::Explain, _) if hands_in => text!("room.hand-in"),
+            (Phase::Estimate, _) => text!("room.to-draw"),
+            (Phase::Draw | Phase::React, _) => text!("room.hand-in-design"),
+            (Phase::Explain, _) => text!("room.to-defend"),
+            (_, Judged::FollowUps(all)) if is_predicted(all) => text!("room.to-react"),
+            _ => return Html::default(),
+        };
+        html! {
+            <>
+                if let Some(why) = &self.refusal { <p class="refusal" role="alert">{ why.clone() }</p> }
+                <div class="form-foot">
+                    { self.button(words, "primary", Act::GoOn) }
+                    if sitting.phase.is_at_board() && !sitting.is_mock { { self.button(text!("room.check"), "", Act::Check) } }
+                </div>
+            </>
+        }
+    }
+
+    fn sheet(&self, sitting: &Sitting) -> Html {
+        let brief = Brief::new(&self.question, None);
+        let line = |estimate: &Estimate| {
+            if sitting.is_handed_in && !gives_away(&self.question, sitting, estimate) {
+                return points(&[estimated(&brief, sitting, estimate)]);
+            }
+            let (id, name, unit) =
+                (format!("estimate-{}", estimate.name), estimate.name.clone(), estimate.unit.of_field());
+            let is_needed = |name: &str| {
+                named_in(&estimate.formula).chain(named_in(&estimate.working)).any(|named| named == name)
+            };
+            let lacking = brief
+                .requirements
+                .iter()
+                .filter(|one| is_needed(&one.name) && !sitting.knows(&self.question, &one.name));
+            let lacking: Vec<&str> = lacking.map(|one| one.label.as_str()).collect();
+            let value = self
+                .typed
+                .get(&name)
+                .cloned()
+                .unwrap_or_else(|| sitting.estimates.get(&name).copied().into());
+            html! {
+                <div class="estimate">
+                    <label for={id.clone()}>{ estimate.label.clone() }</label>
+                    <NumberField {id} {value} {unit} field={Field::of(estimate.unit, &estimate.label)} is_answer=true is_live=true
+                        disabled={sitting.is_handed_in} on_typed={self.act.reform(move |typed| Act::Estimate(name.clone(), typed))} />
+                    if sitting.is_handed_in { <p class="hint">{ text!("room.lacks-number", labels = lacking.join("”, “")) }</p> }
+                </div>
+            }
+        };
+        html! {
+            <>
+                { says(text!("room.estimate")) }
+                <div class="box">{ for self.question.estimates.iter().map(line) }</div>
+                <details><summary>{ text!("room.ask-more") }</summary>{ self.talk(sitting, 1) }</details>
+            </>
+        }
+    }
+
+    fn at_board(&self, sitting: &Sitting) -> Html {
+        let question = &*self.question;
+        let twist = sitting.twist(question).map(|twist| Brief::new(question, Some(twist)).say(&twist.says));
+        let assumes = question
+            .requirements
+            .iter()
+            .any(|one| one.assumed.is_some() && !sitting.knows(question, &one.name));
+        html! {
+            <>
+                <div class="room-head"><h2 tabindex="-1" ref={self.heading.clone()}>{ sitting.phase.title() }</h2>{ self.clock(sitting) }</div>
+                <div class="briefing">
+                    { says(twist.unwrap_or_else(|| text!("room.draw").to_string())) }
+                    if assumes { <p class="hint">{ text!("room.assumes") }</p> }
+                    <details open={sitting.phase == Phase::Draw}>
+                        <summary>{ text!("room.model") }</summary>
+                        <p>{ question.model.clone() }</p>
+                        if question.cells > 1.0 { <p>{ text!("room.cells", cells = question.cells) }</p> }
+                        if let Some(prices) = &self.prices { <p>{ prices.clone() }</p> }
+                        <p>{ text!("room.rules") }</p>
+                    </details>
+                    <details><summary>{ text!("room.notes") }</summary>{ self.notes(sitting) }{ self.button(text!("room.anew"), "more", Act::Anew(true)) }</details>
+                    if sitting.may_ask() { <details><summary>{ text!("room.ask-more") }</summary>{ self.talk(sitting, 1) }</details> }
+                </div>
+                { self.way_on(sitting) }
+                { self.judgement(sitting) }
+            </>
+        }
+    }
+
+    /// The parts of the design that was handed in, with the names by which the interviewer calls their machines.
+    fn design(&self, sitting: &Sitting) -> Html {
+        let Ok(scenario) = sitting.told(&self.question).board(&sitting.first_drawing()) else {
+            return Html::default();
+        };
+        let design = Design::of(&scenario.clusters[0]);
+        let seats = seats(&design, &scenario.workload);
+        let part = |(place, part): (usize, &Part)| {
+            let own = seats.iter().filter(|seat| usize::from(seat.part) == place && seat.role() != CLIENT);
+            let names: Vec<String> = own.map(|seat| design.node_name(*seat)).collect();
+            html! { if !names.is_empty() { <li><span>{ part.content.kind().title() }</span><small>{ names.join(", ") }</small></li> } }
+        };
+        html! { <><h2>{ text!("room.design") }</h2><ul class="told-notes">{ for design.parts.iter().enumerate().map(part) }</ul></> }
+    }
+
+    fn reasons(&self, sitting: &Sitting) -> Html {
+        let field = |decision: &&Decision| {
+            if sitting.is_handed_in {
+                return self.compared(sitting, decision, None);
+            }
+            let name = decision.name.clone();
+            let value = sitting.reasons.get(&name).cloned().unwrap_or_default();
+            let oninput = self.act.reform(move |event: InputEvent| {
+                Act::Explain(name.clone(), event.target_unchecked_into::<HtmlTextAreaElement>().value())
+            });
+            html! { <label class="reason"><b>{ decision.ask.clone() }</b><textarea rows="3" maxlength={REASON_CHARS_MAX.to_string()} {value} {oninput} /></label> }
+        };
+        html! { <>if !sitting.is_handed_in { { says(text!("room.explain")) } }{ for sitting.decisions(&self.question).iter().map(field) }</> }
+    }
+
+    /// What runs say, or that they are under way.
+    fn judgement(&self, sitting: &Sitting) -> Html {
+        match &self.judged {
+            Judged::Nothing => Html::default(),
+            Judged::Waiting(work) => {
+                let done = work.clone();
+                let on_found = self.act.reform(move |found| Act::Found(done.clone(), Box::new(found)));
+                html! {
+                    <>
+                        <p class="progress" role="status"><progress aria-label={text!("room.thinks")} /></p><p class="hint">{ text!("room.thinks") }</p>
+                        // Its progress would say whether the design breaks.
+                        if let Work::Search(quest) = work { <div hidden=true>{ draw(Attacked { quest: quest.clone(), on_found }) }</div> }
+                    </>
+                }
+            }
+            Judged::Failed(why) => {
+                html! { <><p class="refusal" role="alert">{ why.clone() }</p><div>{ self.button(text!("page.try-again"), "", Act::TryAgain) }</div></> }
+            }
+            Judged::Checked(exam) => match &exam.0 {
+                Err(why) => html! { <p class="refusal" role="alert">{ why.clone() }</p> },
+                Ok(all) if all.is_empty() => {
+                    html! { <p role="status">{ text!("room.nothing-to-check") }</p> }
+                }
+                Ok(all) => html! {
+                    <div role="status">
+                        { points(&all.iter().map(|one| one.point.clone()).collect::<Vec<_>>()) }
+                        <p class="hint">{ text!("room.checked", is_first = sitting.phase == Phase::Draw) }</p>
+                    </div>
+                },
+            },
+            Judged::FollowUps(all) if all.is_empty() => says(text!("room.no-follow-up")),
+            Judged::FollowUps(all) => {
+                let open = all.iter().position(|one| !sitting.predictions.contains_key(&one.key));
+                all.iter()
+                    .take(open.map_or(all.len(), |open| open + 1))
+                    .map(|one| self.follow_up(sitting, one))
+                    .collect()
+            }
+            Judged::Verdict(verdict) => self.verdict(sitting, verdict),
+        }
+    }
+
+    fn follow_up(&self, sitting: &Sitting, follow_up: &FollowUp) -> Html {
+        let probe = |(place, probe): (usize, &Probe)| {
+            let option = |(number, (words, _)): (u8, &(&'static str, f64))| {
+                let (checked, onchange) = (
+                    self.chosen.get(&place) == Some(&number),
+                    self.act.reform(move |_| Act::Choose(place, number)),
+                );
+                html! { <label class="chip-choice"><input type="radio" name={format!("probe-{place}")} {checked} {onchange} /><span>{ *words }</span></label> }
+            };
+            html! { <fieldset><legend>{ probe.ask.clone() }</legend><div class="chips">{ for (0..).zip(&probe.options).map(option) }</div></fieldset> }
+        };
+        let key = follow_up.key.clone();
+        let answer = match sitting.predictions.get(&key) {
+            Some(_) if sitting.is_mock => html! { <p class="hint">{ text!("room.noted") }</p> },
+            Some(predicted) => {
+                html! { <div class="box" role="status">{ points(&follow_up.judged(Some(predicted))) }</div> }
+            }
+            None => html! {
+                <div class="box">
+                    { for follow_up.probes.iter().enumerate().map(probe) }
+                    <div><button class="primary" disabled={self.chosen.len() < follow_up.probes.len()}
+                        onclick={self.act.reform(move |_| Act::Predict(key.clone()))}>{ text!("room.predict") }</button></div>
+                </div>
+            },
+        };
+        html! { <div key={follow_up.key.clone()} class="follow-up">{ says(follow_up.says.clone()) }{ answer }</div> }
+    }
+}

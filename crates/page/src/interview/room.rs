@@ -1,0 +1,394 @@
+//! An interview under way: what the page knows of it, and everything that can happen to it.
+//!
+//! Going to the board and back makes a new room. So the sitting is [`kept`] at every change, and results outlive the room.
+
+use super::kept;
+use crate::app::Message;
+use crate::errand::Errand;
+use crate::route;
+use crate::running::Running;
+use crate::shared::Shared;
+use faultline_interview::brief::Brief;
+use faultline_interview::exam::{Exam, admitted};
+use faultline_interview::follow_up::{FollowUp, follow_ups};
+use faultline_interview::hearing::Hearing;
+use faultline_interview::question::Question;
+use faultline_interview::sitting::{Phase, Sitting};
+use faultline_interview::verdict::Verdict;
+use faultline_interview::work::{Results, Work};
+use faultline_quantity::typed::Typed;
+use faultline_scenario::document::parse_tree;
+use faultline_search::Finding;
+use faultline_session::protocol::{FromWorker, ToWorker};
+use faultline_sweep::path::tree_of;
+use faultline_texts::text;
+use gloo::timers::callback::Interval;
+use serde_json::Value;
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use web_sys::HtmlElement;
+use yew::prelude::*;
+
+/// The most that one tick adds to the clock, in seconds: after a longer gap the computer has slept.
+const TICK_SECONDS_MAX: u32 = 5;
+
+thread_local! {
+    /// Emptied when an interview begins.
+    static RESULTS: RefCell<Results> = RefCell::default();
+}
+
+#[derive(PartialEq, Properties)]
+pub struct Props {
+    pub question: Shared<Question>,
+    /// A finished interview from a link. It is shown, and not kept.
+    pub shared: Option<Shared<Sitting>>,
+    pub board: Option<Shared<Running>>,
+    pub send: Callback<Message>,
+}
+
+#[derive(Clone)]
+pub enum Act {
+    Begin {
+        is_mock: bool,
+    },
+    /// Shows the choice of a new interview, or returns from it to the old one.
+    Anew(bool),
+    Ask(String),
+    Help,
+    Estimate(String, Typed),
+    Explain(String, String),
+    Tick(String, u8),
+    /// A probe, and the option that is chosen for it.
+    Choose(usize, u8),
+    Predict(String),
+    /// Holds what is on the board against the requirements that are known.
+    Check,
+    GoOn,
+    Second,
+    Ran(Work, Result<String, String>),
+    Found(Work, Box<Result<Finding, String>>),
+    TryAgain,
+}
+
+/// What runs have to say in this phase.
+pub enum Judged {
+    Nothing,
+    Waiting(Work),
+    Failed(String),
+    Checked(Exam),
+    FollowUps(Vec<FollowUp>),
+    Verdict(Box<Verdict>),
+}
+
+pub struct Room {
+    pub act: Callback<Act>,
+    pub question: Shared<Question>,
+    pub hearing: Hearing,
+    /// What kept data costs, in words.
+    pub prices: Option<String>,
+    /// None before the first interview on this question.
+    pub sitting: Option<Sitting>,
+    pub begins_anew: bool,
+    pub is_shared: bool,
+    pub is_kept: bool,
+    pub judged: Judged,
+    /// Estimates as they are typed, and options of the follow-up that is not predicted yet.
+    pub typed: BTreeMap<String, Typed>,
+    pub chosen: BTreeMap<usize, u8>,
+    /// Why the interview cannot go on yet.
+    pub refusal: Option<String>,
+    pub heading: NodeRef,
+    pub field: NodeRef,
+    is_checking: bool,
+    has_moved: bool,
+    has_asked: bool,
+    errand: Errand,
+    ticked_ms: f64,
+    _ticking: Interval,
+}
+
+impl Component for Room {
+    type Message = Act;
+    type Properties = Props;
+
+    fn create(context: &Context<Self>) -> Room {
+        let Props { question, shared, .. } = context.props();
+        let act = context.link().callback(|act| act);
+        let tick = act.clone();
+        let mut room = Room {
+            act,
+            question: question.clone(),
+            hearing: Hearing::new(question),
+            prices: faultline_interview::facts::storage_prices(question),
+            sitting: shared.as_deref().cloned().or_else(|| kept::read(&question.name)),
+            begins_anew: false,
+            is_shared: shared.is_some(),
+            is_kept: true,
+            judged: Judged::Nothing,
+            typed: BTreeMap::new(),
+            chosen: BTreeMap::new(),
+            refusal: None,
+            heading: NodeRef::default(),
+            field: NodeRef::default(),
+            is_checking: false,
+            has_moved: true,
+            has_asked: false,
+            errand: Errand::default(),
+            ticked_ms: now_ms(),
+            _ticking: Interval::new(1_000, move || tick.emit(Act::Second)),
+        };
+        room.take_place(context.props());
+        room.judge();
+        room
+    }
+
+    fn changed(&mut self, context: &Context<Self>, old: &Props) -> bool {
+        let text = |props: &Props| props.board.as_ref().map(|board| board.kept.clone());
+        let drawn = text(context.props()).filter(|new| Some(new) != text(old).as_ref());
+        if let Some(scenario) = drawn.and_then(|text| parse_tree(&text).ok())
+            && let Some(sitting) = &mut self.sitting
+        {
+            let before = sitting.last_drawing();
+            sitting.keep_board(scenario);
+            self.is_kept = kept::keep(sitting);
+            let is_another = sitting.last_drawing() != before;
+            // The board's first drawing is the one that was objected to, written out.
+            self.refusal.take_if(|_| text(old).is_some_and(|text| !text.is_empty()));
+            if is_another {
+                self.is_checking = false;
+                self.judge();
+            }
+        }
+        true
+    }
+
+    fn update(&mut self, context: &Context<Self>, act: Act) -> bool {
+        let step = |room: &Room| {
+            room.sitting.as_ref().map(|sitting| (sitting.round, sitting.phase, sitting.is_handed_in))
+        };
+        let before = step(self);
+        if !self.is_shared {
+            // Another tab may have gone on with it.
+            self.sitting = kept::read(&self.question.name).or(self.sitting.take());
+        }
+        let unchanged = self.sitting.clone();
+        let judges = matches!(act, Act::Check | Act::TryAgain | Act::Ask(_) | Act::Tick(..));
+        if step(self) == before {
+            self.carry_out(act, context.props());
+        }
+        if let Some(sitting) = self.sitting.as_ref().filter(|_| !self.is_shared && self.sitting != unchanged)
+        {
+            self.is_kept = kept::keep(sitting);
+        }
+        let has_moved = step(self) != before;
+        if has_moved {
+            (self.has_moved, self.is_checking, self.refusal) = (true, false, None);
+            self.take_place(context.props());
+        }
+        if has_moved || judges {
+            self.judge();
+        }
+        true
+    }
+
+    fn view(&self, context: &Context<Self>) -> Html {
+        self.page(context.props().board.is_some())
+    }
+
+    fn rendered(&mut self, _: &Context<Self>, _: bool) {
+        // Whoever went on by keyboard or hears the page goes on reading at the new phase.
+        if std::mem::take(&mut self.has_moved)
+            && let Some(heading) = self.heading.cast::<HtmlElement>()
+        {
+            let _ = heading.focus();
+        }
+        if std::mem::take(&mut self.has_asked)
+            && let Some(field) = self.field.cast::<HtmlElement>()
+        {
+            let nearest = web_sys::ScrollIntoViewOptions::new();
+            nearest.set_block(web_sys::ScrollLogicalPosition::Nearest);
+            field.scroll_into_view_with_scroll_into_view_options(&nearest);
+        }
+    }
+}
+
+impl Room {
+    fn carry_out(&mut self, act: Act, props: &Props) {
+        match (act, &mut self.sitting) {
+            (Act::Begin { is_mock }, earlier) => {
+                *earlier = Some(Sitting::new(
+                    &self.question,
+                    is_mock,
+                    earlier.as_ref().map_or(0, |earlier| earlier.round.wrapping_add(1)),
+                ));
+                (self.begins_anew, self.ticked_ms) = (false, now_ms());
+                self.typed.clear();
+                self.chosen.clear();
+                RESULTS.take();
+            }
+            (Act::Anew(begins_anew), _) => (self.begins_anew, self.has_moved) = (begins_anew, true),
+            (Act::Ask(typed), Some(sitting)) => {
+                let board = |sitting: &Sitting| sitting.on_board(&self.question);
+                let before = board(sitting);
+                sitting.ask(&self.hearing, &typed);
+                self.has_asked = true;
+                // The board runs at the load that was just told.
+                if let Ok(scenario) = board(sitting)
+                    && props.board.is_some()
+                    && before.as_ref() != Ok(&scenario)
+                {
+                    props.send.emit(Message::Send(ToWorker::Redesign { scenario: json_of(&scenario) }));
+                }
+            }
+            (Act::Help, Some(sitting)) => sitting.had_help = true,
+            (Act::Estimate(name, typed), Some(sitting)) => {
+                sitting.estimate(&name, typed.number());
+                self.typed.insert(name, typed);
+                self.refusal = None;
+            }
+            (Act::Explain(decision, words), Some(sitting)) => sitting.explain(&decision, &words),
+            (Act::Tick(decision, point), Some(sitting)) => sitting.tick(&decision, point),
+            (Act::Choose(probe, option), _) => drop(self.chosen.insert(probe, option)),
+            (Act::Predict(key), Some(sitting)) => {
+                sitting.predict(&key, std::mem::take(&mut self.chosen).into_values().collect())
+            }
+            (Act::Check, _) => self.is_checking = true,
+            // The board is still on its way: a double click must not hand in an empty design.
+            (Act::GoOn, Some(sitting)) if sitting.phase.is_at_board() && props.board.is_none() => {}
+            (Act::GoOn, _) => {
+                self.refusal = self.objection(props);
+                self.sitting.iter_mut().filter(|_| self.refusal.is_none()).for_each(Sitting::go_on);
+            }
+            (Act::Second, _) => self.tick(),
+            (Act::Ran(Work::Run(scenario), outcome), _) => {
+                let taken = outcome
+                    .map(|outcome| RESULTS.with_borrow_mut(|results| results.ran(&scenario, &outcome)));
+                self.worked(taken);
+            }
+            (Act::Found(Work::Search(quest), found), _) => {
+                let taken =
+                    found.map(|finding| RESULTS.with_borrow_mut(|results| results.found(&quest, finding)));
+                self.worked(taken);
+            }
+            (Act::TryAgain | Act::Ran(..) | Act::Found(..), _) | (_, None) => {}
+        }
+    }
+
+    /// Why this phase cannot end yet.
+    fn objection(&self, props: &Props) -> Option<String> {
+        let sitting = self.sitting.as_ref()?;
+        match &props.board {
+            Some(board) if board.refusal.is_some() => Some(text!("room.board-refused").to_string()),
+            Some(_) => {
+                let drawing = sitting.last_drawing();
+                let steps = |requests: &Value| {
+                    requests
+                        .as_object()
+                        .map(|all| all.values().map(|one| one["steps"].clone()).collect::<Vec<_>>())
+                };
+                match admitted(&Brief::new(&self.question, sitting.twist(&self.question)), &drawing) {
+                    Ok(judged) => (steps(&tree_of(&judged)["workload"]["requests"])
+                        != steps(&drawing["requests"]))
+                    .then(|| text!("room.other-steps").to_string()),
+                    Err(why) => Some(why),
+                }
+            }
+            None => self
+                .typed
+                .values()
+                .any(|typed| matches!(typed, Typed::Unclear(_)))
+                .then(|| text!("room.unclear-number").to_string()),
+        }
+    }
+
+    /// The clock stands while the page is hidden, and while the candidate waits for the machine.
+    fn tick(&mut self) {
+        let passed = ((now_ms() - self.ticked_ms) / 1e3) as u32;
+        self.ticked_ms += f64::from(passed) * 1e3;
+        let is_hidden =
+            web_sys::window().and_then(|window| window.document()).is_some_and(|document| document.hidden());
+        let stands =
+            is_hidden || self.begins_anew || matches!(self.judged, Judged::Waiting(_) | Judged::Failed(_));
+        self.sitting
+            .iter_mut()
+            .filter(|_| !stands)
+            .for_each(|sitting| sitting.spend(passed.min(TICK_SECONDS_MAX)));
+    }
+
+    /// Goes to the board, or away from it, as the phase needs.
+    fn take_place(&mut self, props: &Props) {
+        match (self.sitting.as_ref().filter(|sitting| sitting.phase.is_at_board()), &props.board) {
+            (Some(sitting), None) => {
+                let brief = sitting.told(&self.question);
+                let board = sitting.on_board(&self.question).or_else(|error| {
+                    props.send.emit(Message::Refuse(text!("room.board-emptied", error)));
+                    brief.board(&Sitting::default().first_drawing())
+                });
+                match board {
+                    Ok(scenario) => props.send.emit(Message::OpenInterviewBoard(json_of(&scenario))),
+                    Err(error) => self.refusal = Some(error.to_string()),
+                }
+            }
+            (None, Some(_)) if !route::go_to(&format!("/interview/{}", self.question.name)) => {
+                props.send.emit(Message::RouteChanged)
+            }
+            _ => {}
+        }
+    }
+
+    fn worked(&mut self, taken: Result<(), String>) {
+        match taken {
+            Ok(()) => self.judge(),
+            Err(why) => self.judged = Judged::Failed(why),
+        }
+    }
+
+    /// Judges as far as results are there, and begins the next run. A search begins by being shown.
+    fn judge(&mut self) {
+        self.errand.end();
+        let (question, Some(sitting)) = (&*self.question, &self.sitting) else { return };
+        let judged = RESULTS.with_borrow(|results| match sitting.phase {
+            Phase::Draw | Phase::React if self.is_checking => {
+                let mut brief = sitting.told(question);
+                // What breaks it is the interviewer's next question.
+                brief.requirements.retain(|one| one.survives.is_none() || sitting.phase == Phase::React);
+                Exam::of(&brief, &sitting.last_drawing(), results).map(Judged::Checked)
+            }
+            Phase::Defend => follow_ups(
+                &Exam::of(&Brief::new(question, None), &sitting.first_drawing(), results)?,
+                results,
+            )
+            .map(Judged::FollowUps),
+            Phase::Verdict => {
+                Verdict::of(question, sitting, results).map(|verdict| Judged::Verdict(Box::new(verdict)))
+            }
+            _ => Ok(Judged::Nothing),
+        });
+        self.judged = judged.unwrap_or_else(Judged::Waiting);
+        if let Judged::Waiting(work @ Work::Run(scenario)) = &self.judged {
+            let work = work.clone();
+            let ran = self.act.reform(move |outcome| Act::Ran(work.clone(), outcome));
+            let heard = ran.filter_reform(|said| match said {
+                FromWorker::Reported(outcome) => Some(Ok(outcome)),
+                FromWorker::Refused(why) => Some(Err(why)),
+                _ => None,
+            });
+            let heard = Callback::from(move |said| heard.emit(said).unwrap_or_default());
+            if let Err(why) = self.errand.send(
+                ToWorker::Report { scenario: json_of(scenario), seed: None },
+                heard,
+                ran.reform(Err),
+            ) {
+                self.judged = Judged::Failed(why);
+            }
+        }
+    }
+}
+
+fn json_of(scenario: &faultline_scenario::Scenario) -> String {
+    serde_json::to_string(scenario).expect("a scenario is JSON")
+}
+
+fn now_ms() -> f64 {
+    web_sys::window().and_then(|window| window.performance()).map_or(0.0, |performance| performance.now())
+}

@@ -1,0 +1,90 @@
+//! The conversation with the interviewer, and the notes that it leaves.
+
+use super::room::{Act, Room};
+use faultline_interview::brief::Brief;
+use faultline_interview::hearing::TYPED_CHARS_MAX;
+use faultline_interview::question::Requirement;
+use faultline_interview::sitting::{Exchange, Sitting};
+use faultline_texts::text;
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+/// A line of the interviewer.
+pub fn says(words: impl Into<AttrValue>) -> Html {
+    html! { <p class="bubble"><span class="hidden">{ text!("interview.interviewer") }</span>{ words.into() }</p> }
+}
+
+impl Room {
+    /// The last exchanges, and the field for the next question.
+    pub fn talk(&self, sitting: &Sitting, last: usize) -> Html {
+        let (field, act) = (self.field.clone(), self.act.clone());
+        let onsubmit = move |event: SubmitEvent| {
+            event.prevent_default();
+            if let Some(field) = field.cast::<HtmlInputElement>() {
+                act.emit(Act::Ask(field.value()));
+                field.set_value("");
+            }
+        };
+        html! {
+            <>
+                { self.exchanges(sitting, last) }
+                <form class="asking" {onsubmit}>
+                    <input ref={self.field.clone()} type="text" autocomplete="off" maxlength={TYPED_CHARS_MAX.to_string()}
+                        aria-label={text!("room.your-question")} placeholder={text!("room.type-here")} />
+                    <button type="submit">{ text!("room.ask") }</button>
+                </form>
+            </>
+        }
+    }
+
+    pub fn exchanges(&self, sitting: &Sitting, last: usize) -> Html {
+        let brief = Brief::new(&self.question, None);
+        let exchange = |one: &Exchange| {
+            let topics = one.topics.iter().filter_map(|name| self.hearing.topic(name));
+            let whys = topics.filter(|topic| !sitting.is_mock && !topic.why.is_empty());
+            html! {
+                <>
+                    <p class="bubble own"><span class="hidden">{ text!("room.you") }</span>{ one.typed.clone() }</p>
+                    { says(one.answer(&self.hearing, &brief)) }
+                    if one.is_useless(&self.hearing) { <p class="hint">{ text!("room.shrug") }</p> }
+                    { for whys.map(|topic| html! { <p class="hint">{ topic.why.clone() }</p> }) }
+                </>
+            }
+        };
+        html! { <div class="exchanges" role="log">{ for sitting.exchanges[sitting.exchanges.len().saturating_sub(last)..].iter().map(exchange) }</div> }
+    }
+
+    /// The list of questions, in practice and for whoever wants it.
+    pub fn help(&self, sitting: &Sitting) -> Html {
+        let open = self.question.useful_topics().filter(|topic| !sitting.has_asked(&topic.name));
+        html! {
+            if sitting.had_help {
+                <div class="chips">{ for open.map(|topic| self.button(topic.ask.clone(), "", Act::Ask(topic.ask.clone()))) }</div>
+            } else if !sitting.is_mock {
+                <div>{ self.button(text!("room.help"), "more", Act::Help) }</div>
+            }
+        }
+    }
+
+    /// The requirements that were told.
+    pub fn notes(&self, sitting: &Sitting) -> Html {
+        let told = sitting.told(&self.question).requirements;
+        let note = |one: &Requirement| {
+            let value = one.value.map(|value| match (one.unit.written(value), &one.at_most, &one.at_least) {
+                (number, Some(_), _) => text!("challenge.at-most", number),
+                (number, _, Some(_)) => text!("challenge.at-least", number),
+                (number, ..) => number,
+            });
+            html! {
+                <li>
+                    <span>{ one.label.clone() }</span>
+                    if let Some(value) = value { <b>{ value }</b> }
+                    if let Some(attack) = &one.survives { <small>{ attack.promise.describe() }{ ". " }{ attack.faults.describe() }</small> }
+                </li>
+            }
+        };
+        let notes: Vec<Html> =
+            told.iter().filter(|one| sitting.knows(&self.question, &one.name)).map(note).collect();
+        html! { if notes.is_empty() { <p class="hint">{ text!("room.no-notes") }</p> } else { <ul class="told-notes">{ for notes }</ul> } }
+    }
+}

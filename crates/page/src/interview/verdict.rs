@@ -1,0 +1,138 @@
+//! The verdict on one page. Each skill is a line, and opens to its evidence.
+
+use super::room::{Act, Room};
+use super::talk::says;
+use crate::clipboard::ToCopy;
+use crate::download::download;
+use crate::icon::icon;
+use crate::route;
+use faultline_interview::brief::Brief;
+use faultline_interview::export::markdown;
+use faultline_interview::grade::{Grade, Point};
+use faultline_interview::question::Decision;
+use faultline_interview::sitting::Sitting;
+use faultline_interview::verdict::{Skill, Verdict};
+use faultline_texts::text;
+use wasm_bindgen::JsCast;
+use yew::prelude::*;
+
+fn mark(grade: Grade) -> &'static str {
+    match grade {
+        Grade::Right => "ok",
+        Grade::Defensible => "warning",
+        Grade::Wrong => "bad",
+    }
+}
+
+/// Judgements, each with the way to its run.
+pub fn points(all: &[Point]) -> Html {
+    let point = |point: &Point| {
+        html! {
+            <li data-grade={mark(point.grade)}>
+                { icon(mark(point.grade)) }
+                <div>
+                    <p><span class="grade">{ point.grade.word() }{ ": " }</span><b>{ point.title.clone() }</b></p>
+                    <p>{ point.said.clone() }{ " " }if let Some(address) = &point.address { <a href={address.clone()}>{ text!("room.open-run") }</a> }</p>
+                </div>
+            </li>
+        }
+    };
+    html! { <ul class="judgements">{ for all.iter().map(point) }</ul> }
+}
+
+fn skill(skill: &Skill, more: Html) -> Html {
+    let line = html! {
+        <><b>{ skill.title }</b><span class="grade" data-grade={skill.grade.map(mark)}>{ skill.grade.map_or("–", Grade::strength) }</span><span>{ skill.said.clone() }</span></>
+    };
+    html! {
+        if skill.points.is_empty() { <div class="skill"><p>{ line }</p></div> }
+        else { <details class="skill"><summary>{ line }</summary>{ more }{ points(&skill.points) }</details> }
+    }
+}
+
+impl Room {
+    pub fn verdict(&self, sitting: &Sitting, verdict: &Verdict) -> Html {
+        let question = &*self.question;
+        let twist = sitting.twist(question).map(|twist| {
+            let said = says(Brief::new(question, Some(twist)).say(&twist.says));
+            html! { <>{ said }<p><b>{ text!("room.strong") }{ ": " }</b>{ twist.strong.clone() }</p></> }
+        });
+        let skills = verdict
+            .skills()
+            .map(|one| skill(one, twist.clone().filter(|_| *one == verdict.reacting).unwrap_or_default()));
+        let practise = verdict
+            .practise
+            .iter()
+            .map(|(what, address)| html! { <li><a href={address.clone()}>{ what.clone() }</a></li> });
+        let compared = |decision: &&Decision| {
+            self.compared(
+                sitting,
+                decision,
+                verdict.decisions.iter().find(|(name, _)| *name == decision.name).map(|(_, point)| point),
+            )
+        };
+        html! {
+            <>
+                <section class="box decisive"><h2>{ text!("room.decisive") }</h2><p>{ verdict.decisive.clone() }</p></section>
+                <div>{ for skills }</div>
+                <h2>{ text!("room.practise") }</h2>
+                <ul class="practise">{ for practise }</ul>
+                { self.ways_out(sitting, verdict) }
+                <h2>{ text!("room.reasons") }</h2>
+                { for sitting.decisions(question).iter().map(compared) }
+                <details><summary>{ text!("room.talk") }</summary>{ self.exchanges(sitting, usize::MAX) }</details>
+            </>
+        }
+    }
+
+    fn ways_out(&self, sitting: &Sitting, verdict: &Verdict) -> Html {
+        let site = route::address().split('#').next().unwrap_or_default().to_string();
+        let link = sitting.address().map(|address| format!("{site}{address}"));
+        let (question, sitting, verdict) = (self.question.clone(), sitting.clone(), verdict.clone());
+        let save = move |_| {
+            // Where the browser refuses, it says so itself.
+            let _ =
+                download(&format!("{}.md", question.name), &markdown(&question, &sitting, &verdict, &site));
+        };
+        html! {
+            <div class="form-foot">
+                if self.is_shared { <a class="button" href={format!("#/interview/{}", self.question.name)}>{ text!("room.own") }</a> }
+                else { { self.button(text!("room.again"), "primary", Act::Anew(true)) } }
+                <button onclick={save}>{ icon("save") }{ text!("room.save") }</button>
+                <button onclick={|_| print().unwrap_or_default()}>{ text!("interview.print") }</button>
+                if let Ok(link) = link { <details><summary>{ text!("room.link") }</summary><ToCopy label={text!("copy.link")} text={link} /></details> }
+            </div>
+        }
+    }
+
+    /// The candidate's words beside a strong candidate's, with the points to tick.
+    pub fn compared(&self, sitting: &Sitting, decision: &Decision, judged: Option<&Point>) -> Html {
+        let own = sitting.reason(&decision.name);
+        let tick = |(number, words): (u8, &String)| {
+            let (name, checked) = (decision.name.clone(), sitting.has_ticked(&decision.name, number));
+            let onchange = self.act.reform(move |_| Act::Tick(name.clone(), number));
+            html! { <label class="check"><input type="checkbox" {checked} {onchange} disabled={self.is_shared || own.is_none()} />{ words.clone() }</label> }
+        };
+        html! {
+            <section class="box">
+                <p><b>{ decision.ask.clone() }</b></p>
+                <dl class="side-by-side">
+                    <div><dt>{ text!("room.you-said") }</dt><dd>{ own.unwrap_or(text!("room.no-reason")).to_string() }</dd></div>
+                    <div><dt>{ text!("room.strong") }</dt><dd>{ decision.strong.clone() }</dd></div>
+                </dl>
+                <fieldset><legend>{ text!("room.tick") }</legend>{ for (0..).zip(&decision.points).map(tick) }</fieldset>
+                if let Some(point) = judged { <p class="hint">{ text!("room.as-drawn") }</p>{ points(std::slice::from_ref(point)) } }
+            </section>
+        }
+    }
+}
+
+/// Prints the verdict with all its evidence.
+fn print() -> Option<()> {
+    let window = web_sys::window()?;
+    let skills = window.document()?.query_selector_all("details.skill").ok()?;
+    for place in 0..skills.length() {
+        skills.item(place)?.unchecked_into::<web_sys::Element>().set_attribute("open", "").ok()?;
+    }
+    window.print().ok()
+}

@@ -1,0 +1,61 @@
+//! Right answers in words, for the teacher's sheet.
+
+use crate::design::{Change, Design};
+use crate::figure::Came;
+use faultline_learn::prediction::Tolerance;
+use faultline_learn::task::{Attempt, Task};
+use faultline_sweep::path::{resolve, written};
+use faultline_texts::text;
+use yew::prelude::*;
+
+/// The number that a run gave, and the range of predictions that count as right.
+pub fn truth(right: f64, tolerance: Tolerance, write: impl Fn(f64) -> String) -> Html {
+    let (one, other) = match tolerance {
+        Tolerance::Factor(factor) => (right / factor, right * factor),
+        Tolerance::Within(most) => (right - most, right + most),
+    };
+    let range = text!("print.range", least = write(one.min(other)), most = write(one.max(other)));
+    html! { <p><b class="right-answer">{ write(right) }</b>{ " " }{ range }</p> }
+}
+
+/// The ways to reach a task, and the way that fails. `run` is that of the task's figure.
+pub fn solution(task: &Task, design: &Design, run: Option<&Came>) -> Html {
+    let mut design = design.clone();
+    if let Some(run) = run {
+        design.change(Change::Opened { running: run.scenario.clone(), as_opened: run.scenario.clone() });
+    }
+    let way = |title: &'static str, attempt: &Attempt| html! { <p><b>{ title }</b>{ " " }{ steps(attempt, &design).join("; ") }</p> };
+    html! {
+        <>
+            { way(text!("print.solution"), &task.solution) }
+            { for task.also.iter().map(|other| way(text!("print.also"), other)) }
+            { for task.naive.iter().map(|naive| way(text!("print.naive"), naive)) }
+        </>
+    }
+}
+
+/// Settings are named as the figure's switches name them.
+fn steps(attempt: &Attempt, design: &Design) -> Vec<String> {
+    let changes = attempt.changes.iter().map(|(path, value)| {
+        let steps = resolve(&design.running, path).unwrap_or_default();
+        let switch =
+            |length: usize| Some((design.any_switch_of(&written(&steps[..length]))?, &steps[length..]));
+        match (1..=steps.len()).rev().find_map(switch) {
+            Some((switch, [])) if switch.words(value) == text!("design.other") => {
+                format!("{} → {value}", switch.text("label"))
+            }
+            Some((switch, [])) => format!("{} → {}", switch.text("label"), switch.words(value)),
+            Some((switch, field)) => format!("{} ({}) → {value}", switch.text("label"), written(field)),
+            None => format!("{path} → {value}"),
+        }
+    });
+    let seconds = |ms: f64| ms.round() / 1e3;
+    let faults = attempt.faults.iter().map(|scheduled| {
+        let (fault, begin) = (scheduled.fault.describe(), seconds(scheduled.at_ms));
+        match scheduled.for_ms {
+            Some(for_ms) => text!("print.fault_until", fault, begin, end = seconds(scheduled.at_ms + for_ms)),
+            None => text!("print.fault", fault, begin),
+        }
+    });
+    changes.chain(faults).collect()
+}

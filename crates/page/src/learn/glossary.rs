@@ -1,0 +1,47 @@
+//! The words that lessons use: each explained where it stands, all of them on a page.
+
+use super::state::{Learn, TITLE};
+use faultline_learn::glossary::Entry;
+use faultline_texts::text;
+use yew::prelude::*;
+
+impl Learn {
+    pub fn glossary_page(&self) -> Html {
+        let content = match &self.glossary {
+            None => html! { <p class="loading" role="status">{ text!("learn.loading") }</p> },
+            Some(Err(why)) => html! { <p class="loading" role="alert">{ why.clone() }</p> },
+            Some(Ok(glossary)) => {
+                html! { <dl class="glossary">{ for glossary.entries.iter().map(entry) }</dl> }
+            }
+        };
+        html! {
+            <main class="gallery learn">
+                <div class="gallery-head">
+                    <p class="where"><a href="#/learn">{ text!("learn.all") }</a></p>
+                    <h1 id={TITLE} tabindex="-1">{ text!("learn.glossary") }</h1>
+                    <p>{ text!("learn.glossary_about") }</p>
+                </div>
+                { content }
+            </main>
+        }
+    }
+}
+
+fn entry(entry: &Entry) -> Html {
+    html! { <div key={entry.term.clone()}><dt>{ entry.term.clone() }</dt><dd>{ meaning(entry) }</dd></div> }
+}
+
+/// What a word means, and what products call it.
+pub fn meaning(entry: &Entry) -> Html {
+    let product = |(product, called): (&String, &String)| {
+        html! { <li><b>{ product.clone() }</b>{ format!(" {called}") }</li> }
+    };
+    html! {
+        <>
+            <p>{ entry.means.clone() }</p>
+            if !entry.products.is_empty() {
+                <ul class="products" aria-label={text!("learn.products")}>{ for entry.products.iter().map(product) }</ul>
+            }
+        </>
+    }
+}

@@ -1,0 +1,260 @@
+//! The page as a whole, and a lesson on it: its text with everything that lives in it, then the ways on.
+
+use super::glossary::meaning;
+use super::hand_in::hand_in;
+use super::open::{Live, Open};
+use super::prediction::prediction;
+use super::sheet::{LessonSheet, Sheet};
+use super::state::{Entry, Explained, Learn, Message, Place, Reading, TITLE};
+use super::task::task;
+use super::words::{line, part};
+use crate::dialog::Dialog;
+use crate::figure::LiveFigure;
+use crate::gallery;
+use crate::icon::icon;
+use crate::later::later;
+use crate::progress_file::ProgressFile;
+use faultline_learn::claim::{Claim, Verdict};
+use faultline_learn::lesson::{Block, LiveFigure as Written};
+use faultline_learn::mistake::Mistake;
+use faultline_learn::text::words;
+use faultline_texts::text;
+use yew::prelude::*;
+
+impl Learn {
+    pub fn draw(&self) -> Html {
+        let page = match (&self.entries, &self.place) {
+            // Nothing can be said before the words are there.
+            (None, _) => html! { <main class="waiting"><p role="status">{ "…" }</p></main> },
+            (Some(Ok(entries)), Place::Way) => self.way(entries),
+            (Some(Err(why)), Place::Way) => failed(html! { why.clone() }),
+            (_, Place::Glossary) => self.glossary_page(),
+            (Some(entries), Place::Lesson(_)) => match &self.reading {
+                Reading::Nothing | Reading::Loading => {
+                    html! { <main class="waiting"><p role="status">{ text!("learn.loading") }</p></main> }
+                }
+                Reading::Failed(why) => failed(html! { why.clone() }),
+                Reading::Wrong(mistakes) => failed(wrong(mistakes)),
+                Reading::Open(open) => self.lesson(open, entries.as_deref().unwrap_or_default()),
+            },
+        };
+        html! { <>{ page }{ self.card() }</> }
+    }
+
+    fn lesson(&self, open: &Open, entries: &[Entry]) -> Html {
+        let lesson = &open.lesson;
+        if let Some(sheet) = self.sheet {
+            return later!(print, LessonSheet { name: open.name.clone(), lesson: lesson.clone(), sheet });
+        }
+        let place = entries.iter().position(|entry| entry.name() == open.name);
+        // What explains a run would give the answer away, until somebody has said what they expect.
+        let mut waits = false;
+        let blocks = lesson.blocks.iter().enumerate().filter_map(|(place, block)| {
+            let waited = waits;
+            match block {
+                Block::Figure(written) => waits = open.waits(&written.id),
+                Block::Text(_) if waited => return None,
+                _ => waits = false,
+            }
+            let hint = matches!(block, Block::Figure(_)) && waits;
+            Some((place, block, hint))
+        });
+        html! {
+            <main class="lesson" lang={lesson.language.clone()} key={format!("{} {}", open.name, self.round)}>
+                <div class="lesson-head">
+                    <p class="where">
+                        <a href="#/learn">{ text!("learn.all") }</a>
+                        if let Some(place) = place {
+                            <span>{ text!("learn.place", number = (place + 1), lessons = entries.len()) }</span>
+                        }
+                        <span>{ text!("learn.minutes", minutes = lesson.minutes) }</span>
+                        <span class="to-print"><a href={Sheet::Work.address(&open.name)}>{ text!("print.as_worksheet") }</a></span>
+                    </p>
+                    <h1 id={TITLE} tabindex="-1">{ lesson.title.clone() }</h1>
+                    <p class="about">{ lesson.about.clone() }</p>
+                </div>
+                // In a list of their own, by their keys: figures go on when a text comes before them.
+                <>{ for blocks.map(|(place, block, hint)| html! {
+                    <key={place}>
+                        { self.block(open, place, block) }
+                        if hint { <p class="kind">{ icon("predict") }{ text!("learn.first_answer") }</p> }
+                    </>
+                }) }</>
+                { self.end(open) }
+                { neighbours(entries, place) }
+            </main>
+        }
+    }
+
+    fn block(&self, open: &Open, place: usize, block: &Block) -> Html {
+        let send = &self.send;
+        let content = match block {
+            Block::Text(text) => return part(text, send),
+            Block::Figure(written) => match open.figures.iter().position(|live| live.id == written.id) {
+                Some(number) => self.figure(open, number, &open.figures[number], written),
+                None => Html::default(),
+            },
+            Block::Predict(asked) => prediction(open, asked, send),
+            Block::Task(asked) => task(open, asked, send),
+            Block::Question(asked) => super::question::question(open, asked, send),
+            Block::Hint(parts) => html! {
+                <details class="to-think">
+                    <summary>{ text!("learn.hint") }</summary>
+                    { for parts.iter().map(|inner| part(inner, send)) }
+                </details>
+            },
+        };
+        let is_wide = matches!(block, Block::Figure(_));
+        html! { <div key={place} class={classes!("block", is_wide.then_some("wide"))}>{ content }</div> }
+    }
+
+    fn figure(&self, open: &Open, number: usize, live: &Live, written: &Written) -> Html {
+        let waits_for = open.waits(&live.id).then(|| AttrValue::from(text!("learn.waits")));
+        let assumes = text!("learn.assumes", number = (number + 1));
+        html! {
+            <div id={element_id(&live.id)} tabindex="-1">
+                <LiveFigure figure={live.figure.clone()} {waits_for} on_report={live.hears.clone()} reports_on_the_way={true}>
+                    <p class="assumes"><b>{ assumes }</b>{ " " }{ line(&written.assumes, &self.send) }</p>
+                </LiveFigure>
+            </div>
+        }
+    }
+
+    /// After the last block: what came of it, the whole scenario to play with, and handing in.
+    fn end(&self, open: &Open) -> Html {
+        let progress = &open.progress;
+        let judged = progress.predictions.values().filter_map(|answered| answered.graded);
+        let right = judged.filter(|judged| judged.is_right).count();
+        let count = |number: usize| number.to_string();
+        let sum = text!(
+            "learn.sum",
+            right = count(right),
+            predictions = count(open.lesson.predictions().count()),
+            reached = count(progress.tasks.len()),
+            tasks = count(open.lesson.tasks().count())
+        );
+        html! {
+            <>
+                if progress.parts > 0 {
+                    <section class="sum">
+                        <p>{ sum }{ " " }{ progress.points(&open.lesson) }</p>
+                        if progress.predictions.values().any(|answered| answered.graded.is_none()) { <p>{ text!("learn.unchecked") }</p> }
+                        if !open.is_kept { <p role="alert">{ text!("learn.not_kept") }</p> }
+                        if self.asks_to_forget {
+                            <p role="alert">{ text!("learn.really_anew") }</p>
+                            <p class="form-foot">
+                                <button onclick={self.send.reform(|_| Message::AskToForget(false))}>{ text!("learn.keep") }</button>
+                                <button onclick={self.send.reform(|_| Message::BeginAnew)}>{ text!("learn.anew_now") }</button>
+                            </p>
+                        } else if progress.is_begun() {
+                            <button class="plain" onclick={self.send.reform(|_| Message::AskToForget(true))}>{ text!("learn.begin_anew") }</button>
+                        }
+                        if open.is_kept { <ProgressFile is_begun={progress.is_begun()} /> }
+                    </section>
+                }
+                if !open.cards.is_empty() {
+                    <section class="play-on">
+                        <h2>{ text!("learn.play_on") }</h2>
+                        <p>{ text!("learn.play_on_about") }</p>
+                        <ul class="cards">{ for open.cards.iter().map(gallery::show) }</ul>
+                    </section>
+                }
+                if progress.parts > 0 { { hand_in(open, &self.send) } }
+            </>
+        }
+    }
+
+    /// What was asked about: a word, or where a number comes from.
+    fn card(&self) -> Html {
+        let Some((explained, anchor)) = &self.card else { return Html::default() };
+        let (title, content) = match explained {
+            Explained::Term(term) => {
+                let found = self.glossary.as_ref().and_then(|glossary| glossary.as_ref().ok()?.find(term));
+                match found {
+                    Some(entry) => (entry.term.clone(), meaning(entry)),
+                    None => (term.clone(), html! { <p>{ text!("learn.not_explained") }</p> }),
+                }
+            }
+            Explained::Claim(claim) => (claim.text.clone(), self.origin(claim)),
+        };
+        html! {
+            <Dialog {title} class={classes!("explains")} anchor={*anchor} on_close={self.send.reform(|()| Message::CloseCard)}>
+                { content }
+            </Dialog>
+        }
+    }
+
+    /// The run that a claim is true of, and what it was asked.
+    fn origin(&self, claim: &Claim) -> Html {
+        let Reading::Open(open) = &self.reading else { return Html::default() };
+        let task = open.lesson.tasks().find(|task| task.id == claim.of);
+        let figure = task.map_or(&claim.of, |task| &task.figure);
+        let number = open.figures.iter().position(|live| live.id == *figure).unwrap_or_default();
+        let number = (number + 1).to_string();
+        let origin = match task {
+            None => text!("learn.of_figure", number),
+            Some(task) => text!("learn.of_task", number, goal = words(&task.goal)),
+        };
+        // What the reader's own run says to it, when it is over.
+        let run = open.live(figure).and_then(|live| live.run.as_ref()).filter(|run| run.is_at_end);
+        let yours = match run.and_then(|run| claim.judge(&run.report).ok()) {
+            Some(Verdict::True) => text!("learn.yours_too").to_string(),
+            Some(Verdict::Other(measured)) => text!("learn.yours", measured),
+            _ => String::new(),
+        };
+        let target = element_id(figure);
+        html! {
+            <>
+                <p>{ origin }</p>
+                if !yours.is_empty() { <p>{ yours }</p> }
+                <p class="expression"><code>{ claim.expression.clone() }</code></p>
+                <button onclick={self.send.reform(move |_: MouseEvent| Message::Show(target.clone()))}>
+                    { text!("learn.show_figure", number) }
+                </button>
+            </>
+        }
+    }
+}
+
+pub fn element_id(figure: &str) -> String {
+    format!("figure-{figure}")
+}
+
+fn neighbours(entries: &[Entry], place: Option<usize>) -> Html {
+    let before = place.and_then(|place| entries.get(place.checked_sub(1)?));
+    let after = place.and_then(|place| entries.get(place + 1));
+    let link = |class: &'static str, words: String, entry: &Entry| {
+        html! {
+            <a {class} href={format!("#/learn/{}", entry.name())}>
+                <small>{ words }</small><b>{ entry.title.clone() }</b><span>{ entry.about.clone() }</span>
+            </a>
+        }
+    };
+    html! {
+        <nav class="neighbours wide" aria-label={text!("learn.lessons")}>
+            if let Some(entry) = before { { link("before", text!("learn.before").to_string(), entry) } }
+            if let Some(entry) = after { { link("after", text!("learn.after").to_string(), entry) } }
+            else { <a class="after" href="#/learn"><small>{ text!("learn.end") }</small><b>{ text!("learn.all") }</b></a> }
+        </nav>
+    }
+}
+
+fn failed(why: Html) -> Html {
+    html! {
+        <main class="gallery learn">
+            <h1 id={TITLE} tabindex="-1">{ text!("learn.cannot") }</h1>
+            <div role="alert">{ why }</div>
+            <p><a href="#/learn">{ text!("learn.all") }</a></p>
+        </main>
+    }
+}
+
+/// What whoever wrote the lesson has to mend.
+fn wrong(mistakes: &[Mistake]) -> Html {
+    html! {
+        <>
+            <p>{ text!("learn.mistakes") }</p>
+            <ul class="mistakes">{ for mistakes.iter().map(|mistake| html! { <li>{ mistake.to_string() }</li> }) }</ul>
+        </>
+    }
+}

@@ -1,0 +1,61 @@
+//! A free-text question: the reader writes an answer, gives it, and then sees the model answer.
+
+use super::open::Open;
+use super::state::Message;
+use super::words::line;
+use crate::icon::icon;
+use faultline_learn::question::{ANSWER_CHARS_MAX, Question};
+use faultline_texts::text;
+use web_sys::HtmlTextAreaElement;
+use yew::prelude::*;
+
+pub fn question(open: &Open, asked: &Question, send: &Callback<Message>) -> Html {
+    let written = open.progress.answers.get(&asked.id).cloned().unwrap_or_default();
+    let id = asked.id.clone();
+    let oninput = send.reform(move |event: InputEvent| Message::Write {
+        question: id.clone(),
+        text: event.target_unchecked_into::<HtmlTextAreaElement>().value(),
+    });
+    let id = asked.id.clone();
+    let onsubmit = send.reform(move |event: SubmitEvent| {
+        event.prevent_default();
+        Message::Answer(id.clone())
+    });
+    let label = format!("{}-question", asked.id);
+    html! {
+        <form class="expectation own-words" {onsubmit}>
+            <p class="kind">{ icon("note") }{ text!("learn.own_words") }</p>
+            <p class="goal" id={label.clone()}>{ line(&asked.question, send) }</p>
+            if written.is_given {
+                <blockquote dir="auto">{ written.text }</blockquote>
+                <div class="outcome" id={format!("{}-outcome", asked.id)} tabindex="-1" role="status">
+                    <b>{ text!("learn.model_answer") }</b>
+                    <p>{ line(&asked.answer, send) }</p>
+                </div>
+            } else {
+                <textarea rows="4" dir="auto" aria-labelledby={label} maxlength={ANSWER_CHARS_MAX.to_string()} value={written.text.clone()} {oninput} />
+                if written.text.encode_utf16().count() >= ANSWER_CHARS_MAX {
+                    <p role="alert">{ text!("learn.answer_full", most = ANSWER_CHARS_MAX) }</p>
+                }
+                <p class="hint">{ text!("learn.answer_about") }</p>
+                <button type="submit" class="primary" disabled={written.text.trim().is_empty()}>{ text!("learn.answer_now") }</button>
+            }
+        </form>
+    }
+}
+
+impl Open {
+    /// Keeps an answer while it is typed, so that leaving the page loses nothing.
+    pub fn write(&mut self, question: String, text: String) {
+        self.progress.answers.entry(question).or_default().text = text;
+        self.keep();
+    }
+
+    /// Makes what was typed the final answer.
+    pub fn answer(&mut self, question: &str) {
+        if let Some(written) = self.progress.answers.get_mut(question) {
+            written.is_given = true;
+            self.keep();
+        }
+    }
+}

@@ -1,0 +1,124 @@
+//! A task: what is to be reached with the figure above it, what its run has so far, and what is missing.
+
+use super::open::{Open, RunSoFar, TaskSearch};
+use super::progress::Reached;
+use super::state::Message;
+use super::words::{line, measured};
+use crate::breaking::Attacked;
+use crate::icon::icon;
+use crate::later::later;
+use crate::number;
+use faultline_learn::notation::Notation;
+use faultline_learn::task::Task;
+use faultline_learn::text::{Inline, change_claims};
+use faultline_report::expression::Expression;
+use faultline_report::expression::condition::{Asked, Condition, Relation};
+use faultline_texts::text;
+use yew::prelude::*;
+
+pub fn task(open: &Open, task: &Task, send: &Callback<Message>) -> Html {
+    let run = open.live(&task.figure).and_then(|live| live.run.as_ref());
+    let reached = open.progress.tasks.get(&task.id);
+    let search = open.searches.get(&task.id);
+    let goal = format!("{}-goal", task.id);
+    html! {
+        <section class={classes!("task", reached.map(|_| "won"))} aria-labelledby={goal.clone()}>
+            <p class="kind">{ icon("task") }{ text!("learn.task") }</p>
+            <p class="goal" id={goal}>{ line(&task.goal, send) }</p>
+            if let Some(run) = run { { so_far(task, run, open.lesson.notation) } }
+            if let Some(search) = search { { searched(task, search, send) } }
+            // Only what it comes to is read out, not every number on the way.
+            <div class="outcome" role="status">
+                if let Some(reached) = reached {
+                    <p class="verdict right">{ icon("ok") }<b>{ text!("learn.reached") }</b></p>
+                    if !task.done.is_empty() { <p>{ line(&of_reader(task, reached), send) }</p> }
+                } else if search.is_none_or(|search| search.found.is_some()) { <p>{ standing(run) }</p> }
+            </div>
+        </section>
+    }
+}
+
+/// How far the search against the reader's design is, or what it found.
+fn searched(task: &Task, search: &TaskSearch, send: &Callback<Message>) -> Html {
+    let id = task.id.clone();
+    let on_found = send.reform(move |found| Message::Searched(id.clone(), Box::new(found)));
+    match &search.found {
+        None => later!(breaking, Attacked { quest: search.quest.clone(), on_found }),
+        Some(Err(why)) => html! { <p role="alert">{ why.clone() }</p> },
+        Some(Ok(finding)) => html! {
+            <p role="status">
+                { finding.sentence() }{ " " }
+                if let Some(address) = finding.broken.as_ref().and_then(|broken| broken.address.clone()) {
+                    <a href={address} target="_blank">{ text!("break.watch") }</a>
+                }
+            </p>
+        },
+    }
+}
+
+/// What is said of a task that is reached, with the numbers of the reader's own run.
+fn of_reader(task: &Task, reached: &Reached) -> Vec<Inline> {
+    let mut done = task.done.clone();
+    change_claims(&mut done, &mut |claim| {
+        if claim.of == task.id
+            && let Some(number) = reached.told.get(&claim.expression)
+        {
+            claim.text.clone_from(number);
+        }
+    });
+    done
+}
+
+/// What a task that is not reached waits for.
+fn standing(run: Option<&RunSoFar>) -> String {
+    match run {
+        Some(run) if run.is_past_end => text!("learn.past_end").to_string(),
+        Some(run) if run.is_at_end => text!("learn.not_reached").to_string(),
+        _ => text!("learn.counts_at_end").to_string(),
+    }
+}
+
+/// Every condition, with what the run has of it.
+fn so_far(task: &Task, run: &RunSoFar, notation: Notation) -> Html {
+    let conditions = Expression::parse(&task.reached).and_then(|reached| reached.conditions(&run.report));
+    // A lesson that was checked has none that cannot be asked.
+    let Ok(conditions) = conditions else { return Html::default() };
+    let seconds = number::seconds((run.time_ms * 1e6) as u64);
+    html! {
+        <div class="so-far">
+            <p>{ text!("learn.so_far", seconds) }</p>
+            <ul>{ for conditions.iter().map(|one| condition(one, notation)) }</ul>
+        </div>
+    }
+}
+
+fn condition(condition: &Condition, notation: Notation) -> Html {
+    let Condition { what, unit, measured: number, asked, holds } = condition;
+    let sign = if *holds { text!("learn.holds") } else { text!("learn.is_missing") };
+    html! {
+        <li class={if *holds { "holds" } else { "missing" }}>
+            { icon(if *holds { "ok" } else { "open" }) }
+            <span class="hidden">{ sign }</span>
+            <span class="what">{ what.clone() }</span>
+            if let Some(asked) = asked {
+                <b>{ number.map_or_else(|| text!("learn.nothing").to_string(), |number| measured(number, unit, notation)) }</b>
+                <span class="needed">{ needed(asked, unit, notation) }</span>
+            }
+        </li>
+    }
+}
+
+fn needed(asked: &Asked, unit: &str, notation: Notation) -> String {
+    let number = asked
+        .number
+        .map_or_else(|| text!("learn.nothing").to_string(), |number| measured(number, unit, notation));
+    let number = if asked.what.is_empty() { number } else { format!("{number} ({})", asked.what) };
+    match asked.relation {
+        Relation::Below => text!("learn.below", number),
+        Relation::AtMost => text!("learn.at_most", number),
+        Relation::Above => text!("learn.above", number),
+        Relation::AtLeast => text!("learn.at_least", number),
+        Relation::Equal => text!("learn.equal", number),
+        Relation::Different => text!("learn.different", number),
+    }
+}

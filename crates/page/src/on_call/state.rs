@@ -1,0 +1,226 @@
+//! What the page knows of a night, and all that can happen to it.
+
+use super::desk::Desk;
+use super::list::{self, Listed};
+use crate::errand::Errand;
+use crate::gallery::{is_name, set_title};
+use crate::{app, route, site};
+use faultline_engine::random::bytes_hash;
+use faultline_on_call::case::{Case, Drawn};
+use faultline_on_call::cause::{Cause, Kind, Place};
+use faultline_on_call::difficulty::Difficulty;
+use faultline_on_call::harm::Harm;
+use faultline_on_call::monitoring::Look;
+use faultline_on_call::shift::{Deed, Shift, Verdict};
+use faultline_scenario::document::{parse_tree, read};
+use faultline_session::protocol::FromWorker;
+use faultline_session::question::{Answer, Question};
+use faultline_texts::text;
+use web_sys::{HtmlElement, ScrollIntoViewOptions, ScrollLogicalPosition};
+use yew::prelude::*;
+
+/// Seeds that the page draws are short enough to be read aloud.
+const SEEDS: f64 = 9_999.0;
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub path: AttrValue,
+    pub to_app: Callback<app::Message>,
+}
+
+pub enum Message {
+    /// The file for a path has come.
+    Read(AttrValue, Result<String, String>),
+    Heard(FromWorker),
+    Failed(String),
+    Do(Deed),
+    /// The pointer is over a reading of the charts, or has left them.
+    Point(Option<usize>),
+    /// An answer for one of the hidden faults.
+    Place(usize, Option<Place>),
+    Kind(usize, Option<Kind>),
+    Harm(Harm),
+    Diagnose,
+    Tell,
+}
+
+/// What the player has done and chosen.
+#[derive(Default, serde::Serialize, serde::Deserialize)]
+pub struct Play {
+    pub shift: Shift,
+    pub shown: Option<Look>,
+    pub pointed: Option<usize>,
+    pub causes: Vec<(Option<Place>, Option<Kind>)>,
+    pub harm: Option<Harm>,
+    pub verdict: Option<Verdict>,
+    pub is_told: bool,
+}
+
+#[derive(Default)]
+pub struct OnCall {
+    /// The incident; empty for the list.
+    name: String,
+    seed: u32,
+    /// The seed that links to other nights have.
+    next_seed: u32,
+    listed: Vec<Listed>,
+    errand: Errand,
+    case: Option<Box<Case>>,
+    difficulty: Option<Difficulty>,
+    failure: Option<String>,
+    /// The entry in which this tab keeps the play, for a reload or a look into the run. It holds a hash of the whole case.
+    entry: String,
+    play: Play,
+    /// The heading of what has appeared last. It takes the focus from the button that is gone.
+    news: NodeRef,
+    has_news: bool,
+    /// The dashboard that is looked at. On a phone it has to be brought into sight.
+    looked: NodeRef,
+    has_looked: bool,
+}
+
+impl Play {
+    /// None until every question has an answer.
+    pub fn judged(&self, case: &Case) -> Option<Verdict> {
+        let causes =
+            self.causes.iter().map(|(place, kind)| Some(Cause { place: place.clone()?, kind: (*kind)? }));
+        Verdict::of(case, &causes.collect::<Option<Vec<_>>>()?, self.harm?)
+    }
+}
+
+impl Component for OnCall {
+    type Message = Message;
+    type Properties = Props;
+
+    fn create(context: &Context<Self>) -> OnCall {
+        set_title(text!("on_call.title"));
+        let path = context.props().path.clone();
+        let (name, seed) =
+            path.split_once('/').map_or((&*path, Some(any_seed())), |(name, seed)| (name, seed.parse().ok()));
+        let Some(seed) = seed.filter(|_| name.is_empty() || is_name(name)) else {
+            return OnCall { failure: Some(text!("on_call.no_such_night").to_string()), ..OnCall::default() };
+        };
+        if !name.is_empty() {
+            route::keep(&format!("/on-call/{name}/{seed}"));
+        }
+        let page = OnCall { name: name.to_string(), seed, next_seed: any_seed(), ..OnCall::default() };
+        let file = format!("static/incidents/{}.json", if name.is_empty() { "index" } else { name });
+        context.link().send_future(async move { Message::Read(path, site::read(&file).await) });
+        page
+    }
+
+    fn changed(&mut self, context: &Context<Self>, _: &Props) -> bool {
+        *self = Component::create(context);
+        true
+    }
+
+    fn update(&mut self, context: &Context<Self>, message: Message) -> bool {
+        let play = &mut self.play;
+        match message {
+            Message::Read(path, _) if path != context.props().path => return false,
+            Message::Read(_, text) => self.failure = text.and_then(|text| self.open(context, text)).err(),
+            Message::Heard(FromWorker::Told(bytes)) => self.hear(&bytes),
+            Message::Heard(FromWorker::Refused(why)) | Message::Failed(why) => self.failure = Some(why),
+            Message::Heard(_) => return false,
+            Message::Do(deed) => {
+                if let Deed::Look(look) = deed {
+                    (play.shown, self.has_looked) = (Some(look), true);
+                }
+                play.shift.add(deed);
+            }
+            Message::Point(reading) => return std::mem::replace(&mut play.pointed, reading) != reading,
+            Message::Place(fault, place) => play.causes[fault].0 = place,
+            Message::Kind(fault, kind) => play.causes[fault].1 = kind,
+            Message::Harm(harm) => play.harm = Some(harm),
+            Message::Diagnose => {
+                play.verdict = self.case.as_ref().and_then(|case| play.judged(case));
+                self.has_news = true;
+            }
+            Message::Tell => (play.is_told, self.has_news) = (true, true),
+        }
+        if let (Some(storage), Some(_), Ok(play)) =
+            (site::of_this_tab(), &self.case, serde_json::to_string(&self.play))
+        {
+            // Without room, a reload begins the night anew.
+            let _ = storage.set_item(&self.entry, &play);
+        }
+        true
+    }
+
+    fn rendered(&mut self, _: &Context<Self>, _: bool) {
+        if std::mem::take(&mut self.has_looked)
+            && let Some(dashboard) = self.looked.cast::<HtmlElement>()
+        {
+            let nearest = ScrollIntoViewOptions::new();
+            nearest.set_block(ScrollLogicalPosition::Nearest);
+            dashboard.scroll_into_view_with_scroll_into_view_options(&nearest);
+        }
+        if std::mem::take(&mut self.has_news)
+            && let Some(heading) = self.news.cast::<HtmlElement>()
+        {
+            let _ = heading.focus();
+        }
+    }
+
+    fn view(&self, context: &Context<Self>) -> Html {
+        let back = html! { <p><a href="#/on-call">{ text!("on_call.all") }</a></p> };
+        match (&self.failure, &self.case) {
+            (Some(why), _) => {
+                html! { <main class="waiting"><p role="alert">{ why.clone() }</p>{ back }</main> }
+            }
+            _ if self.name.is_empty() => list::view(&self.listed, self.next_seed),
+            (_, None) => {
+                html! { <main class="waiting"><p role="status">{ text!("on_call.drawing") }</p>{ back }</main> }
+            }
+            (_, Some(case)) => Desk {
+                case,
+                seed: self.seed,
+                another: list::address(&self.name, self.next_seed),
+                difficulty: self.difficulty.as_ref(),
+                play: &self.play,
+                looked: &self.looked,
+                to_app: &context.props().to_app,
+                news: &self.news,
+                send: context.link().callback(|message| message),
+            }
+            .view(),
+        }
+    }
+}
+
+impl OnCall {
+    fn open(&mut self, context: &Context<Self>, text: String) -> Result<(), String> {
+        if self.name.is_empty() {
+            self.listed = list::parse(&text)?;
+            return Ok(());
+        }
+        let (question, link) = (Question::OnCall { incident: text, seed: self.seed }, context.link());
+        self.errand.begin(&question, link.callback(Message::Heard), link.callback(Message::Failed))
+    }
+
+    fn hear(&mut self, bytes: &[u8]) {
+        let Ok(Answer::OnCall(drawn)) = postcard::from_bytes(bytes) else { return };
+        match postcard::from_bytes(&drawn).unwrap_or_else(|error| Drawn::Failed(error.to_string())) {
+            Drawn::Case(case) => {
+                set_title(&case.title);
+                self.entry = format!("faultline-night-{:016x}", bytes_hash(&drawn));
+                let kept = site::of_this_tab()
+                    .and_then(|storage| read(&parse_tree(&storage.get_item(&self.entry).ok()??).ok()?).ok());
+                self.play = kept.unwrap_or_else(|| Play {
+                    causes: vec![(None, None); case.hidden.len()],
+                    ..Play::default()
+                });
+                (self.case, self.has_news) = (Some(case), true);
+            }
+            Drawn::Difficulty(difficulty) => {
+                self.difficulty = Some(difficulty);
+                self.errand.end();
+            }
+            Drawn::Failed(why) => self.failure = Some(why),
+        }
+    }
+}
+
+fn any_seed() -> u32 {
+    1 + (js_sys::Math::random() * SEEDS) as u32
+}

@@ -1,0 +1,260 @@
+//! Files that somebody opens: chosen with *Open a file*, or dropped anywhere on the page.
+//!
+//! What a file is, [`file_kind`](faultline_file_kind) finds out from its content. Here it is brought to where it belongs:
+//!
+//! ```text
+//! scenario, saved run ─▶ an address that holds it (session::link)
+//! address ─────────────▶ that address
+//! lesson, interview ───▶ kept for this tab (site::bring), then its page
+//! history, hand-in ────▶ a panel above whatever is open
+//! folder, hand-ins ────▶ the teacher's page, as does all that is opened there
+//! traffic ─────────────▶ replayed in place of the clients of the run that is open
+//! ```
+//!
+//! Of several other files one is opened. With a lesson come its scenarios: they are kept for it, as if they stood beside it on the site.
+//!
+//! Nothing that was open is lost: each of them is a step further in the browser's history, or a panel that closes. What cannot
+//! be used is refused before anything has changed.
+//!
+//! All of it is loaded when the first file is opened.
+
+use super::app::{Message, Replay};
+use super::evidence::HistoryPanel;
+use super::gallery;
+use super::learn::hand_in_panel;
+use super::route::Route;
+use super::site;
+use super::teach::{self, folders::is_folder, pile};
+use super::view::draw;
+use crate::in_later_part;
+use faultline_file_kind::{Kind, Opened, Other, recognise};
+use faultline_guided as guided;
+use faultline_interview::question::{Question, is_guided};
+use faultline_learn::files::name_of;
+use faultline_scenario::{self as scenario, Scenario, document};
+use faultline_session::link::ShareLink;
+use faultline_texts::text;
+use faultline_workload::recorded;
+use gloo::events::EventListener;
+use js_sys::Uint8Array;
+use wasm_bindgen::JsCast;
+use wasm_bindgen_futures::JsFuture;
+use wasm_split_helpers::SplitLoaderError;
+use web_sys::{File, FileList, HtmlInputElement};
+use yew::Callback;
+
+/// Files are read up to this size.
+const BYTES_MAX: f64 = 64.0 * 1024.0 * 1024.0;
+/// Recorded traffic up to this size is tried here first, so that one that can't be read changes nothing.
+const TRIED_BYTES_MAX: usize = 4 << 20;
+
+/// Lets somebody choose a file.
+pub fn choose(send: &Callback<Message>) {
+    let document = web_sys::window().and_then(|window| window.document());
+    let Some(input) = document.and_then(|document| document.create_element("input").ok()) else { return };
+    let input: HtmlInputElement = input.unchecked_into();
+    input.set_type("file");
+    input.set_multiple(true);
+    let (send, chosen) = (send.clone(), input.clone());
+    let hear = EventListener::once(&input, "change", move |_| {
+        send.emit(Message::OpenFiles(all_of(chosen.files())));
+    });
+    // It lives as long as the browser's own dialog.
+    hear.forget();
+    input.click();
+}
+
+/// The files of a list, which browsers empty as soon as a drop is over.
+pub fn all_of(list: Option<FileList>) -> Vec<File> {
+    list.map_or_else(Vec::new, |list| (0..list.length()).filter_map(|place| list.get(place)).collect())
+}
+
+/// What opens files: it tells the page where to go, or why it cannot.
+pub type Open = fn(Vec<File>, Callback<Message>);
+
+in_later_part! {
+    files,
+    pub fn load() -> Result<Open, SplitLoaderError> {
+        Ok(|files, send| {
+            yew::platform::spawn_local(async move {
+                let done = open(&files, &send).await;
+                send.emit(done.unwrap_or_else(Message::Refuse));
+            });
+        })
+    }
+}
+
+async fn open(files: &[File], send: &Callback<Message>) -> Result<Message, String> {
+    if files.iter().any(is_folder) || Route::current() == Route::Learn(teach::PATH.to_string()) {
+        return for_teacher(files).await;
+    }
+    let mut read_files = Vec::new();
+    for file in files {
+        read_files.push((file.name(), recognise(read(file).await?)));
+    }
+    let is = |kind: Kind| move |(_, opened): &(String, Opened)| opened.kind == kind;
+    let count_of = |kind: Kind| read_files.iter().filter(|(_, opened)| opened.kind == kind).count();
+    match (count_of(Kind::HandIn), count_of(Kind::Lesson)) {
+        (0, 0) => {}
+        (1.., _) | (_, 2..) if files.len() > 1 => return for_teacher(files).await,
+        // One lesson or hand-in is shown as it is, and waits on the teacher's page to be checked or graded.
+        _ => drop(pile::add(files).await),
+    }
+    let lesson = read_files.iter().position(is(Kind::Lesson));
+    let (file, opened) = read_files.swap_remove(lesson.unwrap_or(0));
+    let count = read_files.len();
+    if lesson.is_some() {
+        read_files.retain(|(_, other)| other.kind == Kind::Scenario);
+        for (file, scenario) in &read_files {
+            keep(&gallery::file_of(&name_of(file)), file, &scenario.text)?;
+        }
+    }
+    let is_all = count == 0 || (lesson.is_some() && count == read_files.len());
+    let mut message = bring(&file, opened, send).await?;
+    if let Message::GoTo { said, .. } = &mut message
+        && !is_all
+    {
+        said.push_str(&format!(" {}", text!("open.one")));
+    }
+    Ok(message)
+}
+
+async fn for_teacher(files: &[File]) -> Result<Message, String> {
+    let files = pile::add(files).await?;
+    Ok(Message::GoTo { hash: format!("/learn/{}", teach::PATH), said: text!("teach.read", files) })
+}
+
+pub async fn read(file: &File) -> Result<Vec<u8>, String> {
+    let name = file.name();
+    if file.size() > BYTES_MAX {
+        let megabytes = (file.size() / 1024.0 / 1024.0).round();
+        return Err(text!("open.too-large", file = name, megabytes));
+    }
+    // A folder has no content, nor has a file that was moved meanwhile.
+    let content = JsFuture::from(file.array_buffer()).await;
+    content.map(|buffer| Uint8Array::new(&buffer).to_vec()).map_err(|_| text!("open.not-read", file = name))
+}
+
+/// What has to happen for a file to be open.
+async fn bring(file: &str, opened: Opened, send: &Callback<Message>) -> Result<Message, String> {
+    let text = opened.text;
+    let broken = |kind: &str, why: &dyn ToString| text!("open.broken", file, kind, why = why.to_string());
+    Ok(match opened.kind {
+        Kind::Scenario => {
+            let kind = text!("open.a-scenario");
+            let scenario = scenario::parse(&text).map_err(|error| broken(kind, &error))?;
+            let hash = address_of(scenario).map_err(|error| broken(kind, &error))?;
+            Message::GoTo { hash, said: text!("open.opened", file, kind) }
+        }
+        Kind::Run => {
+            let kind = text!("open.a-run");
+            let run = ShareLink::from_json(&text).and_then(|(run, behaviour)| run.encode_as_made(behaviour));
+            let hash = run.map_err(|error| broken(kind, &error))?;
+            Message::GoTo { hash, said: text!("open.opened", file, kind) }
+        }
+        Kind::Address(hash) => {
+            let kind = match hash.split('/').nth(1) {
+                None => text!("open.an-address-of-a-run"),
+                Some("interview") => text!("open.an-address-of-an-interview"),
+                Some(_) => text!("open.an-address"),
+            };
+            Message::GoTo { hash, said: text!("open.opened", file, kind) }
+        }
+        Kind::Lesson => {
+            let kind = text!("open.a-lesson");
+            let name = free_name(LESSONS, &name_of(file)).await;
+            keep(&format!("{LESSONS}/{name}.md"), file, &text)?;
+            Message::GoTo {
+                hash: format!("/learn/{name}"),
+                said: format!("{} {}", text!("open.kept", file, kind), text!("open.check")),
+            }
+        }
+        Kind::Interview => {
+            let kind = text!("open.an-interview");
+            let name = match is_guided(&text) {
+                true => guided::question::Question::parse(&text).map(|question| question.name),
+                false => Question::parse(&text).map(|question| question.name),
+            };
+            let name = name.map_err(|error| broken(kind, &error))?;
+            if !gallery::is_name(&name) {
+                return Err(broken(kind, &text!("open.no-name", name)));
+            }
+            let name = free_name(INTERVIEWS, &name).await;
+            // Its address is made of the name that stands in it.
+            let mut tree = document::parse_tree(&text).unwrap_or_default();
+            tree["name"] = name.as_str().into();
+            keep(&format!("{INTERVIEWS}/{name}.json"), file, &tree.to_string())?;
+            Message::GoTo { hash: format!("/interview/{name}"), said: text!("open.kept", file, kind) }
+        }
+        Kind::History => Message::ShowPanel(draw(HistoryPanel {
+            file_name: file.to_string(),
+            history: text.into(),
+            send: send.clone(),
+        })),
+        Kind::HandIn => {
+            let panel = hand_in_panel(&text, send).await;
+            Message::ShowPanel(panel.map_err(|why| broken(text!("open.a-hand-in"), &why))?)
+        }
+        Kind::Traffic => {
+            if text.len() <= TRIED_BYTES_MAX {
+                let tried = recorded::parse(&text, 1.0);
+                tried.map_err(|error| broken(text!("open.traffic"), &error))?;
+            }
+            Message::Replay(Replay {
+                file_name: file.to_string(),
+                text: text.into(),
+                link: first_run().await?,
+            })
+        }
+        Kind::Progress => {
+            super::progress_file::restore(&text)?;
+            Message::GoTo { hash: "/learn".to_string(), said: text!("progress.restored", file) }
+        }
+        Kind::Other(other) => return Err(refusal(file, other)),
+    })
+}
+
+pub const LESSONS: &str = "static/lessons";
+const INTERVIEWS: &str = "static/interviews";
+
+fn address_of(scenario: Scenario) -> Result<String, faultline_session::link::LinkError> {
+    ShareLink { seed: scenario.seed, scenario, commands: Vec::new(), trace_hash: None, at: None }.encode()
+}
+
+/// The link of the site's first scenario.
+async fn first_run() -> Result<String, String> {
+    let names = gallery::read_names().await?;
+    let text = site::read(&gallery::file_of(&names[0])).await?;
+    let link = scenario::parse(&text).map_err(|error| error.to_string());
+    link.and_then(|scenario| address_of(scenario).map_err(|error| error.to_string()))
+}
+
+fn keep(name: &str, file: &str, text: &str) -> Result<(), String> {
+    site::bring(name, text).ok_or_else(|| text!("open.not-kept", file))
+}
+
+/// The name itself, or another one if the site has a file of this name: that stays where it is.
+async fn free_name(folder: &str, name: &str) -> String {
+    let index = site::read(&format!("{folder}/index.json")).await.unwrap_or_default();
+    let is_taken = ["", ".md"].iter().any(|ending| index.contains(&format!("\"{name}{ending}\"")));
+    if is_taken { format!("{name}-opened") } else { name.to_string() }
+}
+
+/// Names what was recognised, and what there would be.
+fn refusal(file: &str, other: Other) -> String {
+    let said = match other {
+        Other::Empty => text!("open.is-empty", file),
+        Other::Report => return text!("open.is-report", file),
+        Other::Series => return text!("open.is-series", file),
+        Other::Table => text!("open.is-table", file),
+        Other::Picture => text!("open.is-picture", file),
+        Other::Packed => text!("open.is-packed", file),
+        Other::Pdf => text!("open.is-pdf", file),
+        Other::WebPage => text!("open.is-web-page", file),
+        Other::Json => text!("open.is-json", file),
+        Other::Text => text!("open.is-text", file),
+        Other::Encoding { line } => return text!("open.is-in-another-encoding", file, line),
+        Other::Binary => text!("open.is-binary", file),
+    };
+    format!("{said} {}", text!("open.kinds"))
+}

@@ -1,0 +1,267 @@
+//! The figures above a cluster, in the same order for each, so that the eye compares.
+
+use super::term::term;
+use crate::app::{Message, Popup};
+use crate::icon::icon;
+use crate::number;
+use crate::view::View;
+use faultline_session::frame::{Figures, ServiceFigures};
+use faultline_texts::text;
+use std::rc::Rc;
+use yew::prelude::*;
+
+/// How worried one should be about a figure.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Tone {
+    Plain,
+    Watch,
+    Bad,
+}
+
+/// One figure: its value, what it is, how worrying.
+struct Figure {
+    /// What lessons call it, in every language: see `words_of` in `learn::figure`.
+    name: &'static str,
+    value: String,
+    words: &'static str,
+    /// More about it, for who points at it.
+    details: String,
+    tone: Tone,
+    /// Whether there is a bill behind it.
+    is_billed: bool,
+}
+
+/// Latencies from here on are worth watching, and bad.
+const LATENCY_MS_WATCH: f64 = 50.0;
+const LATENCY_MS_BAD: f64 = 250.0;
+const LAG_MS_WATCH: f64 = 100.0;
+const LAG_MS_BAD: f64 = 1_000.0;
+/// Views in the log that no worker has counted.
+const LOG_LAG_WATCH: u64 = 10_000;
+const LOG_LAG_BAD: u64 = 100_000;
+/// Shares of what clients asked for that succeed.
+const GOODPUT_WATCH: f64 = 0.97;
+const GOODPUT_BAD: f64 = 0.75;
+
+#[derive(PartialEq)]
+pub struct FigureRow {
+    pub cluster: u8,
+    pub figures: Rc<Figures>,
+    /// The names of those that are shown; all without any.
+    pub only: Rc<Vec<String>>,
+    /// Whether a click on the cost shows the bill, and one on a word what it means.
+    pub opens_bill: bool,
+    pub send: Callback<Message>,
+}
+
+impl View for FigureRow {
+    fn view(&self) -> Html {
+        let is_shown =
+            |figure: &Figure| self.only.is_empty() || self.only.iter().any(|name| name == figure.name);
+        let figures = figures(&self.figures).into_iter().filter(is_shown);
+        html! { <dl class="figures">{ for figures.map(|figure| self.show(figure)) }</dl> }
+    }
+}
+
+impl FigureRow {
+    fn show(&self, figure: Figure) -> Html {
+        let (class, sign, words) = match figure.tone {
+            Tone::Plain => ("plain", None, ""),
+            Tone::Watch => ("watch", Some("warning"), text!("cluster.watch")),
+            Tone::Bad => ("bad", Some("bad"), text!("cluster.bad")),
+        };
+        html! {
+            <div class={class} title={figure.details.clone()}>
+                <dt>
+                    if self.opens_bill {
+                        { term(figure.words, figure.details.clone(), figure.name, &self.send) }
+                    } else {
+                        { figure.words }
+                    }
+                </dt>
+                <dd>
+                    if !words.is_empty() { <span class="hidden">{ words }</span> }
+                    if figure.is_billed && self.opens_bill {
+                        <button class="plain inline to-bill" aria-haspopup="dialog" onclick={self.open_bill()}>{ figure.value }</button>
+                    } else {
+                        { figure.value }
+                    }
+                    { for sign.map(icon) }
+                </dd>
+            </div>
+        }
+    }
+
+    fn open_bill(&self) -> Callback<MouseEvent> {
+        let cluster = self.cluster;
+        self.send.reform(move |_| Message::OpenPopup(Popup::Bill(cluster), None))
+    }
+}
+
+fn figures(figures: &Figures) -> Vec<Figure> {
+    let broken = figures.unanswered();
+    let broken_share = broken as f64 / figures.invoked.max(1) as f64;
+    let causes: Vec<String> =
+        figures.causes.iter().map(|(cause, count)| format!("{cause}: {}", number::count(*count))).collect();
+    let failed = figure(
+        "failed / unknown",
+        text!("cluster.failed"),
+        format!("{} / {}", number::count(figures.failed), number::count(figures.unknown)),
+        if causes.is_empty() { text!("cluster.failed-about").to_string() } else { causes.join(", ") },
+        tone(broken > 0, broken_share > 0.01),
+    );
+    let an_hour = number::dollars(figures.usd_per_hour);
+    let cost = figure(
+        "a month",
+        text!("cluster.month"),
+        number::dollars(figures.usd_per_month),
+        match figures.usd_per_million_operations {
+            None => text!("cluster.month-about", hour = an_hour),
+            Some(usd) => text!("cluster.month-about-each", hour = an_hour, million = number::dollars(usd)),
+        },
+        Tone::Plain,
+    );
+    let cost = Figure { is_billed: true, ..cost };
+    match &figures.service {
+        Some(service) => of_service(figures, service, failed, cost),
+        None => of_database(figures, failed, cost),
+    }
+}
+
+fn of_database(figures: &Figures, failed: Figure, cost: Figure) -> Vec<Figure> {
+    let share = figures.goodput_per_second / figures.throughput_per_second.max(1e-9);
+    let asked = figures.throughput_per_second > 0.0;
+    vec![
+        figure(
+            "goodput",
+            text!("cluster.goodput"),
+            number::per_second(figures.goodput_per_second),
+            text!("cluster.goodput-about", asked = number::per_second(figures.throughput_per_second)),
+            tone(asked && share < GOODPUT_WATCH, asked && share < GOODPUT_BAD),
+        ),
+        latency("read p99", text!("cluster.read"), figures.read_latency_ms_p99, figures.read_latency_ms_p50),
+        latency(
+            "write p99",
+            text!("cluster.write"),
+            figures.write_latency_ms_p99,
+            figures.write_latency_ms_p50,
+        ),
+        none_is_right(
+            "stale reads",
+            text!("cluster.stale"),
+            figures.stale_reads,
+            text!("cluster.stale-about"),
+        ),
+        failed,
+        none_is_right(
+            "lost writes",
+            text!("cluster.lost"),
+            figures.lost_acknowledged_writes,
+            text!("cluster.lost-about"),
+        ),
+        match figures.visible_at {
+            Some((ms, share)) => figure(
+                "visible after",
+                text!("cluster.visible"),
+                figures.visible_after_ms.map_or("–".to_string(), number::milliseconds),
+                text!("cluster.visible-about", ms, percent = format!("{:.1}", share * 100.0)),
+                Tone::Plain,
+            ),
+            None => figure(
+                "lag",
+                text!("cluster.lag"),
+                figures.replication_lag_ms.map_or("–".to_string(), number::milliseconds),
+                text!("cluster.lag-about").to_string(),
+                figures
+                    .replication_lag_ms
+                    .map_or(Tone::Plain, |lag| tone(lag >= LAG_MS_WATCH, lag >= LAG_MS_BAD)),
+            ),
+        },
+        cost,
+    ]
+}
+
+/// Of a counting service, since the start: what viewers were promised against what is counted.
+fn of_service(figures: &Figures, service: &ServiceFigures, failed: Figure, cost: Figure) -> Vec<Figure> {
+    let shown = service.shown_after_ms;
+    vec![
+        figure(
+            "views taken",
+            text!("cluster.taken"),
+            number::count(service.views_taken),
+            text!(
+                "cluster.taken-about",
+                counted = number::count(service.views_counted),
+                asked = number::count(figures.invoked)
+            ),
+            Tone::Plain,
+        ),
+        figure(
+            "not counted",
+            text!("cluster.not-counted"),
+            number::count(service.views_missing),
+            text!("cluster.not-counted-about").to_string(),
+            Tone::Plain,
+        ),
+        figure(
+            "in the log",
+            text!("cluster.in-log"),
+            number::count(service.log_lag),
+            text!("cluster.in-log-about").to_string(),
+            tone(service.log_lag > LOG_LAG_WATCH, service.log_lag > LOG_LAG_BAD),
+        ),
+        figure(
+            "readable p99",
+            text!("cluster.readable"),
+            shown.map_or("–".to_string(), |(_, p99)| number::milliseconds(p99)),
+            text!(
+                "cluster.readable-about",
+                median = shown.map_or("–".to_string(), |(p50, _)| number::milliseconds(p50))
+            ),
+            Tone::Plain,
+        ),
+        failed,
+        none_is_right(
+            "counted twice",
+            text!("cluster.twice"),
+            service.views_counted_twice,
+            text!("cluster.twice-about"),
+        ),
+        figure(
+            "dead letters",
+            text!("cluster.dead"),
+            number::count(service.dead_letters),
+            text!("cluster.dead-about").to_string(),
+            tone(service.dead_letters > 0, false),
+        ),
+        cost,
+    ]
+}
+
+fn figure(name: &'static str, words: &'static str, value: String, details: String, tone: Tone) -> Figure {
+    Figure { name, value, words, details, tone, is_billed: false }
+}
+
+fn none_is_right(name: &'static str, words: &'static str, count: u64, details: &str) -> Figure {
+    figure(name, words, number::count(count), details.to_string(), tone(count > 0, count > 0))
+}
+
+fn latency(name: &'static str, words: &'static str, p99_ms: f64, p50_ms: f64) -> Figure {
+    // Where nothing was answered, nothing was fast.
+    let [p99_ms, p50_ms] = [p99_ms, p50_ms].map(|ms| if ms > 0.0 { ms } else { f64::NAN });
+    figure(
+        name,
+        words,
+        number::milliseconds(p99_ms),
+        text!("cluster.latency-about", median = number::milliseconds(p50_ms)),
+        tone(p99_ms >= LATENCY_MS_WATCH, p99_ms >= LATENCY_MS_BAD),
+    )
+}
+
+fn tone(is_worth_watching: bool, is_bad: bool) -> Tone {
+    match (is_worth_watching, is_bad) {
+        (_, true) => Tone::Bad,
+        (true, false) => Tone::Watch,
+        (false, false) => Tone::Plain,
+    }
+}

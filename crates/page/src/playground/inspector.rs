@@ -1,0 +1,123 @@
+//! What one node is and believes.
+
+use super::explained::glossary;
+use super::term::term;
+use crate::app::{Message, NodeAddress};
+use crate::icon::icon;
+use crate::shared::Shared;
+use crate::site;
+use crate::view::View;
+use faultline_learn::glossary::Glossary;
+use faultline_session::frame::{Inspector, Layout};
+use faultline_texts::text;
+use std::collections::BTreeSet;
+use std::rc::Rc;
+use web_sys::Element;
+use yew::prelude::*;
+
+#[derive(PartialEq)]
+pub struct InspectorPanel {
+    pub address: NodeAddress,
+    pub layout: Shared<Layout>,
+    pub inspector: Option<Rc<Inspector>>,
+    pub send: Callback<Message>,
+}
+
+impl View for InspectorPanel {
+    fn view(&self) -> Html {
+        let Some(cluster) = self.layout.clusters.get(usize::from(self.address.cluster)) else {
+            return Html::default();
+        };
+        let Some(index) = self.address.nodes.first().copied() else { return Html::default() };
+        let Some(node) = cluster.nodes.get(usize::from(index)) else { return Html::default() };
+        let zone = self.layout.zones.get(usize::from(node.zone)).cloned().unwrap_or_default();
+        let is_of_it =
+            |inspector: &&Rc<Inspector>| inspector.cluster == self.address.cluster && inspector.node == index;
+        let facts = self.inspector.as_ref().filter(is_of_it);
+        let facts =
+            facts.map(|inspector| html! { <Facts of={inspector.clone()} send={self.send.clone()} /> });
+        let price = if node.usd_per_hour > 0.0 {
+            let usd = format!("{:.3}", node.usd_per_hour);
+            text!("node.price", machine = node.machine_type, usd, sheet = self.layout.price_sheet)
+        } else {
+            text!("node.free").to_string()
+        };
+        // Workers that count views do more than those that only write what others have published.
+        let is_alone = node.role == "worker" && !cluster.nodes.iter().any(|node| node.role == "collector");
+        let card = if is_alone { "consumer" } else { &node.role };
+        html! {
+            <section class="inspector" aria-label={text!("node.inspector", node = node.name)}>
+                <div class="section-head">
+                    <h3><b>{ node.name.clone() }</b>{ text!("node.role", role = node.role.replace('-', " "), zone) }</h3>
+                    <button class="plain close" aria-label={text!("node.close")} onclick={self.send.reform(|_| Message::Inspect(None))}>{ icon("close") }</button>
+                </div>
+                { facts }
+                <details key={node.role.clone()} ontoggle={bring_card(card)}>
+                    <summary>{ text!("node.model") }</summary>
+                    <p></p>
+                    <p>{ price }</p>
+                </details>
+            </section>
+        }
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct FactsProps {
+    of: Rc<Inspector>,
+    send: Callback<Message>,
+}
+
+/// Facts, in which each word of the glossary explains itself where it stands first.
+struct Facts(Option<Glossary>);
+
+impl Component for Facts {
+    type Message = Option<Glossary>;
+    type Properties = FactsProps;
+
+    fn create(context: &Context<Self>) -> Self {
+        context.link().send_future(glossary());
+        Facts(None)
+    }
+
+    fn update(&mut self, _: &Context<Self>, glossary: Self::Message) -> bool {
+        self.0 = glossary;
+        true
+    }
+
+    fn view(&self, context: &Context<Self>) -> Html {
+        let FactsProps { of, send } = context.props();
+        let mut known = BTreeSet::new();
+        let mut words = |text: &str| match &self.0 {
+            None => html! { text.to_string() },
+            Some(glossary) => glossary
+                .pieces(text, &mut known)
+                .into_iter()
+                .map(|piece| match piece.entry {
+                    Some(entry) => term(piece.text.to_string(), "", entry.term.clone(), send),
+                    None => html! { piece.text.to_string() },
+                })
+                .collect(),
+        };
+        let fact = |(name, description): &(String, String)| {
+            let (name, description) = (words(name), words(description));
+            html! { <><dt>{ name }</dt><dd>{ description }</dd></> }
+        };
+        html! { <dl>{ for of.facts.iter().map(fact) }</dl> }
+    }
+}
+
+/// Puts the model card of a role into the paragraph that is there for it, when it is opened first.
+pub fn bring_card(role: &str) -> Callback<Event> {
+    let file = format!("static/model-cards/{role}.txt");
+    Callback::from(move |event: Event| {
+        let (file, details) = (file.clone(), event.target_unchecked_into::<Element>());
+        yew::platform::spawn_local(async move {
+            let paragraph = details.query_selector("p").ok().flatten();
+            if let Some(paragraph) = paragraph.filter(|paragraph| paragraph.child_nodes().length() == 0) {
+                let card = site::read(&file).await.unwrap_or_else(|why| why);
+                paragraph.set_text_content(Some(&card));
+            }
+        });
+    })
+}

@@ -1,0 +1,193 @@
+//! What happens, in sentences: to read ([`Narrator`], [`Story`]) and to be read out ([`Announcer`]).
+
+use crate::app::Message;
+use crate::number;
+use crate::view::View;
+use faultline_session::frame::{Evidence, Line, Severity};
+use faultline_session::question::Sight;
+use faultline_session::story::{Sentence, read};
+use faultline_texts::text;
+use gloo::timers::callback::Timeout;
+use std::collections::VecDeque;
+use std::rc::Rc;
+use web_sys::Element;
+use yew::prelude::*;
+
+/// Real milliseconds between two announcements.
+const ANNOUNCE_MS: u32 = 3_000;
+/// Sentences in one announcement.
+const ANNOUNCED_MAX: usize = 2;
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub story: Rc<VecDeque<Line>>,
+    pub hues: Rc<Vec<u8>>,
+    pub names: Rc<Vec<String>>,
+    /// Who hears that somebody wants to see why; nobody, where there is no room for it.
+    #[prop_or_default]
+    pub send: Option<Callback<Message>>,
+}
+
+/// The transcript under its heading.
+#[derive(PartialEq)]
+pub struct Narrator {
+    pub story: Rc<VecDeque<Line>>,
+    pub hues: Rc<Vec<u8>>,
+    pub names: Rc<Vec<String>>,
+    pub send: Callback<Message>,
+}
+
+impl View for Narrator {
+    fn view(&self) -> Html {
+        let (story, hues, names) = (self.story.clone(), self.hues.clone(), self.names.clone());
+        html! {
+            <section class="narrator" aria-label={text!("story.title")}>
+                <h3>{ text!("story.title") }</h3>
+                <Story {story} {hues} {names} send={self.send.clone()} />
+            </section>
+        }
+    }
+}
+
+/// The transcript: it follows what is new, unless somebody reads further up.
+#[component]
+pub fn Story(props: &Props) -> Html {
+    let list = use_node_ref();
+    let was_at_end = use_mut_ref(|| true);
+    {
+        let (list, was_at_end) = (list.clone(), was_at_end.clone());
+        use_effect_with(props.story.clone(), move |_| {
+            // Who scrolled back to read is left in peace.
+            if let Some(list) = list.cast::<Element>().filter(|_| *was_at_end.borrow()) {
+                list.set_scroll_top(list.scroll_height());
+            }
+        });
+    }
+    let onscroll = {
+        let list = list.clone();
+        Callback::from(move |_: Event| {
+            if let Some(list) = list.cast::<Element>() {
+                let below = list.scroll_height() - list.scroll_top() - list.client_height();
+                *was_at_end.borrow_mut() = below < 24;
+            }
+        })
+    };
+    html! {
+        <>
+            if props.story.is_empty() { <p class="hint">{ text!("story.nothing") }</p> }
+            // Scrollable regions must be reachable by keyboard.
+            <ol class="story" ref={list} tabindex="0" aria-label={text!("story.transcript")} {onscroll}>
+                { for read(props.story.iter()).iter().map(|sentence| show(sentence, props)) }
+            </ol>
+        </>
+    }
+}
+
+fn show(sentence: &Sentence, props: &Props) -> Html {
+    let line = sentence.line;
+    let (class, words) = match line.severity {
+        Severity::Plain => ("", ""),
+        Severity::Good => ("good", text!("story.good")),
+        Severity::Warning => ("warning", text!("story.warning")),
+        Severity::Violation => ("violation", text!("story.violation")),
+    };
+    // What is true of all needs no names.
+    let is_of_some = sentence.clusters.len() < props.names.len();
+    let name = |cluster: &u8| {
+        let (hue, name) = (props.hues.get(usize::from(*cluster))?, props.names.get(usize::from(*cluster))?);
+        Some(html! { <span class={classes!("of-cluster", format!("k{hue}"))}>{ name.clone() }</span> })
+    };
+    let sight = line.evidence.as_ref().zip(line.cluster).map(|(evidence, cluster)| match evidence {
+        Evidence::Mark { at_ns } => Sight::Mark { cluster, at_ns: *at_ns },
+        _ => Sight::Turn { cluster, line: line.number },
+    });
+    let why = props.send.as_ref().zip(sight).map(|(send, sight)| {
+        let onclick = send.reform(move |_: MouseEvent| Message::Look(sight));
+        html! { <button class="why" {onclick}>{ text!("story.why") }</button> }
+    });
+    html! {
+        <li key={line.number} class={class}>
+            <time>{ number::clock(line.at_ns) }</time>
+            <p>
+                if !words.is_empty() { <span class="hidden">{ words }</span> }
+                if is_of_some { { for sentence.clusters.iter().filter_map(name) } }
+                { marked(&line.text) }
+                { why }
+            </p>
+        </li>
+    }
+}
+
+/// `**x**` stands out, and what stands between backticks is meant to the letter.
+pub fn marked(text: &str) -> Html {
+    let part = |(index, part): (usize, &str)| {
+        if index % 2 == 1 {
+            html! { <b>{ part.to_string() }</b> }
+        } else {
+            let code = |(index, part): (usize, &str)| {
+                if index % 2 == 1 {
+                    html! { <code>{ part.to_string() }</code> }
+                } else {
+                    html! { part.to_string() }
+                }
+            };
+            part.split('`').enumerate().map(code).collect()
+        }
+    };
+    text.split("**").enumerate().map(part).collect()
+}
+
+#[derive(Properties, PartialEq)]
+pub struct AnnouncerProps {
+    pub story: Rc<VecDeque<Line>>,
+}
+
+/// Says the most important of what is new, now and then.
+pub struct Announcer {
+    said: String,
+    heard_ns: u64,
+    timer: Option<Timeout>,
+}
+
+impl Component for Announcer {
+    type Message = ();
+    type Properties = AnnouncerProps;
+
+    fn create(_: &Context<Self>) -> Self {
+        Announcer { said: String::new(), heard_ns: 0, timer: None }
+    }
+
+    fn changed(&mut self, context: &Context<Self>, _: &AnnouncerProps) -> bool {
+        let last_ns = context.props().story.back().map_or(0, |line| line.at_ns);
+        if last_ns < self.heard_ns {
+            self.heard_ns = last_ns;
+        } else if last_ns > self.heard_ns && self.timer.is_none() {
+            let link = context.link().clone();
+            self.timer = Some(Timeout::new(ANNOUNCE_MS, move || link.send_message(())));
+        }
+        false
+    }
+
+    fn update(&mut self, context: &Context<Self>, (): ()) -> bool {
+        self.timer = None;
+        let story = &context.props().story;
+        let mut new: Vec<&Line> = story.iter().filter(|line| line.at_ns > self.heard_ns).collect();
+        self.heard_ns = story.back().map_or(self.heard_ns, |line| line.at_ns);
+        // The gravest ones, in order of time: plain lines go first where there are too many.
+        for expendable in [Severity::Plain, Severity::Good, Severity::Warning, Severity::Violation] {
+            let mut excess = new.len().saturating_sub(ANNOUNCED_MAX);
+            new.retain(|line| {
+                let goes = excess > 0 && line.severity == expendable;
+                excess -= usize::from(goes);
+                !goes
+            });
+        }
+        let sentences: Vec<String> = new.iter().map(|line| line.text.replace("**", "")).collect();
+        self.said = sentences.join(" ");
+        true
+    }
+
+    fn view(&self, _: &Context<Self>) -> Html {
+        html! { <div class="hidden" aria-live="polite">{ self.said.clone() }</div> }
+    }
+}

@@ -1,0 +1,159 @@
+//! What can be done to one node.
+
+use crate::app::{Message, NodeAddress, Popup};
+use crate::dialog::{Anchor, Dialog};
+use crate::icon::icon;
+use crate::picture::part_name;
+use crate::shared::Shared;
+use crate::view::View;
+use faultline_scenario::fault::{FaultSpec, Selector};
+use faultline_session::command::Command;
+use faultline_session::frame::{ClusterLayout, FaultFrame, Layout, PartLayout};
+use faultline_session::protocol::ToWorker;
+use faultline_texts::text;
+use std::rc::Rc;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, Event, HtmlElement, HtmlSelectElement, KeyboardEvent};
+use yew::prelude::*;
+
+#[derive(PartialEq)]
+pub struct NodeMenu {
+    pub address: NodeAddress,
+    pub layout: Shared<Layout>,
+    pub faults: Rc<Vec<FaultFrame>>,
+    pub anchor: Anchor,
+    pub for_ms: Option<f64>,
+    pub send: Callback<Message>,
+}
+
+impl View for NodeMenu {
+    fn view(&self) -> Html {
+        let address = &self.address;
+        let Some(cluster) = self.layout.clusters.get(usize::from(address.cluster)) else {
+            return Html::default();
+        };
+        let named = |node: &u16| cluster.nodes.get(usize::from(*node));
+        let names: Vec<String> =
+            address.nodes.iter().filter_map(named).map(|node| node.name.clone()).collect();
+        let Some(first) = address.nodes.first().and_then(named) else { return Html::default() };
+        let zone = self.layout.zones.get(usize::from(first.zone)).cloned().unwrap_or_default();
+        let title = match names.as_slice() {
+            [only] => text!("node.title", node = only, role = first.role.replace('-', " "), zone),
+            several if first.role == "client" => text!("node.clients", count = several.len(), zone),
+            several => {
+                let has_it =
+                    |part: &&PartLayout| address.nodes.first().is_some_and(|node| part.nodes.contains(node));
+                let part = cluster.parts.iter().find(has_it).map(part_name).unwrap_or_default();
+                text!("node.part", part, count = several.len())
+            }
+        };
+        let all = || Selector { nodes: names.clone(), ..Selector::default() };
+        let acts_on = |fault: &&FaultFrame| {
+            let nodes = fault.nodes.get(usize::from(address.cluster));
+            fault.active && nodes.is_some_and(|nodes| address.nodes.iter().any(|node| nodes.contains(node)))
+        };
+        let lift = |fault: &FaultFrame| {
+            let number = fault.number;
+            let onclick =
+                self.send.reform(move |_| Message::Send(ToWorker::Act(Command::Lift { fault: number })));
+            let close = self.send.reform(|_: MouseEvent| Message::ClosePopup);
+            let onclick = Callback::from(move |event: MouseEvent| {
+                onclick.emit(event.clone());
+                close.emit(event);
+            });
+            let words = match fault.name.as_str() {
+                "crash" => text!("node.start").to_string(),
+                _ => text!("node.lift", fault = fault.label),
+            };
+            html! { <button class="lifts" {onclick}>{ icon("ok") }<span>{ words }</span></button> }
+        };
+        let begin = |name: &'static str, words: &'static str, fault: FaultSpec, for_ms: Option<f64>| {
+            let onclick = self.send.reform(move |_| Message::Begin(fault.clone(), for_ms));
+            html! { <button {onclick}>{ icon(name) }<span>{ words }</span></button> }
+        };
+        // Users have no machines here, and an object store has those of somebody else: they can only be cut off.
+        let has_machine = !["client", "object-store"].contains(&first.role.as_str());
+        let has_crashed = self.faults.iter().filter(acts_on).any(|fault| fault.name == "crash");
+        let for_ms = self.for_ms;
+        let inspect = {
+            let address = address.clone();
+            self.send.reform(move |_| Message::Inspect(Some(address.clone())))
+        };
+        html! {
+            <Dialog {title} class="menu" anchor={self.anchor} on_close={self.send.reform(|()| Message::ClosePopup)}>
+                { self.which(cluster) }
+                <div class="menu-list" onkeydown={Callback::from(|event: KeyboardEvent| move_focus(&event))}>
+                    <button autofocus=true onclick={inspect}>{ icon("inspect") }<span>{ text!("node.inspect") }</span></button>
+                    { for self.faults.iter().filter(acts_on).map(lift) }
+                    if first.role == "object-store" {
+                        <p>{ text!("node.no-machine") }</p>
+                    }
+                    if has_machine && !has_crashed {
+                        { begin("crash", text!("node.crash"), FaultSpec::Crash { nodes: all(), disk_lost: false }, for_ms) }
+                        { begin("crash", text!("node.crash-disk"), FaultSpec::Crash { nodes: all(), disk_lost: true }, for_ms) }
+                        { begin("restart_node", text!("node.restart"), FaultSpec::Restart { nodes: all() }, None) }
+                        { begin("pause_node", text!("node.pause"), FaultSpec::Pause { nodes: all() }, for_ms) }
+                    }
+                    if has_machine {
+                        { begin("slow_machine", text!("node.slow"), FaultSpec::SlowMachine { nodes: all(), factor: 10.0 }, for_ms) }
+                        { begin("slow_disk", text!("node.slow-disk"), FaultSpec::SlowDisk { nodes: all(), factor: 20.0 }, for_ms) }
+                        { begin("clock_skew", text!("node.clock-ahead"), FaultSpec::ClockSkew { nodes: all(), offset_ms: 5_000.0 }, for_ms) }
+                        { begin("clock_skew", text!("node.clock-back"), FaultSpec::ClockSkew { nodes: all(), offset_ms: -5_000.0 }, for_ms) }
+                    }
+                    { begin("isolate", text!("node.isolate"), FaultSpec::Partition { groups: vec![all(), Selector::all()] }, for_ms) }
+                </div>
+            </Dialog>
+        }
+    }
+}
+
+impl NodeMenu {
+    /// One node of a part, or all of them.
+    fn which(&self, cluster: &ClusterLayout) -> Html {
+        let nodes = &self.address.nodes;
+        let is_of_part = |part: &&PartLayout| nodes.first().is_some_and(|node| part.nodes.contains(node));
+        let Some(part) = cluster.parts.iter().find(is_of_part) else { return Html::default() };
+        if part.nodes.len() < 2 || part.kind == "users" {
+            return Html::default();
+        }
+        let (address, anchor, all) = (self.address.clone(), self.anchor, part.nodes.clone());
+        let onchange = self.send.reform(move |event: Event| {
+            let chosen = event.target_unchecked_into::<HtmlSelectElement>().value().parse();
+            let nodes = chosen.map_or_else(|_| all.clone(), |node: u16| vec![node]);
+            Message::OpenPopup(Popup::Node(NodeAddress { nodes, ..address.clone() }), anchor)
+        });
+        let option = |node: &u16| {
+            let name = cluster.nodes.get(usize::from(*node)).map(|node| node.name.clone());
+            html! { <option value={node.to_string()} selected={*nodes == [*node]}>{ name }</option> }
+        };
+        html! {
+            <label class="menu-which">
+                <span>{ text!("node.which") }</span>
+                <select {onchange}>
+                    { for part.nodes.iter().map(option) }
+                    <option value="all" selected={nodes.len() > 1}>{ text!("node.all", count = part.nodes.len()) }</option>
+                </select>
+            </label>
+        }
+    }
+}
+
+/// Up and down go from one entry to the next, and round.
+fn move_focus(event: &KeyboardEvent) {
+    let step = match event.key().as_str() {
+        "ArrowDown" => 1,
+        "ArrowUp" => -1,
+        _ => return,
+    };
+    let focused = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+    let list = focused.as_ref().and_then(|element| element.closest(".menu-list").ok().flatten());
+    let Some(entries) = list.and_then(|list| list.query_selector_all("button").ok()) else { return };
+    let count = entries.length() as i32;
+    let entry =
+        |index: i32| entries.item(index as u32).and_then(|entry| entry.dyn_into::<HtmlElement>().ok());
+    let at = (0..count).find(|index| entry(*index).map(Element::from) == focused).unwrap_or(0);
+    event.prevent_default();
+    if let Some(next) = entry((at + step).rem_euclid(count.max(1))) {
+        let _ = next.focus();
+    }
+}

@@ -1,0 +1,37 @@
+//! What the keyboard can do.
+
+use crate::app::Message;
+use crate::dialog::Dialog;
+use crate::view::View;
+use faultline_texts::text;
+use yew::prelude::*;
+
+#[derive(PartialEq)]
+pub struct Shortcuts {
+    pub send: Callback<Message>,
+}
+
+impl View for Shortcuts {
+    fn view(&self) -> Html {
+        let shortcuts = [
+            (text!("keys.space"), text!("keys.play")),
+            ("→", text!("keys.step")),
+            ("←", text!("keys.step-back")),
+            ("D", text!("keys.design")),
+            ("P", text!("keys.present")),
+            ("/", text!("keys.find")),
+            (text!("keys.tab"), text!("keys.next")),
+            ("← ↑ → ↓", text!("keys.nodes")),
+            (text!("keys.enter"), text!("keys.open")),
+            (text!("keys.home-end"), text!("keys.timeline")),
+            (text!("keys.escape"), text!("keys.close")),
+        ];
+        let shortcut = |(keys, words): (&'static str, &'static str)| html! { <><dt><kbd>{ keys }</kbd></dt><dd>{ words }</dd></> };
+        html! {
+            <Dialog title={text!("keys.title")} on_close={self.send.reform(|()| Message::ClosePopup)}>
+                <dl class="shortcuts">{ for shortcuts.into_iter().map(shortcut) }</dl>
+                <p class="hint">{ text!("keys.draw") }</p>
+            </Dialog>
+        }
+    }
+}

@@ -1,0 +1,21 @@
+//! Words that say what they mean when they are pressed.
+
+use crate::app::{Message, Popup};
+use crate::dialog;
+use yew::prelude::*;
+
+/// `here` is what the words stand for in this place, `term` what the glossary calls them; it may lack that.
+pub fn term(
+    words: impl Into<AttrValue>,
+    here: impl Into<AttrValue>,
+    term: impl Into<AttrValue>,
+    send: &Callback<Message>,
+) -> Html {
+    let (title, here, term) = (words.into(), here.into(), term.into());
+    let words = title.clone();
+    let explain = send.reform(move |event: MouseEvent| {
+        let popup = Popup::Explained { title: title.clone(), here: here.clone(), term: term.clone() };
+        Message::OpenPopup(popup, dialog::beside(&event))
+    });
+    html! { <button class="plain term" aria-haspopup="dialog" onclick={explain}>{ words }</button> }
+}

@@ -1,0 +1,378 @@
+//! One bar for all time: faults as bands, violations as marks, futures beside it, and the place where we are.
+
+use crate::app::Message;
+use crate::icon::icon;
+use crate::number;
+use crate::run::Moment;
+use crate::view::{View, draw};
+use faultline_engine::order::ascending;
+use faultline_session::frame::{BranchFrame, FaultFrame, FaultTouch, Line, MarkFrame, Severity};
+use faultline_session::protocol::ToWorker;
+use faultline_session::question::Sight;
+use faultline_texts::text;
+use std::collections::VecDeque;
+use std::rc::Rc;
+use web_sys::{Element, HtmlElement, KeyboardEvent, PointerEvent};
+use yew::prelude::*;
+
+/// Letters that the bar is about as long as.
+const LETTERS_IN_BAR: u64 = 150;
+/// Rows of fault bands; more share the last.
+const BAND_ROWS: usize = 3;
+/// Marks closer than this share of the bar are one.
+const MARKS_MAX: u64 = 300;
+/// Futures drawn beside the bar.
+const FUTURES_MAX: usize = 3;
+/// One press of an arrow key moves by this share.
+const KEY_STEP: f64 = 0.01;
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub moment: Moment,
+    pub end_ns: u64,
+    pub faults: Rc<Vec<FaultFrame>>,
+    pub branches: Rc<Vec<BranchFrame>>,
+    pub story: Rc<VecDeque<Line>>,
+    pub marks: Rc<Vec<MarkFrame>>,
+    /// Whether moments can be looked at closer.
+    pub can_look: bool,
+    pub send: Callback<Message>,
+}
+
+#[component]
+pub fn Timeline(props: &Props) -> Html {
+    let bar = use_node_ref();
+    let is_held = use_mut_ref(|| false);
+    // From where to where is being selected, as shares of the bar.
+    let selected = use_state(|| None::<(f64, f64)>);
+    let share = |time_ns: u64| (time_ns as f64 / props.end_ns.max(1) as f64).clamp(0.0, 1.0);
+    let head = share(props.moment.time_ns);
+    {
+        // The charts below show the same place: the whole section knows it.
+        let bar = bar.clone();
+        use_effect_with((head * 10_000.0) as i64, move |head| {
+            let section = bar.cast::<Element>().and_then(|bar| bar.closest(".time").ok().flatten());
+            if let Some(section) = section {
+                let style = wasm_bindgen::JsCast::unchecked_into::<HtmlElement>(section).style();
+                let _ = style.set_property("--head", &format!("{:.4}", *head as f64 / 10_000.0));
+            }
+        });
+    }
+    let seek = {
+        let (send, end_ns, frontier_ns) = (props.send.clone(), props.end_ns, props.moment.frontier_ns);
+        Callback::from(move |share: f64| {
+            let time_ns = ((share.clamp(0.0, 1.0) * end_ns as f64) as u64).min(frontier_ns);
+            send.emit(Message::Send(ToWorker::Seek { time_ns }));
+        })
+    };
+    let at_pointer = {
+        let bar = bar.clone();
+        move |event: &PointerEvent| {
+            let place = bar.cast::<Element>()?.get_bounding_client_rect();
+            Some((f64::from(event.client_x()) - place.left()) / place.width().max(1.0))
+        }
+    };
+    let onpointerdown = {
+        let (seek, at_pointer, is_held, bar) =
+            (seek.clone(), at_pointer.clone(), is_held.clone(), bar.clone());
+        let (selected, can_look) = (selected.clone(), props.can_look);
+        Callback::from(move |event: PointerEvent| {
+            if let Some(bar) = bar.cast::<HtmlElement>() {
+                let _ = bar.set_pointer_capture(event.pointer_id());
+                let _ = bar.focus();
+            }
+            if event.shift_key() && can_look {
+                return selected.set(at_pointer(&event).map(|share| (share, share)));
+            }
+            *is_held.borrow_mut() = true;
+            if let Some(share) = at_pointer(&event) {
+                seek.emit(share);
+            }
+        })
+    };
+    let onpointermove = {
+        let (seek, is_held, at_pointer, selected) =
+            (seek.clone(), is_held.clone(), at_pointer.clone(), selected.clone());
+        Callback::from(move |event: PointerEvent| {
+            if let (Some((from, _)), Some(to)) = (*selected, at_pointer(&event)) {
+                selected.set(Some((from, to)));
+            } else if let Some(share) = at_pointer(&event).filter(|_| *is_held.borrow()) {
+                seek.emit(share);
+            }
+        })
+    };
+    let let_go = {
+        let (selected, send, end_ns) = (selected.clone(), props.send.clone(), props.end_ns as f64);
+        Callback::from(move |_: PointerEvent| {
+            *is_held.borrow_mut() = false;
+            if let Some((one, other)) = *selected {
+                selected.set(None);
+                let at = |share: f64| (share.clamp(0.0, 1.0) * end_ns) as u64;
+                let (from_ns, to_ns) = (at(one.min(other)), at(one.max(other)));
+                if from_ns < to_ns {
+                    send.emit(Message::Look(Sight::Stretch { cluster: 0, from_ns, to_ns }));
+                }
+            }
+        })
+    };
+    let onkeydown = {
+        let frontier = share(props.moment.frontier_ns);
+        Callback::from(move |event: KeyboardEvent| {
+            let target = match event.key().as_str() {
+                "ArrowLeft" | "ArrowDown" => head - KEY_STEP,
+                "ArrowRight" | "ArrowUp" => head + KEY_STEP,
+                "PageDown" => head - KEY_STEP * 10.0,
+                "PageUp" => head + KEY_STEP * 10.0,
+                "Home" => 0.0,
+                "End" => frontier,
+                _ => return,
+            };
+            event.prevent_default();
+            seek.emit(target);
+        })
+    };
+    let (now, end) = (number::clock(props.moment.time_ns), number::length(props.end_ns));
+    html! {
+        <div class="timeline">
+            { draw(Bands { end_ns: props.end_ns, faults: props.faults.clone() }) }
+            <div class="slider" ref={bar} role="slider" tabindex="0" aria-label={text!("timeline.time")}
+                aria-valuemin="0" aria-valuemax={(props.moment.frontier_ns / 1_000_000).to_string()}
+                aria-valuenow={(props.moment.time_ns / 1_000_000).to_string()} aria-valuetext={text!("timeline.now", now, end)}
+                {onpointerdown} {onpointermove} onpointerup={let_go.clone()} onpointercancel={let_go} {onkeydown}>
+                <svg width="100%" height="18" aria-hidden="true">
+                    <rect class="room" x="0" y="3" width="100%" height="12" rx="6" />
+                    <rect class="run" x="0" y="3" width={percent(share(props.moment.frontier_ns))} height="12" rx="6" />
+                    <rect class="gone" x="0" y="3" width={percent(head)} height="12" rx="6" />
+                    if let Some((from, to)) = *selected {
+                        <rect class="selected" x={percent(from.min(to))} y="0" width={percent((to - from).abs())} height="18" />
+                    }
+                    <svg x={percent(head)} y="0" overflow="visible"><path class="head" d="M0 -2V20M-5 -4H5L0 3Z" /></svg>
+                </svg>
+            </div>
+            { draw(Marks { end_ns: props.end_ns, story: props.story.clone(), marks: props.marks.clone(), can_look: props.can_look, send: props.send.clone() }) }
+            { draw(Branches { end_ns: props.end_ns, branches: props.branches.clone() }) }
+            <div class="ticks" aria-hidden="true">{ ticks(props.end_ns) }</div>
+            if props.can_look {
+                { draw(Looks { marks: props.marks.clone(), last_fault_ns: last_begun(&props.faults), send: props.send.clone() }) }
+            }
+        </div>
+    }
+}
+
+#[derive(PartialEq)]
+struct Bands {
+    end_ns: u64,
+    faults: Rc<Vec<FaultFrame>>,
+}
+
+impl View for Bands {
+    fn view(&self) -> Html {
+        let share = |time_ns: u64| (time_ns as f64 / self.end_ns.max(1) as f64).clamp(0.0, 1.0);
+        // Each in the first row where it does not lie on another.
+        let mut rows_end = [0_u64; BAND_ROWS];
+        let mut words_end = rows_end;
+        let mut placed = Vec::new();
+        for fault in self.faults.iter() {
+            let end_ns = fault.end_ns.unwrap_or(self.end_ns);
+            let free =
+                rows_end.iter().position(|row_end| *row_end <= fault.begin_ns).unwrap_or(BAND_ROWS - 1);
+            // Words need room too.
+            let words = self.end_ns * fault.label.chars().count() as u64 / LETTERS_IN_BAR;
+            rows_end[free] = end_ns.max(fault.begin_ns + words);
+            // The last row takes all that is left. A band whose words have no room there has them as its title alone.
+            let has_words = words_end[free] <= fault.begin_ns;
+            if has_words {
+                words_end[free] = fault.begin_ns + words;
+            }
+            placed.push((free, fault, end_ns, has_words));
+        }
+        let rows = placed.iter().map(|(row, ..)| row + 1).max().unwrap_or(1);
+        let band = |(row, fault, end_ns, has_words): &(usize, &FaultFrame, u64, bool)| {
+            let (from, to) = (share(fault.begin_ns), share(*end_ns));
+            let y = (row * 17) as f64;
+            let (label, begin) = (&fault.label, number::clock(fault.begin_ns));
+            let title = match fault.end_ns.map(number::clock) {
+                Some(end) => text!("timeline.fault", fault = label, begin, end),
+                None => text!("timeline.fault-acts", fault = label, begin),
+            };
+            // Words stand at the band's start; at the far right they end at its end.
+            let (x, anchor, dx) = if from > 0.8 { (to.max(from), "end", "-4") } else { (from, "start", "5") };
+            html! {
+                <g key={fault.number} class={classes!("band", pattern(&fault.name), fault.active.then_some("active"))}>
+                    <title>{ title }</title>
+                    <rect x={percent(from)} y={y.to_string()} width={percent((to - from).max(0.002))} height="16" rx="3" />
+                    if *has_words { <text x={percent(x)} dx={dx} y={(y + 11.5).to_string()} text-anchor={anchor}>{ fault.label.clone() }</text> }
+                </g>
+            }
+        };
+        html! {
+            <svg class="bands" width="100%" height={(rows * 17 + 1).to_string()} role="img" aria-label={bands_words(&self.faults)}>
+                <defs>
+                    <pattern id="stripes" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path class="pattern" d="M0 0V6" /></pattern>
+                    <pattern id="points" width="5" height="5" patternUnits="userSpaceOnUse"><circle class="pattern" cx="2.5" cy="2.5" r="0.9" /></pattern>
+                    <pattern id="bars" width="5" height="5" patternUnits="userSpaceOnUse"><path class="pattern" d="M0 0V5" /></pattern>
+                </defs>
+                { for placed.iter().map(|placed| band(placed)) }
+            </svg>
+        }
+    }
+}
+
+/// Kinds of faults are told apart by texture, not by colour alone.
+fn pattern(name: &str) -> &'static str {
+    match name {
+        "partition" | "one_way_cut" | "loss" | "delay" | "duplication" => "on-network",
+        "load_spike" | "hot_key" => "on-load",
+        _ => "on-node",
+    }
+}
+
+fn bands_words(faults: &[FaultFrame]) -> String {
+    if faults.is_empty() {
+        return text!("timeline.no-faults").to_string();
+    }
+    let words: Vec<String> = faults
+        .iter()
+        .map(|fault| text!("timeline.begun", fault = fault.label, begin = number::clock(fault.begin_ns)))
+        .collect();
+    text!("timeline.faults", faults = words.join("; "))
+}
+
+#[derive(PartialEq)]
+struct Marks {
+    end_ns: u64,
+    story: Rc<VecDeque<Line>>,
+    marks: Rc<Vec<MarkFrame>>,
+    can_look: bool,
+    send: Callback<Message>,
+}
+
+/// Where something promised was broken. Whoever points at one sees why; by keyboard the way there is [`Looks`].
+impl View for Marks {
+    fn view(&self) -> Html {
+        let place = |at_ns: u64| at_ns * MARKS_MAX / self.end_ns.max(1);
+        let violations = self.story.iter().filter(|line| line.severity == Severity::Violation);
+        let broken = || self.marks.iter().filter(|mark| mark.is_promised);
+        let mut places =
+            ascending(violations.map(|line| place(line.at_ns)).chain(broken().map(|mark| place(mark.at_ns))));
+        places.dedup();
+        let mark = |at: &u64| {
+            let x = percent(*at as f64 / MARKS_MAX as f64);
+            let evidence = broken().find(|mark| self.can_look && place(mark.at_ns) == *at).map(sight);
+            let class = classes!("violation", evidence.is_some().then_some("opens"));
+            let onclick =
+                self.send.reform(move |_: MouseEvent| evidence.map_or(Message::DismissNotice, Message::Look));
+            html! { <svg key={*at} {x} overflow="visible" {class} {onclick}><rect x="-6" y="-2" width="12" height="12" /><path d="M0 0L4 7H-4Z" /></svg> }
+        };
+        html! { <svg class="marks" width="100%" height="8" aria-hidden="true">{ for places.iter().map(|at| mark(at)) }</svg> }
+    }
+}
+
+fn sight(mark: &MarkFrame) -> Sight {
+    Sight::Mark { cluster: mark.cluster, at_ns: mark.at_ns }
+}
+
+/// When the last fault began that has begun.
+fn last_begun(faults: &[FaultFrame]) -> u64 {
+    let has_begun = |fault: &&FaultFrame| {
+        fault.active || fault.touched.iter().any(|touch| *touch != FaultTouch::default())
+    };
+    faults.iter().filter(has_begun).map(|fault| fault.begin_ns).max().unwrap_or(0)
+}
+
+#[derive(PartialEq)]
+struct Looks {
+    marks: Rc<Vec<MarkFrame>>,
+    last_fault_ns: u64,
+    send: Callback<Message>,
+}
+
+/// The ways to what happened: to the first promise that was broken since the last fault, and to the last moments.
+impl View for Looks {
+    fn view(&self) -> Html {
+        let broken = self.marks.iter().filter(|mark| mark.is_promised).count();
+        // Where nothing was promised, it can be seen all the same what was old.
+        let worth = || self.marks.iter().filter(|mark| mark.is_promised || broken == 0);
+        let since = worth().find(|mark| mark.at_ns >= self.last_fault_ns);
+        let first = since.or_else(|| worth().next()).map(sight);
+        let words = match broken {
+            0 => text!("evidence.old").to_string(),
+            count => text!("evidence.broken", count),
+        };
+        html! {
+            <div class="looks">
+                if let Some(first) = first {
+                    <button class="plain broken" onclick={self.send.reform(move |_: MouseEvent| Message::Look(first))}>
+                        { icon("warning") }{ words }
+                    </button>
+                }
+                <button class="plain" onclick={self.send.reform(|_: MouseEvent| Message::LookCloser)}>{ icon("zoom-in") }{ text!("evidence.closer") }</button>
+            </div>
+        }
+    }
+}
+
+#[derive(PartialEq)]
+struct Branches {
+    end_ns: u64,
+    branches: Rc<Vec<BranchFrame>>,
+}
+
+impl View for Branches {
+    fn view(&self) -> Html {
+        let share = |time_ns: u64| (time_ns as f64 / self.end_ns.max(1) as f64).clamp(0.0, 1.0);
+        let others: Vec<&BranchFrame> =
+            self.branches.iter().filter(|branch| !branch.current).rev().take(FUTURES_MAX).collect();
+        if others.is_empty() {
+            return Html::default();
+        }
+        let branch = |(row, branch): (usize, &&BranchFrame)| {
+            let (from, to) = (share(branch.forked_at_ns), share(branch.frontier_ns));
+            let y = row * 13 + 6;
+            let is_far = to > 0.75;
+            html! {
+                <g key={branch.id} class="future">
+                    <line x1={percent(from)} x2={percent(to.max(from + 0.004))} y1={y.to_string()} y2={y.to_string()} />
+                    <text x={percent(if is_far { from } else { to })} dx={if is_far { "-6" } else { "6" }} y={(y + 4).to_string()}
+                        text-anchor={if is_far { "end" } else { "start" }}>{ branch.label.clone() }</text>
+                </g>
+            }
+        };
+        html! {
+            <svg class="futures" width="100%" height={(others.len() * 13 + 2).to_string()} aria-hidden="true">
+                { for others.iter().enumerate().map(|other| branch(other)) }
+            </svg>
+        }
+    }
+}
+
+/// A handful of round seconds.
+fn ticks(end_ns: u64) -> Html {
+    let end_s = end_ns as f64 / 1e9;
+    let rough = end_s / 6.0;
+    let power = libm::pow(10.0, libm::floor(libm::log10(rough.max(1e-9))));
+    let step = [1.0, 2.0, 5.0, 10.0]
+        .into_iter()
+        .map(|factor| factor * power)
+        .find(|step| *step >= rough)
+        .unwrap_or(rough);
+    let count = (end_s / step) as usize;
+    let tick = |number: usize| {
+        let at_s = step * number as f64;
+        let label = format!("{} s", number::seconds((at_s * 1e9) as u64));
+        let share = at_s / end_s;
+        let anchor = if number == 0 {
+            "start"
+        } else if share > 0.97 {
+            "end"
+        } else {
+            "middle"
+        };
+        html! { <text x={percent(share)} y="11" text-anchor={anchor}>{ label }</text> }
+    };
+    html! { <svg width="100%" height="13">{ for (0..=count).map(tick) }</svg> }
+}
+
+fn percent(share: f64) -> String {
+    format!("{:.2}%", share * 100.0)
+}

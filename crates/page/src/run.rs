@@ -1,0 +1,282 @@
+//! The run as the page knows it: what the frames brought, kept and cut into what components read.
+
+use super::picture::{CutView, PartitionView};
+use super::shared::Shared;
+use faultline_session::frame::{
+    Bill, BranchFrame, ClusterFrame, ClusterLayout, FaultFrame, Figures, Frame, Inspector, Layout, Line,
+    MarkFrame, NARRATION_MAX, NodeFrame, SeriesPoint,
+};
+use faultline_session::story::least_missed;
+use faultline_texts::text;
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+/// While it plays, numbers and lists change no more often than this: faster ones can't be read.
+const READING_MS: f64 = 220.0;
+
+/// The run's clock and controls.
+#[derive(Clone, Copy, PartialEq, Debug, Default)]
+pub struct Moment {
+    pub time_ns: u64,
+    pub frontier_ns: u64,
+    pub is_playing: bool,
+    /// Where it goes as fast as it can, if it does.
+    pub leads_to_ns: Option<u64>,
+    pub is_finished: bool,
+    pub speed: f64,
+    pub reached_speed: f64,
+}
+
+impl Moment {
+    /// Where it goes as fast as it can, and how much of the way is done, in percent.
+    pub fn progress(&self) -> Option<(u64, u64)> {
+        let goal_ns = self.leads_to_ns.filter(|goal_ns| *goal_ns > self.time_ns)?;
+        Some((goal_ns, self.time_ns * 100 / goal_ns))
+    }
+}
+
+/// One cluster as it is now.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct ClusterNow {
+    pub figures: Rc<Figures>,
+    pub nodes: Rc<Vec<NodeFrame>>,
+    pub cuts: Rc<Vec<CutView>>,
+    pub partitions: Rc<Vec<PartitionView>>,
+}
+
+pub struct Run {
+    pub layout: Shared<Layout>,
+    /// Which of the clusters' colours each has.
+    pub hues: Rc<Vec<u8>>,
+    pub moment: Moment,
+    pub trace_hash: u64,
+    pub events: u64,
+    pub clusters: Vec<ClusterNow>,
+    pub faults: Rc<Vec<FaultFrame>>,
+    pub branches: Rc<Vec<BranchFrame>>,
+    pub inspector: Option<Rc<Inspector>>,
+    pub bill: Option<Rc<Bill>>,
+    pub story: Rc<VecDeque<Line>>,
+    /// Promises that were found broken.
+    /// Lines that wait to be shown.
+    heard: Vec<Line>,
+    pub marks: Rc<Vec<MarkFrame>>,
+    /// Of each cluster, bucket by bucket.
+    pub series: Vec<Vec<SeriesPoint>>,
+    read_ms: f64,
+    /// Whether a frame has come.
+    pub is_drawn: bool,
+}
+
+impl Run {
+    pub fn new(layout: Layout) -> Run {
+        let clusters = layout.clusters.len();
+        Run {
+            hues: Rc::new(hues(&layout)),
+            layout: Shared::new(layout),
+            moment: Moment::default(),
+            trace_hash: 0,
+            events: 0,
+            clusters: vec![ClusterNow::default(); clusters],
+            faults: Rc::default(),
+            branches: Rc::default(),
+            inspector: None,
+            bill: None,
+            story: Rc::default(),
+            heard: Vec::new(),
+            marks: Rc::default(),
+            series: vec![Vec::new(); clusters],
+            read_ms: f64::MIN,
+            is_drawn: false,
+        }
+    }
+
+    /// Takes what a frame brings.
+    pub fn hear(&mut self, frame: Frame, now_ms: f64) {
+        self.moment = Moment {
+            time_ns: frame.time_ns,
+            frontier_ns: frame.frontier_ns,
+            is_playing: frame.playing,
+            leads_to_ns: frame.leads_to_ns,
+            is_finished: frame.finished,
+            speed: frame.speed,
+            reached_speed: frame.reached_speed,
+        };
+        let reads = !frame.playing || frame.reset || now_ms - self.read_ms >= READING_MS;
+        let faults_change = frame.faults.len() != self.faults.len()
+            || frame.faults.iter().zip(self.faults.iter()).any(|(new, old)| new.active != old.active);
+        if reads || faults_change {
+            set(&mut self.faults, frame.faults);
+        }
+        if reads {
+            self.read_ms = now_ms;
+            self.trace_hash = frame.trace_hash;
+            self.events = frame.events;
+            set(&mut self.branches, frame.branches);
+            self.inspector = frame.inspector.map(|inspector| match &self.inspector {
+                Some(old) if **old == inspector => old.clone(),
+                _ => Rc::new(inspector),
+            });
+        }
+        if reads || self.bill.is_none() {
+            self.bill = frame.bill.map(|bill| Rc::new(*bill));
+        }
+        self.tell(frame.narration, frame.reset, reads);
+        if frame.reset && !self.marks.is_empty() {
+            self.marks = Rc::default();
+        }
+        if !frame.marks.is_empty() {
+            Rc::make_mut(&mut self.marks).extend(frame.marks);
+        }
+        self.label(&frame.clusters);
+        let faults = self.faults.clone();
+        for (index, new) in frame.clusters.into_iter().enumerate() {
+            let (Some(cluster), Some(series)) = (self.clusters.get_mut(index), self.series.get_mut(index))
+            else {
+                continue;
+            };
+            if reads || !self.is_drawn {
+                set(&mut cluster.figures, new.figures);
+            }
+            set(&mut cluster.nodes, new.nodes);
+            set(&mut cluster.partitions, new.partitions.iter().map(PartitionView::new).collect());
+            if reads || faults_change {
+                set(&mut cluster.cuts, cuts(&faults, index));
+            }
+            if frame.reset {
+                series.clear();
+            }
+            let from = frame.series_from as usize;
+            series.truncate(from);
+            // What was not sent was empty.
+            series.resize(from, NOTHING);
+            series.extend(new.series);
+        }
+        self.is_drawn = true;
+    }
+
+    /// Nodes are called otherwise when the shard map has changed, and own other arcs when the ring has.
+    fn label(&mut self, clusters: &[ClusterFrame]) {
+        let differs = |(layout, frame): (&ClusterLayout, &ClusterFrame)| {
+            layout.nodes.iter().zip(&frame.labels).any(|(node, label)| node.label != *label)
+                || layout.nodes.iter().zip(&frame.arcs).any(|(node, arcs)| node.arcs != *arcs)
+        };
+        if !self.layout.clusters.iter().zip(clusters).any(differs) {
+            return;
+        }
+        let mut layout = (*self.layout).clone();
+        for (cluster, frame) in layout.clusters.iter_mut().zip(clusters) {
+            for (node, label) in cluster.nodes.iter_mut().zip(&frame.labels) {
+                node.label.clone_from(label);
+            }
+            for (node, arcs) in cluster.nodes.iter_mut().zip(&frame.arcs) {
+                node.arcs.clone_from(arcs);
+            }
+        }
+        self.layout = Shared::new(layout);
+    }
+
+    /// Takes new lines at once, and what has changed in others when somebody can read it.
+    fn tell(&mut self, lines: Vec<Line>, reset: bool, reads: bool) {
+        let newest = self.story.back().map(|line| line.number);
+        let is_new = lines.iter().any(|line| Some(line.number) > newest);
+        if reset {
+            self.heard.clear();
+        }
+        self.heard.extend(lines);
+        if !reset && (self.heard.is_empty() || !reads && !is_new) {
+            return;
+        }
+        let story = Rc::make_mut(&mut self.story);
+        if reset {
+            story.clear();
+        }
+        for line in std::mem::take(&mut self.heard) {
+            match story.binary_search_by_key(&line.number, |line| line.number) {
+                Ok(at) => story[at] = line,
+                Err(at) => story.insert(at, line),
+            }
+            if story.len() > NARRATION_MAX {
+                story.remove(least_missed(story.iter().map(|line| line.severity)));
+            }
+        }
+    }
+}
+
+const NOTHING: SeriesPoint = SeriesPoint {
+    throughput: 0.0,
+    goodput: 0.0,
+    errors: 0.0,
+    read_ms_p50: f32::NAN,
+    read_ms_p99: f32::NAN,
+    write_ms_p50: f32::NAN,
+    write_ms_p99: f32::NAN,
+    stale_reads: 0.0,
+    lost_writes: 0.0,
+    lag_ms: f32::NAN,
+    log_lag: f32::NAN,
+    views_missing: f32::NAN,
+    usd_per_hour: 0.0,
+};
+
+/// Keeps the old value where it is equal, so that who reads it sees that nothing changed.
+fn set<T: PartialEq>(kept: &mut Rc<T>, new: T) {
+    if **kept != new {
+        *kept = Rc::new(new);
+    }
+}
+
+fn cuts(faults: &[FaultFrame], cluster: usize) -> Vec<CutView> {
+    let cuts = faults.iter().filter(|fault| fault.active).filter_map(|fault| {
+        let groups = fault.groups.get(cluster).filter(|groups| !groups.is_empty())?;
+        Some(CutView {
+            groups: groups.clone(),
+            one_way: fault.one_way,
+            label: text!("picture.cut").to_string(),
+        })
+    });
+    cuts.collect()
+}
+
+/// A kind's own colour for its first cluster, one of the others for the next.
+fn hues(layout: &Layout) -> Vec<u8> {
+    let mut free = vec![0, 1, 2, 3];
+    let mut hues = Vec::new();
+    for cluster in &layout.clusters {
+        let own = if cluster.kind == "gossip_ring" { 1 } else { 0 };
+        let hue = if free.contains(&own) { own } else { free.last().copied().unwrap_or(own) };
+        free.retain(|other| *other != hue);
+        hues.push(hue);
+    }
+    hues
+}
+
+/// What clusters are called in a text, where their own names stand above their pictures.
+pub fn names(layout: &Layout) -> Vec<String> {
+    layout.clusters.iter().map(|cluster| cluster.name.clone()).collect()
+}
+
+/// A few letters that name a cluster beside its line in a chart: its kind where there is one of each, else the beginning of
+/// its name.
+pub fn short_names(layout: &Layout) -> Vec<String> {
+    /// A chart has room for so many letters.
+    const LETTERS_MAX: usize = 7;
+    // What all names begin with tells none from another.
+    let names: Vec<Vec<&str>> =
+        layout.clusters.iter().map(|cluster| cluster.name.split(' ').collect()).collect();
+    let longest = names.iter().map(Vec::len).min().unwrap_or(0).saturating_sub(1);
+    let same =
+        (0..longest).take_while(|word| names.iter().all(|name| name[*word] == names[0][*word])).count();
+    let name = |(cluster, words): (&ClusterLayout, &Vec<&str>)| {
+        let own = if names.len() > 1 { words[same..].join(" ") } else { cluster.name.clone() };
+        let is_alone = layout.clusters.iter().filter(|other| other.kind == cluster.kind).count() == 1;
+        match cluster.kind.as_str() {
+            "gossip_ring" if is_alone => text!("charts.ring").to_string(),
+            "design" if is_alone => text!("charts.design").to_string(),
+            _ if is_alone => text!("charts.sql").to_string(),
+            _ if own.chars().count() <= LETTERS_MAX => own,
+            _ => format!("{}…", own.chars().take(LETTERS_MAX - 1).collect::<String>().trim_end()),
+        }
+    };
+    layout.clusters.iter().zip(&names).map(name).collect()
+}

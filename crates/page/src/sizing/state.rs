@@ -1,0 +1,387 @@
+//! What was asked for, who works on it, and what has come of it.
+
+use super::AnySizing;
+use super::view::SizingPage;
+use super::work::{Row, SWEEP_RUNS_MAX, Work};
+use crate::number::{count, dollars};
+use crate::route;
+use crate::shared::Shared;
+use crate::view::draw;
+use crate::worker_link::{WorkerLink, pool_size};
+use faultline_quantity::typed::Typed;
+use faultline_scenario::Scenario;
+use faultline_scenario::design::Design;
+use faultline_scenario::parse::from_tree;
+use faultline_session::protocol::{FromWorker, ToWorker};
+use faultline_sweep::ahead::{Ahead, Task};
+use faultline_sweep::plan::{Plan, Seeds};
+use faultline_sweep::right_size::Search;
+use faultline_sweep::space::{KNOBS, Space};
+use faultline_sweep::target::Target;
+use faultline_texts::text;
+use serde_json::Value;
+use yew::{Callback, Html};
+
+/// Workers at most: each holds a world.
+const WORKERS_MAX: usize = 32;
+/// Runs of a search, unless another number is asked for.
+const RUNS: f64 = 60.0;
+pub const RUNS_MAX: f64 = 1_000.0;
+
+/// The limits of a target; the last so many are those of a counting service.
+const LIMITS: usize = 8;
+const OF_VIEWS: usize = 3;
+
+/// What they are called and their units, in the order of the form's fields.
+pub fn limits() -> [(&'static str, &'static str); LIMITS] {
+    [
+        (text!("sizing.read-limit"), "ms"),
+        (text!("sizing.write-limit"), "ms"),
+        (text!("sizing.succeed-limit"), "%"),
+        (text!("sizing.stale-limit"), "%"),
+        (text!("sizing.lost-limit"), ""),
+        (text!("sizing.readable-limit"), "ms"),
+        (text!("sizing.missing-limit"), ""),
+        (text!("sizing.twice-limit"), ""),
+    ]
+}
+
+/// What can happen on the page.
+pub enum Act {
+    /// Every combination, in place of a search.
+    Sweep(bool),
+    Cluster(u8),
+    Limit(usize, Typed),
+    Runs(Typed),
+    Vary(String),
+    Seeds(String),
+    Start,
+    Cancel,
+    /// A worker of the so-manieth start said something.
+    Heard(u32, usize, FromWorker),
+    Failed(u32, String),
+}
+
+/// What stands in the form.
+#[derive(Clone, PartialEq)]
+pub struct Form {
+    pub is_sweep: bool,
+    pub cluster: u8,
+    pub limits: [Typed; LIMITS],
+    pub runs: Typed,
+    /// A path with its values a line.
+    pub vary: String,
+    pub seeds: String,
+}
+
+/// All that there is to see.
+#[derive(Clone, PartialEq)]
+pub struct Now {
+    pub title: String,
+    pub clusters: Vec<String>,
+    /// Which of them have a counting service.
+    pub count_views: Vec<bool>,
+    /// Where we came from, as an address.
+    pub back: String,
+    pub form: Form,
+    pub is_running: bool,
+    pub done: usize,
+    pub runs: usize,
+    pub status: String,
+    /// The choices of a search, in words.
+    pub range: Option<String>,
+    pub refusal: Option<String>,
+    pub rows: Vec<Row>,
+}
+
+struct PoolWorker {
+    link: WorkerLink,
+    task: Option<Task>,
+}
+
+/// A search or a sweep of one scenario.
+pub struct Sizing {
+    traffic: Option<super::Traffic>,
+    scenario: Scenario,
+    seed: u64,
+    send: Callback<Act>,
+    work: Option<Work>,
+    workers: Vec<PoolWorker>,
+    /// Counts the starts: what a worker of an earlier one says is too late.
+    start: u32,
+    runs_max: usize,
+    links: Vec<Option<String>>,
+    now: Shared<Now>,
+}
+
+impl Sizing {
+    /// Of a scenario as it runs in the playground.
+    pub fn new(
+        running: &Value,
+        traffic: Option<super::Traffic>,
+        seed: u64,
+        cluster: u8,
+        send: Callback<Act>,
+    ) -> Option<Sizing> {
+        let scenario = from_tree(running, None).ok()?;
+        let checks = &scenario.checks;
+        let limits = [
+            Typed::Number(checks.latency_ms_p99_max.unwrap_or(20.0)),
+            Typed::Number(checks.latency_ms_p99_max.unwrap_or(50.0)),
+            Typed::Number(checks.success_share_min.map_or(99.9, |share| share * 100.0)),
+            Typed::Nothing,
+            Typed::Number(checks.lost_acknowledged_writes_max.map_or(0.0, |lost| lost as f64)),
+            Typed::Number(5_000.0),
+            Typed::Number(0.0),
+            Typed::Number(0.0),
+        ];
+        let vary = "workload.rate_per_s=500,1000,2000".to_string();
+        let form = Form {
+            is_sweep: false,
+            cluster,
+            limits,
+            runs: Typed::Number(RUNS),
+            vary,
+            seeds: format!("{seed}"),
+        };
+        let now = Now {
+            title: scenario.title.clone(),
+            clusters: scenario.clusters.iter().map(|cluster| cluster.name().to_string()).collect(),
+            count_views: scenario
+                .clusters
+                .iter()
+                .map(|cluster| Design::of(cluster).service().is_some())
+                .collect(),
+            back: route::hash(),
+            form,
+            is_running: false,
+            done: 0,
+            runs: 0,
+            status: String::new(),
+            range: None,
+            refusal: None,
+            rows: Vec::new(),
+        };
+        Some(Sizing {
+            scenario,
+            seed,
+            send,
+            work: None,
+            traffic,
+            workers: Vec::new(),
+            start: 0,
+            runs_max: 0,
+            links: Vec::new(),
+            now: Shared::new(now),
+        })
+    }
+
+    fn broke(&mut self, why: String, now: &mut Now) {
+        self.stop();
+        now.is_running = false;
+        now.refusal = Some(text!("sizing.broke", why));
+    }
+
+    /// Starts what the form asks for. The error is for users.
+    fn begin(&mut self, form: &Form) -> Result<(), String> {
+        let asked = target(form, self.now.limits_shown())?;
+        let target = asked.with_success(&self.scenario);
+        let work = if form.is_sweep {
+            let lines: Vec<String> =
+                form.vary.lines().filter(|line| !line.trim().is_empty()).map(str::to_string).collect();
+            let seeds = form.seeds.parse::<Seeds>().map_err(|error| error.to_string())?;
+            let plan = Plan::new(&self.scenario, &lines, Some(seeds)).map_err(|error| error.to_string())?;
+            if plan.runs() > SWEEP_RUNS_MAX {
+                return Err(text!("sizing.too-many", runs = count(plan.runs()), most = SWEEP_RUNS_MAX));
+            }
+            Work::Sweep { results: vec![None; plan.runs() as usize], plan: Box::new(plan), target, next: 0 }
+        } else {
+            if asked.is_empty() {
+                return Err(text!("sizing.no-target").to_string());
+            }
+            let runs = form.runs.number().filter(|runs| (1.0..=RUNS_MAX).contains(runs));
+            self.runs_max = runs.ok_or_else(|| text!("sizing.no-runs", most = RUNS_MAX))? as usize;
+            let space = Space::new(&self.scenario, usize::from(form.cluster), KNOBS);
+            Work::Search(Box::new(Ahead::new(
+                Search::new(space, target, self.seed, self.runs_max),
+                pool_size(WORKERS_MAX),
+            )))
+        };
+        self.work = Some(work);
+        self.links.clear();
+
+        let start = self.start;
+        for worker in 0..pool_size(WORKERS_MAX) {
+            let hears = self.send.reform(move |said| Act::Heard(start, worker, said));
+            let fails = self.send.reform(move |why| Act::Failed(start, why));
+            let link = WorkerLink::start(hears, fails)?;
+            if let Some((text, key)) = &self.traffic {
+                link.send(ToWorker::MeasureUnder { text: text.to_string(), key: *key });
+            }
+            self.workers.push(PoolWorker { link, task: None });
+        }
+        self.feed();
+        Ok(())
+    }
+
+    /// Gives everybody who is free something to do.
+    fn feed(&mut self) {
+        let Some(work) = &mut self.work else { return };
+        let cluster = self.now.form.cluster;
+        for worker in self.workers.iter_mut().filter(|worker| worker.task.is_none()) {
+            let Some((task, scenario, seed)) = work.take() else { break };
+            worker.task = Some(task);
+            worker.link.send(ToWorker::Measure { scenario, seed, cluster });
+        }
+        work.add_links(&mut self.links, self.seed);
+    }
+
+    fn stop(&mut self) {
+        self.start += 1;
+        self.workers.drain(..).for_each(|worker| worker.link.stop());
+    }
+}
+
+impl AnySizing for Sizing {
+    fn act(&mut self, act: Act) -> bool {
+        let mut now = (*self.now).clone();
+        let form = &mut now.form;
+        match act {
+            Act::Sweep(is_sweep) => form.is_sweep = is_sweep,
+            Act::Cluster(cluster) => form.cluster = cluster,
+            Act::Limit(place, typed) => form.limits[place] = typed,
+            Act::Runs(typed) => form.runs = typed,
+            Act::Vary(text) => form.vary = text,
+            Act::Seeds(text) => form.seeds = text,
+            Act::Start => {
+                self.stop();
+                now.refusal = self.begin(&now.form).err();
+                now.is_running = now.refusal.is_none();
+            }
+            Act::Cancel => {
+                self.stop();
+                now.is_running = false;
+                now.status = text!("sizing.cancelled").to_string();
+                self.now = Shared::new(now);
+                return true;
+            }
+            Act::Heard(start, worker, said) if start == self.start => match said {
+                FromWorker::Measured(measured) => {
+                    let (Some(work), Some(task)) = (&mut self.work, self.workers[worker].task.take()) else {
+                        return false;
+                    };
+                    work.hear(task, measured);
+                    self.feed();
+                    now.is_running = self.work.as_ref().is_some_and(|work| !work.is_over());
+                    if !now.is_running {
+                        self.stop();
+                    }
+                }
+                FromWorker::Refused(why) => self.broke(why, &mut now),
+                _ => return false,
+            },
+            Act::Failed(start, why) if start == self.start => self.broke(why, &mut now),
+            Act::Heard(..) | Act::Failed(..) => return false,
+        }
+        if let Some(work) = &self.work {
+            (now.done, now.runs) = work.progress(self.runs_max);
+            now.rows = work.rows(&self.links);
+            // No link holds recorded traffic, but the page has it still.
+            for link in
+                now.rows.iter_mut().filter_map(|row| row.link.as_mut()).filter(|_| self.traffic.is_some())
+            {
+                *link = route::traffic_over(link).trim_start_matches('#').to_string();
+            }
+            now.status = status(work, &now);
+            now.range =
+                if let Work::Search(ahead) = work { Some(ahead.search.space().range()) } else { None };
+        }
+        self.now = Shared::new(now);
+        true
+    }
+
+    fn view(&self) -> Html {
+        draw(SizingPage { now: self.now.clone(), send: self.send.clone() })
+    }
+}
+
+impl Drop for Sizing {
+    fn drop(&mut self) {
+        self.stop();
+    }
+}
+
+impl Now {
+    /// How many of the limits mean something for the cluster that is chosen.
+    pub fn limits_shown(&self) -> usize {
+        let counts_views = self.count_views.get(usize::from(self.form.cluster)) == Some(&true);
+        if counts_views { LIMITS } else { LIMITS - OF_VIEWS }
+    }
+}
+
+/// From the first so many fields of the form.
+fn target(form: &Form, shown: usize) -> Result<Target, String> {
+    let mut numbers = [None; LIMITS];
+    for (place, (limit, _)) in limits().into_iter().enumerate().take(shown) {
+        let typed = &form.limits[place];
+        if matches!(typed, Typed::Unclear(_)) {
+            return Err(text!("sizing.no-number", limit));
+        }
+        numbers[place] = typed.number();
+    }
+    let [read_ms_p99_max, write_ms_p99_max, success, stale, lost, shown_ms_p99_max, missing, twice] = numbers;
+    Ok(Target {
+        read_ms_p99_max,
+        write_ms_p99_max,
+        success_share_min: success.map(|percent| percent / 100.0),
+        stale_share_max: stale.map(|percent| percent / 100.0),
+        lost_writes_max: lost.map(|lost| lost as u64),
+        shown_ms_p99_max,
+        views_missing_max: missing.map(|missing| missing as u64),
+        views_twice_max: twice.map(|twice| twice as u64),
+    })
+}
+
+fn status(work: &Work, now: &Now) -> String {
+    let Work::Search(ahead) = work else {
+        let ended = if now.is_running { text!("sizing.sweeps") } else { text!("sizing.swept") };
+        return match work {
+            Work::Sweep { plan, .. } if plan.unusable_runs() > 0 => {
+                format!("{ended} {}", text!("sizing.unusable", count = count(plan.unusable_runs())))
+            }
+            _ => ended.to_string(),
+        };
+    };
+    let search = &ahead.search;
+    let ended = match (now.is_running, search.is_exhausted()) {
+        (true, _) => text!("sizing.searches"),
+        (false, true) => text!("sizing.exhausted"),
+        (false, false) => text!("sizing.used-up"),
+    };
+    let found = match (search.best(), search.closest()) {
+        (Some(best), _) => {
+            let (best, first) = (&search.points[best], &search.points[0]);
+            let (usd, usd_now) = (dollars(best.usd_per_month()), dollars(first.usd_per_month()));
+            let cheapest =
+                if now.is_running { text!("sizing.best-so-far", usd) } else { text!("sizing.best", usd) };
+            let as_it_is = if first.meets() {
+                text!("sizing.as-it-is", usd = usd_now)
+            } else {
+                text!("sizing.as-it-is-misses", usd = usd_now)
+            };
+            let staler = search.staler_percent().map_or(String::new(), |(then, now)| {
+                text!("sizing.staler", then = format_args!("{then:.1}"), now = format_args!("{now:.1}"))
+            });
+            format!("{cheapest} {as_it_is} {staler}").trim_end().to_string()
+        }
+        (None, Some(closest)) if !now.is_running => {
+            text!(
+                "sizing.nothing",
+                closest = search.space().differences(&search.points[closest].configuration)
+            )
+        }
+        _ => String::new(),
+    };
+    let left_out = if search.is_narrowed_by_faults() { text!("sizing.narrowed") } else { "" };
+    format!("{ended} {found} {left_out}").trim_end().to_string()
+}

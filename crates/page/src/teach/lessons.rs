@@ -1,0 +1,129 @@
+//! The lessons on the teacher's page: those that were given, with what checking them found, and those of the site.
+
+use super::pile::Pile;
+use super::state::{Message, Teach};
+use crate::icon::icon;
+use faultline_learn::grades::shelf::Source;
+use faultline_learn::review::Review;
+use faultline_learn::scorm;
+use faultline_texts::text;
+use web_sys::HtmlSelectElement;
+use yew::prelude::*;
+
+/// The numbers of students that a lesson can be tried with.
+const STUDENTS: [u64; 4] = [0, 5, 20, 80];
+
+impl Teach {
+    /// What a teacher can do with any lesson. This tab has it under the name `shown_as`.
+    fn actions(&self, shown_as: &str, name: &str, file: &str) -> Html {
+        let (name, file) = (name.to_string(), file.to_string());
+        let pack = self.send.reform(move |_| Message::Pack { name: name.clone(), file: file.clone() });
+        let disabled = self.packing.as_ref().is_some_and(|packing| packing.outcome.is_none());
+        html! {
+            <>
+                <a class="button" href={format!("#/learn/{shown_as}")}>{ icon("learn") }{ text!("teach.open") }</a>
+                <button onclick={pack} {disabled}>{ icon("save") }{ text!("teach.pack") }</button>
+            </>
+        }
+    }
+
+    /// How far the package of a lesson is, if it was the last to be asked for.
+    fn packed(&self, name: &str, file: &str) -> Html {
+        let packing = self.packing.as_ref().filter(|packing| packing.name == name && packing.file == file);
+        let (class, said) = match packing.map(|packing| &packing.outcome) {
+            None => return Html::default(),
+            Some(None) => ("hint", text!("teach.packing").to_string()),
+            Some(Some(Ok(()))) => ("hint", text!("teach.packed-as", file = scorm::file_name(name))),
+            Some(Some(Err(why))) => ("refusal", text!("teach.not-packed", why)),
+        };
+        html! { <p {class} role="alert">{ said }</p> }
+    }
+
+    pub fn lessons(&self, pile: &Pile) -> Html {
+        let given = self
+            .plan
+            .lessons
+            .iter()
+            .filter(|lesson| lesson.is_given && pile.files.contains_key(&lesson.file));
+        let given: Vec<Html> = given.map(|lesson| self.given(lesson, pile)).collect();
+        let onchange = self.send.reform(|event: Event| {
+            Message::Students(event.target_unchecked_into::<HtmlSelectElement>().value().parse().unwrap_or(0))
+        });
+        let option = |students: u64| {
+            html! { <option value={students.to_string()} selected={students == pile.students}>{ text!("teach.students", students) }</option> }
+        };
+        let listed = self.plan.listed.iter().map(|entry| html! {
+            <li key={entry.name().to_string()} >
+                <div class="in-a-row"><h3>{ entry.title.clone() }</h3>{ self.actions(entry.name(), entry.name(), "") }</div>
+                { self.packed(entry.name(), "") }
+            </li>
+        });
+        html! {
+            <>
+                if !given.is_empty() {
+                    <section>
+                        <h2>{ text!("teach.own-lessons") }</h2>
+                        <label class="in-a-row">{ text!("teach.seeds") }<select {onchange}>{ for STUDENTS.map(option) }</select></label>
+                        <ul class="reviews">{ for given }</ul>
+                    </section>
+                }
+                if !self.plan.listed.is_empty() {
+                    <section><h2>{ text!("teach.site-lessons") }</h2><ul class="listed">{ for listed }</ul></section>
+                }
+            </>
+        }
+    }
+
+    fn given(&self, lesson: &Source, pile: &Pile) -> Html {
+        let path = lesson.file.clone();
+        let remove = self.send.reform(move |_| Message::Remove(path.clone()));
+        let files = pile.sheets.values().filter(|sheet| sheet.graded_by == lesson.file).count();
+        html! {
+            <li key={lesson.file.clone()}>
+                <div class="in-a-row">
+                    <h3>{ lesson.file.clone() }</h3>
+                    if let Some(name) = self.plan.shown_as.get(&lesson.file) { { self.actions(name, &lesson.name, &lesson.file) } }
+                    <button onclick={remove}>{ icon("close") }{ text!("teach.remove") }</button>
+                </div>
+                { self.packed(&lesson.name, &lesson.file) }
+                if files > 0 { <p class="hint">{ text!("teach.grades-files", files) }</p> }
+                <div role="status">{ match pile.reviews.get(&lesson.file) {
+                    None => html! { <p>{ text!("teach.checking") }</p> },
+                    Some(Err(why)) => html! { <p class="refusal">{ why.clone() }</p> },
+                    Some(Ok(review)) => self.review(&lesson.file, review),
+                } }</div>
+            </li>
+        }
+    }
+
+    fn review(&self, path: &str, Review { remarks, mended, entry, .. }: &Review) -> Html {
+        if let ([], Some(entry)) = (remarks.as_slice(), entry) {
+            return html! {
+                <>
+                    <p class="verdict right">{ icon("ok") }<b>{ text!("teach.holds") }</b></p>
+                    <p class="hint">{ text!("teach.entry") }</p>
+                    <code>{ entry.to_string() }</code>
+                </>
+            };
+        }
+        let verdict = match remarks.iter().any(|remark| remark.is_unusable) {
+            true => text!("teach.unusable").to_string(),
+            false => text!("teach.does-not-hold", places = remarks.len()),
+        };
+        let path = path.to_string();
+        let save = self.send.reform(move |_| Message::SaveMended(path.clone()));
+        let numbers = remarks.iter().filter(|remark| remark.is_mended).count();
+        html! {
+            <>
+                <p class="verdict">{ icon("warning") }<b>{ verdict }</b></p>
+                <ul class="mistakes">{ for remarks.iter().map(|remark| html! { <li>{ remark.to_string() }</li> }) }</ul>
+                if mended.is_some() {
+                    <p class="in-a-row">
+                        <button class="primary" onclick={save}>{ icon("save") }{ text!("teach.save-mended") }</button>
+                        { text!("teach.mended", numbers, is_all = numbers == remarks.len()) }
+                    </p>
+                }
+            </>
+        }
+    }
+}

@@ -1,0 +1,129 @@
+//! The two tables of grades, and the buttons that save them.
+
+use super::answers::written;
+use super::state::{Message, Teach};
+use crate::icon::icon;
+use faultline_learn::grades::book::{Book, Student};
+use faultline_learn::grades::sheet::{Scores, Sheet};
+use faultline_learn::grades::tables::or_unknown;
+use faultline_report::csv::Style;
+use faultline_texts::text;
+use web_sys::HtmlSelectElement;
+use yew::prelude::*;
+
+impl Teach {
+    pub fn grades(&self, book: &Book) -> Html {
+        let scores = [text!("teach.points"), text!("teach.predictions"), text!("teach.tasks")];
+        let lessons: Vec<&str> = book.lessons.iter().map(String::as_str).collect();
+        let (student, notes) = (text!("teach.student"), text!("teach.notes"));
+        let of_students = [&[student, text!("teach.student-id")][..], &scores, &lessons, &[notes]].concat();
+        let of_files =
+            [&[student, text!("teach.lesson")][..], &scores, &[text!("teach.file"), notes]].concat();
+        let students = book.students.iter().map(|student| self.student(student, book)).collect();
+        let files = book.sheets.iter().enumerate().map(|(place, sheet)| self.file(place, sheet)).collect();
+        html! {
+            <>
+                { self.saving() }
+                { table(text!("teach.by-student"), text!("teach.by-student-about"), &of_students, students) }
+                { table(text!("teach.by-file"), text!("teach.by-file-about"), &of_files, files) }
+                { written(book) }
+            </>
+        }
+    }
+
+    fn saving(&self) -> Html {
+        let onchange = self.send.reform(|event: Event| {
+            let is_comma = event.target_unchecked_into::<HtmlSelectElement>().value() == "comma";
+            Message::Style(if is_comma { Style::Comma } else { Style::Semicolon })
+        });
+        html! {
+            <div class="in-a-row">
+                <button class="primary" onclick={self.send.reform(|_| Message::SaveStudents)}>{ icon("save") }{ text!("teach.save-students") }</button>
+                <button onclick={self.send.reform(|_| Message::SaveFiles)}>{ icon("save") }{ text!("teach.save-files") }</button>
+                <label class="in-a-row">
+                    { text!("teach.style") }
+                    <select {onchange}>
+                        <option value="comma" selected={self.style == Style::Comma}>{ text!("teach.style-comma") }</option>
+                        <option value="semicolon" selected={self.style == Style::Semicolon}>{ text!("teach.style-semicolon") }</option>
+                    </select>
+                </label>
+            </div>
+        }
+    }
+
+    fn student(&self, student: &Student, book: &Book) -> Html {
+        let lesson = |place: &Option<usize>| match *place {
+            Some(place) => html! { <td>{ self.look(place, points(book.sheets[place].scores())) }</td> },
+            None => html! { <td>{ "–" }</td> },
+        };
+        html! {
+            <tr>
+                <th scope="row"><bdi>{ student.name.clone() }</bdi></th>
+                <td>{ student.id.clone() }</td>
+                { counts(student.scores) }
+                { for student.counted.iter().map(lesson) }
+                <td class="noted">{ notes(&student.notes) }</td>
+            </tr>
+        }
+    }
+
+    fn file(&self, place: usize, sheet: &Sheet) -> Html {
+        html! {
+            <tr>
+                <th scope="row"><bdi>{ or_unknown(&sheet.student) }</bdi></th>
+                <td>{ or_unknown(&sheet.lesson) }</td>
+                if sheet.is_graded() {
+                    { counts(sheet.scores()) }
+                    <td class="path">{ self.look(place, sheet.file.clone()) }</td>
+                } else {
+                    <td colspan="3" class="refusal">{ text!("teach.not-graded") }</td>
+                    <td class="path">{ sheet.file.clone() }</td>
+                }
+                <td class="noted">
+                    if let Some(problem) = &sheet.problem { <p class="refusal">{ problem.clone() }</p> }
+                    { notes(&sheet.notes) }
+                </td>
+            </tr>
+        }
+    }
+
+    /// Words that open the answers of a sheet.
+    fn look(&self, place: usize, words: String) -> Html {
+        let onclick = self.send.reform(move |_| Message::Look(Some(place)));
+        html! { <button class="plain" aria-haspopup="dialog" {onclick}>{ words }</button> }
+    }
+}
+
+fn table(title: &'static str, about: &'static str, head: &[&str], rows: Html) -> Html {
+    html! {
+        <section>
+            <h2>{ title }</h2>
+            <p class="hint">{ about }</p>
+            <div class="scroll" tabindex="0" role="region" aria-label={title}>
+                <table>
+                    <thead><tr>{ for head.iter().map(|name| html! { <th scope="col">{ name.to_string() }</th> }) }</tr></thead>
+                    <tbody>{ rows }</tbody>
+                </table>
+            </div>
+        </section>
+    }
+}
+
+fn counts(scores: Scores) -> Html {
+    let right =
+        [scores.predictions, scores.tasks].map(|score| text!("teach.of", some = score.right, all = score.of));
+    html! {
+        <>
+            <td><b>{ points(scores) }</b></td>
+            { for right.into_iter().map(|right| html! { <td>{ right }</td> }) }
+        </>
+    }
+}
+
+fn points(scores: Scores) -> String {
+    text!("teach.of", some = scores.total.points, all = scores.total.points_max)
+}
+
+pub fn notes(notes: &[String]) -> Html {
+    notes.iter().map(|note| html! { <p>{ note.clone() }</p> }).collect()
+}

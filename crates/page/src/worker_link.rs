@@ -1,0 +1,124 @@
+//! The way to the worker that runs the session, and back.
+
+use faultline_session::protocol::{FromWorker, ToWorker};
+use faultline_texts::text;
+use js_sys::Reflect;
+use std::cell::RefCell;
+use std::collections::VecDeque;
+use std::rc::Rc;
+use wasm_bindgen::closure::Closure;
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::{ErrorEvent, Event, MessageEvent, Worker, WorkerOptions, WorkerType};
+use yew::Callback;
+
+/// What a worker begins with.
+const FILE: &str = "worker-boot.js";
+
+/// A worker that is told things and answers. Lives as long as the page, or until it is stopped.
+#[derive(Clone)]
+pub struct WorkerLink {
+    worker: Worker,
+    waiting: Rc<RefCell<Waiting>>,
+    on_message: Callback<FromWorker>,
+}
+
+/// What was said and is not sent yet.
+#[derive(Default)]
+struct Waiting {
+    messages: VecDeque<ToWorker>,
+    /// The worker can hear.
+    is_ready: bool,
+}
+
+impl WorkerLink {
+    /// Starts the worker. `on_message` hears its answers, `on_failure` how it broke.
+    pub fn start(
+        on_message: Callback<FromWorker>,
+        on_failure: Callback<String>,
+    ) -> Result<WorkerLink, String> {
+        let worker = match begun() {
+            Some(worker) => worker,
+            None => {
+                let options = WorkerOptions::new();
+                options.set_type(WorkerType::Module);
+                Worker::new_with_options(&super::site::address(FILE), &options)
+                    .map_err(|error| format!("{error:?}"))?
+            }
+        };
+        let link = WorkerLink { worker, waiting: Rc::default(), on_message };
+
+        let hear = {
+            let link = link.clone();
+            let on_failure = on_failure.clone();
+            Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
+                let bytes = js_sys::Uint8Array::new(&event.data()).to_vec();
+                match postcard::from_bytes::<FromWorker>(&bytes) {
+                    Ok(FromWorker::Ready) => {
+                        link.waiting.borrow_mut().is_ready = true;
+                        link.send_what_waits();
+                    }
+                    Ok(message) => link.on_message.emit(message),
+                    Err(error) => on_failure.emit(format!("an answer could not be decoded: {error}")),
+                }
+            })
+        };
+        let fail = Closure::<dyn FnMut(Event)>::new(move |event: Event| {
+            // Where its file did not come, the browser says only that something went wrong.
+            let why = event.dyn_ref::<ErrorEvent>().map(ErrorEvent::message);
+            on_failure.emit(why.unwrap_or_else(|| text!("page.file-failed", name = FILE)));
+        });
+        // The browser frees them once the worker is stopped.
+        link.worker.set_onmessage(Some(hear.into_js_value().unchecked_ref()));
+        link.worker.set_onerror(Some(fail.into_js_value().unchecked_ref()));
+        // The page's own module is downloaded and compiled already.
+        link.worker.post_message(&wasm_bindgen::module()).map_err(|error| format!("{error:?}"))?;
+        if let Some(texts) = super::language::translation() {
+            link.send(ToWorker::Speak { texts });
+        }
+        Ok(link)
+    }
+
+    pub fn send(&self, message: ToWorker) {
+        self.waiting.borrow_mut().messages.push_back(message);
+        self.send_what_waits();
+    }
+
+    fn post(&self, message: &ToWorker) {
+        let bytes = postcard::to_allocvec(message).expect("every message can be encoded");
+        let array = js_sys::Uint8Array::from(bytes.as_slice());
+        let transfer = js_sys::Array::of1(&array.buffer());
+        // Fails only where the worker is gone, which it has said.
+        let _ = self.worker.post_message_with_transfer(&array, &transfer);
+    }
+
+    /// Ends it at once, whatever it is doing.
+    pub fn stop(&self) {
+        self.waiting.take();
+        self.worker.set_onmessage(None);
+        self.worker.set_onerror(None);
+        self.worker.terminate();
+    }
+
+    fn send_what_waits(&self) {
+        let mut waiting = self.waiting.borrow_mut();
+        while waiting.is_ready
+            && let Some(message) = waiting.messages.pop_front()
+        {
+            self.post(&message);
+        }
+    }
+}
+
+/// Workers for a search: every core but the one that keeps the page answering, and `most` at most.
+pub fn pool_size(most: usize) -> usize {
+    let cores = web_sys::window().map_or(1.0, |window| window.navigator().hardware_concurrency());
+    ((cores - 1.0) as usize).clamp(1, most)
+}
+
+/// The worker that boot.js has begun while the page was on its way; the first who asks has it.
+fn begun() -> Option<Worker> {
+    let (global, name) = (js_sys::global(), JsValue::from("faultline_worker"));
+    let worker = Reflect::get(&global, &name).ok()?.dyn_into().ok()?;
+    Reflect::delete_property(&global, &name).ok()?;
+    Some(worker)
+}

@@ -1,0 +1,150 @@
+//! What became of the writes that both sides of a cut had accepted, as tables and in words.
+
+use super::space_time::of_run::value;
+use super::space_time::svg::seconds;
+use faultline_check::split::{Accepted, Fate, Store, judge};
+use faultline_engine::fault::GROUP_NONE;
+use faultline_engine::{SimDuration, SimTime};
+use faultline_measure::written::whole;
+use faultline_ring::row::Row;
+use faultline_scenario::fault::FaultSpec;
+use faultline_session::Session;
+use faultline_session::frame::FaultFrame;
+use faultline_session::frames::fault_frames;
+use faultline_session::lookback::{Lookback, Stretch, Wanted};
+use faultline_texts::text;
+
+/// After a cut the sides have so long to tell each other what they have.
+const SETTLES: SimDuration = SimDuration::from_ms(2_000);
+
+/// The names of the cells in [`CutLedger::lines`].
+pub const COLUMNS: [&str; 5] = ["acknowledged", "side", "row", "value", "fate"];
+
+/// The ledger of one cluster and one cut.
+#[derive(Clone, Debug, PartialEq)]
+pub struct CutLedger {
+    /// What the cut is called.
+    pub fault: String,
+    /// The sides, and those that stood on neither last.
+    pub sides: Vec<String>,
+    /// In order of time.
+    pub writes: Vec<Accepted>,
+    /// Writes that were too many to be kept.
+    pub left_out: u64,
+    /// Times, sides and fates in words, for tables.
+    pub lines: Vec<[String; 5]>,
+}
+
+/// The cuts of a run that are over, by their numbers.
+pub fn healed_cuts(session: &Session) -> Vec<FaultFrame> {
+    let is_healed = |fault: &FaultFrame| {
+        !fault.active && !fault.groups.is_empty() && fault.end_ns.is_some_and(|end| end <= session.now().0)
+    };
+    fault_frames(session).into_iter().filter(is_healed).collect()
+}
+
+/// Goes through a cut once more, and says what became of every write that was acknowledged meanwhile. None if there is no such
+/// cut, or it is not over.
+pub fn of(session: &Session, number: u32, cluster: usize) -> Option<CutLedger> {
+    let fault = healed_cuts(session).into_iter().find(|fault| fault.number == number)?;
+    let groups = fault.groups.get(cluster)?;
+    let healed = SimTime(fault.end_ns?);
+    let stretch = Stretch { cluster, from: SimTime(fault.begin_ns), to: healed, wanted: Wanted::Writes };
+    let mut lookback = Lookback::new(session, stretch);
+    while !lookback.run_until(SimTime::MAX) {}
+    let tap = lookback.take_tap();
+    lookback.go_on_until((healed + SETTLES).min(session.end()));
+    let run = lookback.cluster();
+
+    let during = |operation: &&faultline_check::history::Operation| {
+        operation.completed.is_some_and(|completed| completed.0 >= fault.begin_ns)
+    };
+    let side_of = |node: faultline_engine::NodeId| {
+        groups.get(node.index()).copied().filter(|group| *group != GROUP_NONE)
+    };
+    let writes = tap.operations.iter().filter(during);
+    let writes: Vec<_> = writes.map(|operation| (*operation, side_of(operation.endpoint))).collect();
+    let keeps_siblings = |key| match run.row_left(key) {
+        Some(Row::Siblings(siblings)) => {
+            Some(siblings.versions().iter().map(|version| version.cell.content.value).collect())
+        }
+        _ => None,
+    };
+    let store = Store {
+        is_lost: &|operation| run.recorder().is_lost(usize::from(operation.shard), operation.result.version),
+        siblings: &keeps_siblings,
+        counts: run.has_counters(),
+    };
+    let writes = judge(writes, &store);
+    let mut sides = match session.script().fault(number).map(|fault| &fault.fault) {
+        Some(FaultSpec::Partition { groups }) => groups.iter().map(|group| group.describe()).collect(),
+        Some(FaultSpec::OneWayCut { from, to }) => vec![from.describe(), to.describe()],
+        _ => Vec::new(),
+    };
+    sides.push(text!("cut.neither").to_string());
+    let names = &run.blueprint().traffic.keys;
+    let line = |write: &Accepted| {
+        let operation = &write.operation;
+        [
+            seconds(operation.completed.unwrap_or(operation.invoked).0, 6),
+            side(&sides, write.side).to_string(),
+            names.name(operation.key),
+            value(run, operation.id.0),
+            words(write.fate).to_string(),
+        ]
+    };
+    let lines = writes.iter().map(line).collect();
+    Some(CutLedger { fault: fault.label, writes, left_out: tap.left_out, lines, sides })
+}
+
+fn side(sides: &[String], number: Option<u8>) -> &str {
+    let last = sides.len() - 1;
+    &sides[number.map_or(last, |number| usize::from(number).min(last))]
+}
+
+/// What a fate is called.
+pub fn words(fate: Fate) -> &'static str {
+    match fate {
+        Fate::Kept => text!("cut.kept"),
+        Fate::Overwritten => text!("cut.overwritten"),
+        Fate::Displaced => text!("cut.displaced"),
+        Fate::Conflicted => text!("cut.conflicted"),
+        Fate::Lost => text!("cut.lost"),
+    }
+}
+
+/// How many writes had a fate, in as few words as there are.
+pub fn in_short(fate: Fate, count: u64) -> String {
+    let count = whole(count);
+    match fate {
+        Fate::Kept => text!("cut.short.kept", count),
+        Fate::Overwritten => text!("cut.short.overwritten", count),
+        Fate::Displaced => text!("cut.short.displaced", count),
+        Fate::Conflicted => text!("cut.short.conflicted", count),
+        Fate::Lost => text!("cut.short.lost", count),
+    }
+}
+
+impl CutLedger {
+    /// By side: how many writes had each fate. Sides that accepted none are there too, but for those on neither.
+    pub fn table(&self) -> Vec<(&str, [u64; Fate::ALL.len()])> {
+        let count = |number: usize| {
+            let of_side = |write: &&Accepted| write.side.map_or(self.sides.len() - 1, usize::from) == number;
+            Fate::ALL.map(|fate| {
+                self.writes.iter().filter(of_side).filter(|write| write.fate == fate).count() as u64
+            })
+        };
+        let rows = self.sides.iter().enumerate().map(|(number, side)| (side.as_str(), count(number)));
+        let is_shown = |(number, (_, counts)): &(usize, (&str, [u64; 5]))| {
+            *number + 1 < self.sides.len() || counts.iter().sum::<u64>() > 0
+        };
+        rows.enumerate().filter(is_shown).map(|(_, row)| row).collect()
+    }
+
+    /// Every write in one line: time, side, row, value, fate.
+    pub fn csv(&self) -> String {
+        let mut out = COLUMNS.join(",") + "\n";
+        out.extend(self.lines.iter().map(|line| super::csv::line(line)));
+        out
+    }
+}

@@ -1,0 +1,74 @@
+//! Everything that can be kept of a run, as files: what `--report` puts into a folder, and what the page saves.
+//!
+//! Whoever opens one in the page has the run again ([`file_kind`](faultline_file_kind)): [`RUN`] is the run itself, reports and
+//! charts hold its address. Only [`SERIES`] has no place for one, and [`SCENARIO`] is the run before anybody touched it.
+//!
+//! **To add a file to what is saved of a run.** this file, which `--report` and the page share; its words in
+//! `crates/page/src/playground/file_menu.rs`. A table is written by `crates/report/src/csv.rs`. It holds the run's address,
+//! so that whoever opens it has the run again. Tests: `a_page_gets_the_report_and_every_file_of_its_run`,
+//! `whatever_is_saved_of_a_run_leads_back_to_it`.
+
+use super::chart::Measure;
+use super::plots::Plots;
+use super::run_report::RunReport;
+use super::{markdown, series_file};
+use faultline_session::Session;
+use faultline_session::behaviour::BEHAVIOUR;
+use faultline_session::link::ShareLink;
+use faultline_session::sharing::run_of;
+use serde::Serialize;
+
+pub const RUN: &str = "run.json";
+pub const REPORT: &str = "report.json";
+pub const MARKDOWN: &str = "report.md";
+pub const SERIES: &str = "series.csv";
+pub const SCENARIO: &str = "scenario.json";
+
+/// The file of a chart.
+pub fn name_of_chart(measure: Measure) -> String {
+    format!("{}.svg", measure.name())
+}
+
+/// The names of all files that there are of a session.
+pub fn names(session: &Session) -> Vec<String> {
+    let of_run = (!session.is_recorded()).then_some(RUN);
+    let mut names: Vec<String> =
+        of_run.into_iter().chain([REPORT, MARKDOWN, SERIES, SCENARIO]).map(str::to_string).collect();
+    names.extend(Plots::of(session).measures().map(name_of_chart));
+    names
+}
+
+/// What a file holds, of a session as it stands; none if there is no such file.
+pub fn text(session: &Session, report: &RunReport, name: &str) -> Option<String> {
+    Some(match name {
+        RUN => json(&SavedRun { behaviour: BEHAVIOUR, run: run_of(session).ok()? }),
+        REPORT => report.to_json() + "\n",
+        MARKDOWN => markdown::text(session, report),
+        SERIES => series_file::csv(session),
+        SCENARIO => json(session.scenario()),
+        _ => {
+            let plots = Plots::of(session);
+            let measure = plots.measures().find(|measure| name_of_chart(*measure) == name)?;
+            let chart = plots.titled_svg(measure);
+            match (&report.address, chart.rfind("</svg>")) {
+                (Some(address), Some(end)) => {
+                    format!("{}<metadata>{address}</metadata>\n{}", &chart[..end], &chart[end..])
+                }
+                _ => chart,
+            }
+        }
+    })
+}
+
+/// What [`RUN`] holds.
+#[derive(Serialize)]
+struct SavedRun {
+    /// Of the simulator.
+    behaviour: u16,
+    #[serde(flatten)]
+    run: ShareLink,
+}
+
+fn json(value: &impl Serialize) -> String {
+    serde_json::to_string_pretty(value).expect("runs have text keys and finite numbers") + "\n"
+}

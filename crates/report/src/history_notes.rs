@@ -1,0 +1,82 @@
+//! What a verdict on a history hangs on: found by checking the history once more under the other assumption.
+
+use faultline_check::assumptions::Assumptions;
+use faultline_check::calls::{Call, Function, Outcome, Value};
+use faultline_check::linearizability::search::Limits;
+use faultline_check::linearizability::{self, Checked, Object, Verdict};
+
+/// The part of a check's steps that a second check may take.
+const AGAIN_PART: u64 = 4;
+
+/// Why nothing can be said of a history, if nobody learnt anything of its object.
+pub fn nothing_observed(calls: &[Call]) -> Option<&'static str> {
+    let mut succeeded = calls.iter().filter(|call| call.outcome == Outcome::Ok).peekable();
+    if succeeded.peek().is_none() {
+        return Some("no operation succeeded");
+    }
+    let only_adds = succeeded.all(|call| call.seen().is_none() && call.function != Function::Write);
+    only_adds.then_some("no read succeeded, so nobody saw what was added")
+}
+
+/// Assumptions under which the verdict on `calls` would be another one. `stuck` is the first call that fits nowhere.
+pub fn of_assumptions(
+    calls: &[Call],
+    (object, limits): (Object, Limits),
+    assumed: &Assumptions,
+    (verdict, stuck): (Verdict, Option<&Call>),
+) -> Vec<String> {
+    let (opposite, then) = match verdict {
+        Verdict::Ok => (Verdict::Violated, "it is not linearizable"),
+        Verdict::Violated => (Verdict::Ok, "it is linearizable"),
+        Verdict::Unknown => return Vec::new(),
+    };
+    let limits = Limits { steps: limits.steps / AGAIN_PART, ..limits };
+    let turns = |other: Assumptions| {
+        let check = || linearizability::check(&other.applied(calls, object), object, limits);
+        other != *assumed && check().is_ok_and(|checked| linearizability::verdict(&checked) == opposite)
+    };
+    let mut notes = Vec::new();
+    let initial = stuck.and_then(Call::seen).cloned().unwrap_or_default();
+    if turns(Assumptions { initial: initial.clone(), ..assumed.clone() }) {
+        let how = match &initial {
+            Value::Nil => "without --initial".to_string(),
+            Value::Number(number) => format!("--initial {number}"),
+            other => format!("--initial '{other}'"),
+        };
+        let assumed = &assumed.initial;
+        notes.push(format!("This hangs on the start value, which was taken to be {assumed}: if it was {initial}, {then} ({how})."));
+    }
+    let failed_cas_compared = verdict == Verdict::Ok;
+    let has_refused = calls.iter().any(|call| call.outcome == Outcome::Refused);
+    if has_refused && turns(Assumptions { failed_cas_compared, ..assumed.clone() }) {
+        let (meaning, how) = match failed_cas_compared {
+            true => ("that it found another value", "with"),
+            false => ("only that it did not happen", "without"),
+        };
+        notes.push(format!("This hangs on what :fail says of a compare-and-set: if it says {meaning}, {then} ({how} --failed-cas-compared)."));
+    }
+    if verdict == Verdict::Ok && calls.iter().all(|call| call.seen().is_none()) {
+        notes.push("No read succeeded, and writes alone fit in any order.".to_string());
+    }
+    notes
+}
+
+/// The failed write whose value the stuck call of a key saw, if nobody else wrote that value.
+pub fn failed_write_seen(calls: &[Call], key: &Checked, object: Object) -> Option<u32> {
+    let seen = match (calls[key.stuck? as usize].seen()?, object) {
+        (Value::Many(elements), Object::Set) => &elements[..],
+        (_, Object::Counter) | (Value::Nil, _) => return None,
+        (value, _) => std::slice::from_ref(value),
+    };
+    let (failed, others): (Vec<u32>, Vec<u32>) = key
+        .calls
+        .iter()
+        .partition(|place| matches!(calls[**place as usize].outcome, Outcome::Failed | Outcome::Refused));
+    let mut unexplained: std::collections::BTreeSet<&Value> = seen.iter().collect();
+    for value in others.iter().filter_map(|place| calls[*place as usize].written()) {
+        unexplained.remove(value);
+    }
+    failed
+        .into_iter()
+        .find(|place| calls[*place as usize].written().is_some_and(|value| unexplained.contains(value)))
+}

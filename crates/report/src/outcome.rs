@@ -1,0 +1,106 @@
+//! All that came of a run, for texts that speak of it: its report, what went wrong in it, and some figures over time.
+//!
+//! ```text
+//! {"report": as `--json` prints it,
+//!  "story": [{"at_ms", "cluster", "text"}]                       the first warnings and violations, in order
+//!  "step_ms": 200, "series": [{"errors": [0, 0, 41.5, …], …}]}   a cluster each; null where there was nothing
+//! ```
+
+use super::run_report::RunReport;
+use faultline_scenario::{Scenario, ScenarioError};
+use faultline_session::Session;
+use faultline_session::frame::{Line, SeriesPoint, Severity};
+use faultline_session::frames::series;
+use serde::Serialize;
+use std::collections::BTreeMap;
+
+/// Sentences of a story at most.
+const STORY_MAX: usize = 40;
+/// Points of a series at most.
+const POINTS_MAX: usize = 100;
+/// What there is over time: its name, whether it is a rate (of which a point is the mean, otherwise the largest), and where it stands.
+pub const SERIES: [Series; 9] = [
+    Series { name: "throughput", is_rate: true, of: |point| point.throughput },
+    Series { name: "goodput", is_rate: true, of: |point| point.goodput },
+    Series { name: "errors", is_rate: true, of: |point| point.errors },
+    Series { name: "stale_reads", is_rate: true, of: |point| point.stale_reads },
+    Series { name: "read_ms_p99", is_rate: false, of: |point| point.read_ms_p99 },
+    Series { name: "write_ms_p99", is_rate: false, of: |point| point.write_ms_p99 },
+    Series { name: "lag_ms", is_rate: false, of: |point| point.lag_ms },
+    Series { name: "log_lag", is_rate: false, of: |point| point.log_lag },
+    Series { name: "views_missing", is_rate: false, of: |point| point.views_missing },
+];
+
+/// A figure over time.
+pub struct Series {
+    pub name: &'static str,
+    is_rate: bool,
+    of: fn(&SeriesPoint) -> f32,
+}
+
+#[derive(Serialize)]
+struct Outcome {
+    report: RunReport,
+    story: Vec<Told>,
+    step_ms: f64,
+    series: Vec<BTreeMap<&'static str, Vec<Option<f32>>>>,
+}
+
+/// Something that went wrong, in a sentence.
+#[derive(Serialize)]
+struct Told {
+    at_ms: f64,
+    /// Its name; none if it is about all.
+    cluster: Option<String>,
+    text: String,
+}
+
+/// Runs a scenario to its end, all at once; the seed in place of its own. Returns JSON.
+pub fn outcome(scenario: Scenario, seed: Option<u64>) -> Result<String, ScenarioError> {
+    let mut session = Session::open(scenario, seed, Vec::new(), None)?;
+    session.without_checkpoints();
+    session.run_until(session.end());
+    let is_wrong = |line: &&Line| matches!(line.severity, Severity::Warning | Severity::Violation);
+    let story =
+        session.narration().filter(is_wrong).take(STORY_MAX).map(|line| told(&session, line)).collect();
+    let buckets = session.clusters().iter().map(|run| run.buckets().len()).max().unwrap_or(0);
+    let group = buckets.div_ceil(POINTS_MAX).max(1);
+    let outcome = Outcome {
+        report: RunReport::of(&session, None, None),
+        story,
+        step_ms: session.bucket().as_ms_f64() * group as f64,
+        series: session
+            .clusters()
+            .iter()
+            .map(|run| {
+                let points = series(run, session.bucket(), 0);
+                SERIES.iter().map(|series| (series.name, series.thinned(&points, group))).collect()
+            })
+            .collect(),
+    };
+    Ok(serde_json::to_string(&outcome).expect("it has text keys and plain values only"))
+}
+
+fn told(session: &Session, line: &Line) -> Told {
+    Told {
+        at_ms: line.at_ns as f64 / 1e6,
+        cluster: line.cluster.map(|at| session.clusters()[usize::from(at)].name().to_string()),
+        text: line.text.clone(),
+    }
+}
+
+impl Series {
+    /// One point for so many.
+    fn thinned(&self, points: &[SeriesPoint], group: usize) -> Vec<Option<f32>> {
+        let point = |points: &[SeriesPoint]| {
+            let there = points.iter().map(self.of).filter(|value| value.is_finite());
+            let value = if self.is_rate {
+                Some(there.sum::<f32>() / points.len() as f32)
+            } else {
+                there.reduce(f32::max)
+            };
+            value.map(|value| (value * 100.0).round() / 100.0)
+        };
+        points.chunks(group).map(point).collect()
+    }
+}

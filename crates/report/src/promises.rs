@@ -1,0 +1,181 @@
+//! Holds a run against a [`Promise`]. Checks of scenarios and the search both ask here, so they cannot disagree.
+
+use faultline_check::calls::Call;
+use faultline_check::history::HISTORY_MAX;
+use faultline_check::linearizability::search::Limits;
+use faultline_check::linearizability::{Object, Verdict, check};
+use faultline_cluster::run::ClusterRun;
+use faultline_engine::SimTime;
+use faultline_quantity::Unit;
+use faultline_scenario::design::Design;
+use faultline_scenario::promise::Promise;
+use faultline_scenario::schema::{VersionsMode, WorkloadSection};
+use faultline_session::script::Script;
+use faultline_texts::text;
+use serde::{Deserialize, Serialize};
+
+/// A second is not normal if the share of failed requests is this much above the share before the first fault.
+const FAILING_SHARE_MORE: f64 = 0.01;
+/// Limits of one check of linearizability. A search makes hundreds of them.
+const LIMITS: Limits = Limits { steps: 2_000_000, bytes: 64 << 20 };
+
+/// How a promise stands in a run.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Standing {
+    pub is_broken: bool,
+    /// False if there was nothing to judge by, or the checker reached its limit.
+    pub is_decided: bool,
+    /// The measured figure, in the unit of the promise's limit; for a promise without a limit, the number of exceptions.
+    pub amount: f64,
+    /// The same as a clause: `14 acknowledged writes are lost`.
+    pub said: String,
+    /// The moment at which it broke, if the checker names one.
+    pub at: Option<SimTime>,
+}
+
+/// Why a design cannot make a promise; none if it can.
+pub fn misfit(promise: Promise, design: &Design, workload: &WorkloadSection) -> Option<&'static str> {
+    let counts_views = design.service().is_some();
+    let only_writes = workload.reads == 0.0 && workload.requests.is_empty() && workload.probes.is_none();
+    let only_reads = workload.reads == 1.0 && workload.requests.is_empty();
+    let writes_twice = |data: &str| {
+        (0..design.parts.len())
+            .any(|part| design.asked_for(part, data).filter(|to| design.is_store(*to)).count() > 1)
+    };
+    match promise {
+        Promise::Answered { .. } | Promise::P99Below { .. } | Promise::BackWithin { .. } => None,
+        Promise::EveryViewCountedOnce if !counts_views => Some(text!("promise.misfit.no-views")),
+        _ if only_reads => Some(text!("promise.misfit.no-writes")),
+        Promise::EveryViewCountedOnce | Promise::NoAcknowledgedWriteLost => None,
+        _ if counts_views => Some(text!("promise.misfit.views")),
+        Promise::Linearizable | Promise::NeverOlderThan { .. } => {
+            only_writes.then(|| text!("promise.misfit.no-reads"))
+        }
+        Promise::OnePrimary => {
+            let is_answered_by_primary = |data: &str| {
+                !design.is_written_later(data)
+                    && design.databases().any(|(part, _)| Some(part) == design.record_of(data))
+            };
+            (!workload.kinds_of_data().any(is_answered_by_primary))
+                .then(|| text!("promise.misfit.no-primary"))
+        }
+        Promise::StoresAgree => {
+            (!workload.kinds_of_data().any(writes_twice)).then(|| text!("promise.misfit.one-store"))
+        }
+    }
+}
+
+impl Standing {
+    /// Of a run as far as it has come. For [`Promise::Linearizable`] the run must have kept its history.
+    pub fn of(promise: Promise, run: &ClusterRun, script: &Script) -> Standing {
+        let recorder = run.recorder();
+        let time = |ms| Unit::Ms.written(ms);
+        match promise {
+            Promise::NoAcknowledgedWriteLost => {
+                let lost = run.compared_views().map_or(run.lost_acknowledged_writes(), |views| views.overdue);
+                counted(lost, |count| text!("promise.found.lost", count))
+            }
+            Promise::Linearizable => linearizable(run),
+            Promise::NeverOlderThan { ms } => {
+                let age = recorder.stale_age_max.as_ms_f64();
+                measured(age, age > ms, text!("promise.found.age", time = time(age)))
+            }
+            Promise::EveryViewCountedOnce => {
+                let views = run.compared_views().unwrap_or_default();
+                let missing = views.overdue + views.dead;
+                counted(missing + views.excess, |count| match (missing, views.excess) {
+                    (_, 0) => text!("promise.found.missing", count),
+                    (0, _) => text!("promise.found.twice", count),
+                    _ => text!("promise.found.miscounted", count),
+                })
+            }
+            Promise::Answered { percent } => answered_percent(run).map_or_else(undecided, |found| {
+                // Rounded down: a broken promise must not read like a kept one.
+                let said = text!("promise.found.answered", percent = libm::floor(found * 100.0) / 100.0);
+                measured(found, found < percent, said)
+            }),
+            Promise::P99Below { ms } => {
+                let kinds =
+                    [&recorder.reads, &recorder.writes, &recorder.scans, &recorder.tops, &recorder.joins];
+                let worst = kinds.iter().filter_map(|kind| kind.quantile_ms(0.99)).reduce(f64::max);
+                worst.map_or_else(undecided, |p99| {
+                    measured(p99, p99 > ms, text!("promise.found.p99", time = time(p99)))
+                })
+            }
+            Promise::BackWithin { ms } => {
+                let after = failing_after_faults_ms(run, script);
+                measured(after, after > ms, text!("promise.found.back", time = time(after)))
+            }
+            Promise::OnePrimary => {
+                counted(run.writes_of_deposed(), |count| text!("promise.found.late", count))
+            }
+            Promise::StoresAgree => {
+                counted(run.diverged_rows().unwrap_or(0), |count| text!("promise.found.diverged", count))
+            }
+        }
+    }
+}
+
+/// The percentage of ended requests that succeeded; none before the first has ended.
+pub fn answered_percent(run: &ClusterRun) -> Option<f64> {
+    let counts = run.recorder().counts;
+    let ended = counts.ok + counts.errors();
+    (ended > 0).then(|| counts.ok as f64 * 100.0 / ended as f64)
+}
+
+fn measured(amount: f64, is_broken: bool, said: String) -> Standing {
+    Standing { is_broken, is_decided: true, amount, said, at: None }
+}
+
+fn counted(exceptions: u64, say: impl Fn(String) -> String) -> Standing {
+    measured(exceptions as f64, exceptions > 0, say(Unit::Count.written(exceptions as f64)))
+}
+
+fn undecided() -> Standing {
+    Standing { is_decided: false, ..measured(0.0, false, text!("promise.found.nothing").to_string()) }
+}
+
+/// Rows are checked as registers. Counters and siblings are no registers: there a stale read breaks the promise.
+fn linearizable(run: &ClusterRun) -> Standing {
+    let blueprint = run.blueprint();
+    let has_siblings =
+        blueprint.design.record_ring().is_some_and(|ring| ring.versions == VersionsMode::Siblings);
+    if blueprint.traffic.counts || has_siblings {
+        return counted(run.recorder().counts.stale_reads, |count| text!("promise.found.stale", count));
+    }
+    if run.recorder().history().count() >= HISTORY_MAX {
+        return undecided();
+    }
+    let calls: Vec<Call> =
+        run.history().enumerate().filter_map(|(place, operation)| operation.call(place)).collect();
+    let Ok(rows) = check(&calls, Object::Register, LIMITS) else { return undecided() };
+    let violated = || rows.iter().filter(|row| row.verdict == Verdict::Violated);
+    if violated().next().is_none() && rows.iter().any(|row| row.verdict == Verdict::Unknown) {
+        return undecided();
+    }
+    let at = violated().filter_map(|row| calls[row.stuck? as usize].returned).min().map(SimTime);
+    Standing { at, ..counted(violated().count() as u64, |count| text!("promise.found.no-order", count)) }
+}
+
+/// The time from the last fault's end (or from its start, if it never ends) to the last failure in a second that was not normal.
+fn failing_after_faults_ms(run: &ClusterRun, script: &Script) -> f64 {
+    let acts = (0..).map_while(|done| script.act_after(done)).map(|(at, _)| at);
+    let acts: Vec<SimTime> = acts.filter(|at| *at <= run.world().now()).collect();
+    let (Some(first), Some(last)) = (acts.first(), acts.last()) else { return 0.0 };
+    let buckets: Vec<(u64, u64)> =
+        run.buckets().iter().map(|bucket| (bucket.counts.ok, bucket.counts.errors())).collect();
+    let failing_share = |buckets: &[(u64, u64)]| {
+        let (ok, errors) = buckets.iter().fold((0, 0), |sum, (ok, errors)| (sum.0 + ok, sum.1 + errors));
+        errors as f64 / (ok + errors).max(1) as f64
+    };
+    let bucket_ns = run.bucket().0;
+    let before = failing_share(&buckets[..((first.0 / bucket_ns) as usize).min(buckets.len())]);
+    // Where requests fail anyway, their share differs from one second to the next.
+    let normal = (before * 2.0).min((1.0 + before) / 2.0) + FAILING_SHARE_MORE;
+    let a_second = 1_000_000_000_u64.div_ceil(bucket_ns) as usize;
+    let is_failing = |end: &usize| {
+        buckets[end - 1].1 > 0 && failing_share(&buckets[end.saturating_sub(a_second)..*end]) > normal
+    };
+    let end_ns = (1..=buckets.len()).rev().find(is_failing).map_or(0, |end| end as u64 * bucket_ns);
+    end_ns.saturating_sub(last.0) as f64 / 1e6
+}

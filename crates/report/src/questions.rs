@@ -1,0 +1,148 @@
+//! Answers what later parts of the page ask: what went wrong or went on in a run, what became of writes, whether a history is
+//! linearizable.
+
+use super::cut_ledger::{self, CutLedger};
+use super::history_check::{self, CheckError, HistoryCheck};
+use super::space_time::{Diagram, of_history, of_run, of_turn, svg};
+use faultline_check::assumptions::Assumptions;
+use faultline_check::import;
+use faultline_check::linearizability::Verdict;
+use faultline_check::linearizability::search::Limits;
+use faultline_check::split::Fate;
+use faultline_engine::SimTime;
+use faultline_measure::written::whole;
+use faultline_session::Session;
+use faultline_session::lookback::{Stretch, Wanted};
+use faultline_session::question::{Answer, Picture, Sight};
+use faultline_session::sharing;
+use faultline_texts::text;
+
+/// Writes of a cut that are listed.
+const LISTED_MAX: usize = 400;
+
+/// Goes through a stretch of the run once more, and says what was seen. The error is for users.
+pub fn look(session: &Session, sight: &Sight) -> Result<Picture, String> {
+    let number = usize::from(sight.cluster()).min(session.clusters().len() - 1);
+    match *sight {
+        Sight::Mark { cluster, at_ns } => {
+            let mut marks = session.state().marks().iter();
+            let mark = marks.find(|mark| mark.at_ns == at_ns && mark.cluster == cluster);
+            let mark = mark.ok_or_else(|| text!("evidence.gone").to_string())?;
+            let told = of_run::look(session, of_run::stretch_of(mark, session.end()), Some(&mark.violation));
+            let link = sharing::share(session).ok();
+            let search = link.map(|link| (link, mark.violation.broken));
+            let from_ns = mark.violation.span().0.0;
+            let picture = drawn(&told.diagram, told.sentence);
+            Ok(Picture { steps: steps(&told.steps), from_ns, search, ..picture })
+        }
+        Sight::Turn { line, .. } => {
+            let mut lines = session.narration();
+            let told = lines.find(|other| other.number == line).and_then(|line| of_turn::look(session, line));
+            let told = told.ok_or_else(|| text!("evidence.gone").to_string())?;
+            let from_ns = told.diagram.from_ns;
+            let picture = drawn(&told.diagram, told.sentence);
+            Ok(Picture { steps: steps(&told.steps), from_ns, ..picture })
+        }
+        Sight::Stretch { from_ns, to_ns, .. } => {
+            let to = SimTime(to_ns).min(session.end());
+            let from = SimTime(from_ns).min(to);
+            let stretch = Stretch { cluster: number, from, to, wanted: Wanted::Everything };
+            let told = of_run::look(session, stretch, None);
+            let note = match told.operations > told.operations_shown {
+                true => {
+                    text!(
+                        "space-time.some",
+                        shown = told.operations_shown,
+                        all = whole(told.operations as u64)
+                    )
+                }
+                false => String::new(),
+            };
+            Ok(Picture { steps: steps(&told.steps), from_ns, note, ..drawn(&told.diagram, String::new()) })
+        }
+        Sight::Cut { fault, .. } => {
+            let ledger = cut_ledger::of(session, fault, number);
+            ledger.map(|ledger| of_cut(&ledger)).ok_or_else(|| text!("cut.lasts").to_string())
+        }
+    }
+}
+
+fn steps(steps: &[(u64, String)]) -> Vec<(String, String)> {
+    steps.iter().map(|(at, words)| (svg::seconds(*at, 6), words.clone())).collect()
+}
+
+fn drawn(diagram: &Diagram, sentence: String) -> Picture {
+    let title = match sentence.as_str() {
+        "" => text!("space-time.title").to_string(),
+        sentence => sentence.replace("**", ""),
+    };
+    let (svg, file) = (svg::inline(diagram, &title), svg::file(diagram, &title));
+    Picture { sentence, svg, file, ..Picture::default() }
+}
+
+/// A column for each side, a row for each fate.
+fn of_cut(ledger: &CutLedger) -> Picture {
+    let sides = ledger.table();
+    let mut head = vec![String::new()];
+    head.extend(sides.iter().map(|(side, _)| side.to_string()));
+    let mut table = vec![head];
+    for (at, fate) in Fate::ALL.into_iter().enumerate() {
+        let mut row = vec![cut_ledger::words(fate).to_string()];
+        row.extend(sides.iter().map(|(_, counts)| whole(counts[at])));
+        table.push(row);
+    }
+    // What went wrong comes first: the list is bounded.
+    let mut lines: Vec<usize> = (0..ledger.lines.len()).collect();
+    lines.sort_by_key(|at| (std::cmp::Reverse(ledger.writes[*at].fate), *at));
+    let step = |at: &usize| {
+        let [time, side, row, value, fate] = &ledger.lines[*at];
+        (time.clone(), text!("cut.write", side, row, value, fate))
+    };
+    let count = ledger.writes.len() as u64 + ledger.left_out;
+    let of_fate = |at: usize| sides.iter().map(|(_, counts)| counts[at]).sum::<u64>();
+    let parts = Fate::ALL
+        .iter()
+        .enumerate()
+        .map(|(at, fate)| (cut_ledger::in_short(*fate, of_fate(at)), of_fate(at)));
+    let gone = |fate: &Fate| matches!(fate, Fate::Displaced | Fate::Lost);
+    let gone =
+        Fate::ALL.iter().enumerate().filter(|(_, fate)| gone(fate)).map(|(at, _)| of_fate(at)).sum::<u64>();
+    Picture {
+        sentence: text!("cut.accepted", count = whole(count), fault = ledger.fault, gone = whole(gone)),
+        parts: parts.filter(|(_, count)| *count > 0).collect(),
+        file: ledger.csv(),
+        table,
+        steps: lines.iter().take(LISTED_MAX).map(step).collect(),
+        ..Picture::default()
+    }
+}
+
+/// Whether a history is linearizable, with the operations that say so.
+pub fn check(
+    text: &str,
+    model: Option<&str>,
+    initial: &str,
+    failed_cas_compared: bool,
+) -> Result<Answer, CheckError> {
+    let initial = import::value(if initial.trim().is_empty() { "nil" } else { initial });
+    let assumed = Assumptions { initial: initial.map_err(CheckError::Initial)?, failed_cas_compared };
+    let (calls, format) = import::read(text, None)?;
+    let object = model.and_then(history_check::model_of).unwrap_or_else(|| history_check::guess(&calls));
+    let (told, calls, checked) = HistoryCheck::new(&calls, format, (object, Limits::DEFAULT), &assumed)?;
+    let sentence = match told.verdict {
+        _ if told.nothing_observed.is_some() => text!("space-time.nothing_observed"),
+        Verdict::Ok => text!("space-time.linearizable"),
+        Verdict::Violated => text!("space-time.not_linearizable"),
+        Verdict::Unknown => text!("space-time.nobody_knows"),
+    };
+    // A note ends with the option of the command line, for which the page has fields.
+    let notes = told
+        .notes
+        .iter()
+        .map(|note| note.rsplit_once(" (").map_or(note.trim_end_matches('.'), |(said, _)| said));
+    let sentence = notes.fold(sentence.to_string(), |all, note| format!("{all} {note}."));
+    let steps = history_check::text(&told).lines().map(|line| (String::new(), line.to_string())).collect();
+    let diagram = of_history::diagram(&calls, &checked);
+    let picture = Picture { steps, ..drawn(&diagram, sentence) };
+    Ok(Answer::Checked { model: history_check::model_name(object).to_string(), picture })
+}

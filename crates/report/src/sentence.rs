@@ -1,0 +1,52 @@
+//! Sentences with figures in them: `The busiest machine is {it.forecast.first.node}, at {it.forecast.first.share | share}.`
+//!
+//! Between braces stands a question ([`Expression`]) and, behind a bar, the unit of its answer. What is said of a run
+//! is asked of that run each time; nothing of it is written down beforehand.
+
+use crate::expression::{Expression, ExpressionError};
+use faultline_quantity::UNITS;
+use faultline_scenario::error::UnknownName;
+use serde_json::Value;
+use thiserror::Error;
+
+/// Why a sentence cannot be said.
+#[derive(Clone, Debug, PartialEq, Error)]
+pub enum SentenceError {
+    #[error("`{{{0}` has no closing brace")]
+    Open(String),
+    #[error("{0}")]
+    Unit(Box<UnknownName>),
+    #[error("{0}")]
+    Figure(#[from] ExpressionError),
+}
+
+/// The sentence with its figures filled in; what there is none of is a dash.
+pub fn say(text: &str, facts: &Value) -> Result<String, SentenceError> {
+    let mut said = String::new();
+    let mut rest = text;
+    while let Some((before, after)) = rest.split_once('{') {
+        let (inside, after) =
+            after.split_once('}').ok_or_else(|| SentenceError::Open(after.chars().take(40).collect()))?;
+        said.push_str(before);
+        said.push_str(&figure(inside, facts)?);
+        rest = after;
+    }
+    said.push_str(rest);
+    Ok(said)
+}
+
+fn figure(inside: &str, facts: &Value) -> Result<String, SentenceError> {
+    let (question, unit) = match inside.rsplit_once('|') {
+        Some((question, unit)) => (question.trim(), Some(unit.trim())),
+        None => (inside.trim(), None),
+    };
+    let question = Expression::parse(question)?;
+    let Some(unit) = unit else {
+        return Ok(question.words(facts)?.unwrap_or("–".to_string()));
+    };
+    let found = UNITS.iter().find(|(name, _)| *name == unit).ok_or_else(|| {
+        let names = UNITS.iter().map(|(name, _)| name.to_string()).collect();
+        SentenceError::Unit(Box::new(UnknownName::new("unit", unit, names)))
+    })?;
+    Ok(question.number(facts)?.map_or("–".to_string(), |number| found.1.written(number)))
+}

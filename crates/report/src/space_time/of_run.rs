@@ -1,0 +1,375 @@
+//! The diagram of a stretch of a run: the evidence of a broken promise, or whatever went on.
+
+use super::svg::seconds;
+use super::{Arrow, Band, Bar, Diagram, Flag, Lane, Tone, Use};
+use faultline_check::history::Operation;
+use faultline_check::violation::{Broken, Violation, Witness};
+use faultline_cluster::run::ClusterRun;
+use faultline_cluster::tap::{Journey, Tap};
+use faultline_engine::{NodeId, SimDuration, SimTime};
+use faultline_session::Session;
+use faultline_session::frame::MessageUse;
+use faultline_session::frames::{fault_frames, message_use};
+use faultline_session::lookback::{Lookback, Stretch, Wanted};
+use faultline_session::state::Mark;
+use faultline_texts::text;
+use faultline_workload::operation::{OperationId, OperationKind, Outcome, ServedBy};
+use std::collections::BTreeMap;
+
+/// Operations that a diagram shows at most.
+pub const OPERATIONS_SHOWN: usize = 24;
+/// Messages about no operation are shown if there are no more.
+const OTHERS_SHOWN: usize = 100;
+/// Steps that are told in words.
+const STEPS_MAX: usize = 120;
+/// What is seen before the first and after the last operation of a violation, at least.
+const PAD_MIN: SimDuration = SimDuration(300_000);
+/// How long it is looked on for copies of a write that come too late.
+const LATE_MAX: SimDuration = SimDuration::from_ms(1_000);
+
+/// A diagram with what is to be said of it.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Told {
+    pub diagram: Diagram,
+    /// What went wrong, if anything did; names stand between `**`.
+    pub sentence: String,
+    /// What happened, in order: when, and what.
+    pub steps: Vec<(u64, String)>,
+    pub operations_shown: usize,
+    pub operations: usize,
+}
+
+/// Where to look for the evidence of a broken promise.
+pub fn stretch_of(mark: &Mark, end: SimTime) -> Stretch {
+    let (from, mut to) = mark.violation.span();
+    let found = SimTime(mark.at_ns);
+    if matches!(mark.violation.broken, Broken::Failover { .. }) {
+        to = to.max(found);
+    }
+    let length = to.since(from);
+    let pad = PAD_MIN.max(SimDuration(length.0 / 10));
+    let late = if mark.violation.witnesses.len() > 1 { length.min(LATE_MAX) } else { SimDuration::ZERO };
+    Stretch {
+        cluster: usize::from(mark.cluster),
+        from: SimTime(from.0.saturating_sub(pad.0)),
+        to: (to + pad.max(late)).min(end),
+        wanted: Wanted::About(mark.violation.witnesses.iter().map(|witness| witness.operation).collect()),
+    }
+}
+
+/// Goes through a stretch once more, and tells what it saw.
+pub fn look(session: &Session, stretch: Stretch, violation: Option<&Violation>) -> Told {
+    let mut lookback = Lookback::new(session, stretch);
+    while !lookback.run_until(SimTime::MAX) {}
+    let tap = lookback.take_tap();
+    tell(session, lookback.stretch(), &tap, violation)
+}
+
+/// Something that is noticed at a node.
+pub struct Moment {
+    pub at: SimTime,
+    pub node: Option<NodeId>,
+    pub words: &'static str,
+}
+
+/// What was seen in a stretch; with the promise that was broken, if it is looked at for its sake.
+fn tell(session: &Session, stretch: &Stretch, tap: &Tap, violation: Option<&Violation>) -> Told {
+    draw(session, stretch, tap, violation, None)
+}
+
+/// What was seen before something was noticed, and no more than that.
+pub fn tell_close(session: &Session, stretch: &Stretch, tap: &Tap, moment: Option<&Moment>) -> Told {
+    draw(session, stretch, tap, None, moment)
+}
+
+fn draw(
+    session: &Session,
+    stretch: &Stretch,
+    tap: &Tap,
+    violation: Option<&Violation>,
+    moment: Option<&Moment>,
+) -> Told {
+    let run = &session.clusters()[stretch.cluster];
+    let shown = choose(tap, violation);
+    let mut told =
+        Told { operations: tap.operations.len(), operations_shown: shown.len(), ..Told::default() };
+    let mut lanes = Lanes::of(run, &shown);
+    let diagram = &mut told.diagram;
+    (diagram.from_ns, diagram.to_ns) = (stretch.from.0, stretch.to.0);
+    for (lane, operation) in shown.iter().enumerate() {
+        let client = operation.id.client() + 1;
+        let words = operation_words(run, operation);
+        diagram.lanes.push(Lane {
+            name: text!("space-time.client", client),
+            note: words.clone(),
+            is_node: false,
+        });
+        told.steps.push((
+            operation.invoked.0,
+            text!("space-time.asks", client, what = asked_words(run, operation)),
+        ));
+        if let Some(completed) = operation.completed {
+            told.steps.push((completed.0, text!("space-time.is_told", client, what = &words)));
+        }
+        diagram.bars.push(Bar {
+            lane,
+            from_ns: operation.invoked.0,
+            to_ns: operation.completed.map(|completed| completed.0),
+            tone: tone(operation, violation),
+            words,
+        });
+    }
+    let others = tap.journeys.iter().filter(|journey| journey.about.is_empty()).count();
+    for journey in &tap.journeys {
+        let is_about_shown = shown.iter().any(|operation| journey.about.contains(&operation.id));
+        let is_other = journey.about.is_empty() && others <= OTHERS_SHOWN && violation.is_none();
+        if (is_about_shown || is_other)
+            && let (Some(from_lane), Some(to_lane)) =
+                (lanes.find(journey.from, journey), lanes.find(journey.to, journey))
+        {
+            let mut arrow = arrow(run, journey, from_lane, to_lane);
+            arrow.label = journey.errand.filter(|_| moment.is_some());
+            told.steps.push((arrow.sent_ns, arrow.words.clone()));
+            diagram.arrows.push(arrow);
+        }
+    }
+    for (at, node) in &tap.promoted {
+        let lane = lanes.of_node(*node);
+        let words = text!("space-time.promoted").to_string();
+        told.steps.push((at.0, format!("{}: {words}", name(run, *node))));
+        diagram.flags.push(Flag { lane, at_ns: at.0, words });
+    }
+    if let Some(Moment { at, node: Some(node), words }) = moment {
+        let lane = lanes.of_node(*node);
+        told.steps.push((at.0, format!("{}: {words}", name(run, *node))));
+        diagram.flags.push(Flag { lane, at_ns: at.0, words: words.to_string() });
+    }
+    lanes.close(run, diagram);
+    if violation.is_some() || moment.is_some() {
+        diagram.close_up();
+    }
+    diagram.bands = bands(session, (diagram.from_ns, diagram.to_ns));
+    told.steps.sort_by_key(|(at, _)| *at);
+    told.steps.truncate(STEPS_MAX);
+    told.sentence = violation.map_or_else(String::new, |violation| sentence(run, tap, violation));
+    told
+}
+
+/// The operations of a violation, or some of all, evenly.
+fn choose<'a>(tap: &'a Tap, violation: Option<&Violation>) -> Vec<&'a Operation> {
+    let mut all: Vec<&Operation> = tap.operations.iter().collect();
+    all.sort_by_key(|operation| (operation.invoked, operation.id));
+    if violation.is_none() && all.len() > OPERATIONS_SHOWN {
+        let count = all.len();
+        return (0..OPERATIONS_SHOWN).map(|at| all[at * count / OPERATIONS_SHOWN]).collect();
+    }
+    all
+}
+
+/// Lanes of operations first, then those of nodes as they are needed, in the order of the cluster.
+struct Lanes {
+    operations: Vec<OperationId>,
+    clients: Vec<NodeId>,
+    /// By node: a number that its lane gets for now.
+    nodes: BTreeMap<NodeId, usize>,
+}
+
+impl Lanes {
+    fn of(run: &ClusterRun, shown: &[&Operation]) -> Lanes {
+        let clients = run.world().node_ids().filter(|node| run.world().process(*node).as_client().is_some());
+        Lanes {
+            operations: shown.iter().map(|operation| operation.id).collect(),
+            clients: clients.collect(),
+            nodes: BTreeMap::new(),
+        }
+    }
+
+    /// A client's messages belong to its operations.
+    fn find(&mut self, node: NodeId, journey: &Journey) -> Option<usize> {
+        if self.clients.contains(&node) {
+            return self.operations.iter().position(|operation| journey.about.contains(operation));
+        }
+        Some(self.of_node(node))
+    }
+
+    fn of_node(&mut self, node: NodeId) -> usize {
+        let next = self.operations.len() + self.nodes.len();
+        *self.nodes.entry(node).or_insert(next)
+    }
+
+    /// Puts the nodes in their order.
+    fn close(&self, run: &ClusterRun, diagram: &mut Diagram) {
+        let directory = &run.blueprint().directory;
+        let mut place = vec![0; self.operations.len() + self.nodes.len()];
+        for (lane, place) in place.iter_mut().enumerate() {
+            *place = lane;
+        }
+        for (order, (node, number)) in self.nodes.iter().enumerate() {
+            place[*number] = self.operations.len() + order;
+            let zone = &directory.zone_names[usize::from(directory.zones_of[node.index()])];
+            diagram.lanes.push(Lane {
+                name: name(run, *node),
+                note: text!("space-time.zone", zone),
+                is_node: true,
+            });
+        }
+        for arrow in &mut diagram.arrows {
+            (arrow.from_lane, arrow.to_lane) = (place[arrow.from_lane], place[arrow.to_lane]);
+        }
+        diagram.flags.iter_mut().for_each(|flag| flag.lane = place[flag.lane]);
+    }
+}
+
+fn tone(operation: &Operation, violation: Option<&Violation>) -> Tone {
+    let witnesses = violation.map_or(&[][..], |violation| &violation.witnesses);
+    match witnesses.iter().position(|witness| witness.operation == operation.id) {
+        Some(0) => Tone::Culprit,
+        Some(_) => Tone::Witness,
+        None if operation.outcome != Outcome::Ok => Tone::Failed,
+        None => Tone::Plain,
+    }
+}
+
+fn arrow(run: &ClusterRun, journey: &Journey, from_lane: usize, to_lane: usize) -> Arrow {
+    let is_for = match message_use(journey.class) {
+        MessageUse::Request => Use::Request,
+        MessageUse::Reply => Use::Answer,
+        MessageUse::Replication => Use::Replication,
+        MessageUse::Gossip | MessageUse::Control => Use::Other,
+    };
+    let what = match (journey.errand, is_for) {
+        (Some(errand), _) => errand,
+        (None, Use::Request) => text!("space-time.request"),
+        (None, Use::Answer) => text!("space-time.answer"),
+        (None, Use::Replication) => text!("space-time.replication"),
+        (None, Use::Other) => text!("space-time.control"),
+    };
+    let what = match journey.is_stopped {
+        true => text!("space-time.stopped", what),
+        false => what.to_string(),
+    };
+    let (from, to) = (name(run, journey.from), name(run, journey.to));
+    Arrow {
+        from_lane,
+        to_lane,
+        sent_ns: journey.sent.0,
+        ended_ns: journey.ended.0,
+        is_for,
+        is_stopped: journey.is_stopped,
+        words: format!("{from} → {to}: {what}"),
+        label: None,
+    }
+}
+
+fn bands(session: &Session, (from, to): (u64, u64)) -> Vec<Band> {
+    let faults = fault_frames(session).into_iter().filter_map(|fault| {
+        let to_ns = fault.end_ns.unwrap_or(u64::MAX).min(to);
+        let from_ns = fault.begin_ns.max(from);
+        (from_ns <= to_ns).then_some(Band { from_ns, to_ns, words: fault.label })
+    });
+    faults.collect()
+}
+
+fn name(run: &ClusterRun, node: NodeId) -> String {
+    run.world().body(node).name().to_string()
+}
+
+/// What was written, by who wrote it, unlike any number or time: `2#40` is what the 40th operation of client 2 wrote. Of a counter its count.
+pub fn value(run: &ClusterRun, value: u64) -> String {
+    let by = OperationId(value);
+    match value {
+        _ if run.has_counters() => value.to_string(),
+        0 => text!("space-time.nothing").to_string(),
+        _ => format!("{}#{}", by.client() + 1, by.number()),
+    }
+}
+
+/// What is asked for.
+fn asked_words(run: &ClusterRun, operation: &Operation) -> String {
+    let key = run.blueprint().traffic.keys.name(operation.key);
+    match operation.kind {
+        OperationKind::Read => text!("space-time.read", key),
+        OperationKind::Write => text!("space-time.write", key, value = value(run, operation.id.0)),
+        kind => text!("space-time.other", kind = kind.name(), key),
+    }
+}
+
+/// The same, with what came of it.
+fn operation_words(run: &ClusterRun, operation: &Operation) -> String {
+    let asked = asked_words(run, operation);
+    match operation.outcome {
+        Outcome::Ok if operation.kind == OperationKind::Read => {
+            text!("space-time.saw", asked, value = value(run, operation.result.value))
+        }
+        Outcome::Ok => asked,
+        Outcome::Failed(_) => text!("space-time.failed", asked),
+        Outcome::Unknown(_) => text!("space-time.unknown", asked),
+    }
+}
+
+/// What went wrong, in one sentence.
+fn sentence(run: &ClusterRun, tap: &Tap, violation: &Violation) -> String {
+    let Some(first) = violation.witnesses.first() else { return String::new() };
+    let second = violation.witnesses.get(1);
+    let client = |witness: &Witness| witness.operation.client() + 1;
+    let written = |witness: &Witness| value(run, witness.operation.0);
+    let at = |time: SimTime| seconds(time.0, 3);
+    let key = run.blueprint().traffic.keys.name(violation.key);
+    let (own, own_at) = (client(first), at(first.completed));
+    match (violation.broken, second) {
+        (Broken::StaleRead { served_by, .. }, Some(missed)) => {
+            let read = tap.operations.iter().find(|operation| operation.id == first.operation);
+            let saw = value(run, read.map_or(0, |read| read.result.value));
+            let why = match served_by {
+                ServedBy::Cache => text!("space-time.from_cache"),
+                ServedBy::Replica => text!("space-time.from_replica"),
+                ServedBy::Primary => text!("space-time.from_primary"),
+                ServedBy::Nodes => text!("space-time.from_nodes"),
+            };
+            text!(
+                "space-time.stale",
+                reader = own,
+                saw,
+                key,
+                read_at = own_at,
+                writer = client(missed),
+                missed = written(missed),
+                written_at = at(missed.completed),
+                why
+            )
+        }
+        (Broken::Overtaken, Some(winner)) => text!(
+            "space-time.overtaken",
+            client = own,
+            value = written(first),
+            key,
+            at = own_at,
+            winner = client(winner),
+            winner_at = at(winner.completed)
+        ),
+        (Broken::LostUpdate { .. }, Some(rival)) => text!(
+            "space-time.lost_update",
+            client = own,
+            rival = client(rival),
+            key,
+            at = own_at,
+            rival_at = at(rival.completed)
+        ),
+        (Broken::Failover { writes }, _) => {
+            let promoted = tap.promoted.last().map_or(own_at.clone(), |(time, _)| at(*time));
+            text!(
+                "space-time.failover",
+                client = own,
+                value = written(first),
+                key,
+                at = own_at,
+                promoted,
+                writes
+            )
+        }
+        (Broken::SplitBrain, _) => {
+            text!("space-time.split_brain", client = own, value = written(first), key, at = own_at)
+        }
+        _ => text!("space-time.lost", client = own, value = written(first), key, at = own_at),
+    }
+}

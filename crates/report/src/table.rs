@@ -1,0 +1,318 @@
+//! A report as a table of text, one column per cluster.
+
+use super::run_report::{ClusterReport, FaultReport, RunReport};
+use super::service::{ServiceReport, ViewsReport};
+use super::storage::StorageReport;
+use super::truth::LostReport;
+use faultline_measure::written::{decimals, whole};
+use faultline_texts::text;
+use std::fmt::Write;
+
+/// One row of figures: what they are, and each cluster's.
+pub struct Row {
+    /// Whether it is a part of the figure above it.
+    pub is_part: bool,
+    pub label: &'static str,
+    pub values: Vec<String>,
+}
+
+impl Row {
+    /// Its label, set in where it is a part.
+    pub fn indented(&self) -> String {
+        format!("{}{}", if self.is_part { "  " } else { "" }, self.label)
+    }
+}
+
+/// What [`Row::is_part`] is.
+const WHOLE: bool = false;
+const PART: bool = true;
+
+/// The figures of every cluster, row by row. Causes follow in a list of their own. What no cluster has is left out.
+pub fn rows(report: &RunReport) -> Vec<Row> {
+    type Figure = fn(&ClusterReport) -> String;
+    let figures: [(bool, &str, Figure); 66] = [
+        (WHOLE, text!("report.figure.invoked"), |cluster| whole(cluster.operations.invoked)),
+        (PART, text!("report.figure.ok"), |cluster| whole(cluster.operations.ok)),
+        (PART, text!("report.figure.failed"), |cluster| whole(cluster.operations.failed)),
+        (PART, text!("report.figure.unknown"), |cluster| whole(cluster.operations.unknown)),
+        (WHOLE, text!("report.figure.goodput"), |cluster| decimals(cluster.goodput_per_second, 1)),
+        (WHOLE, text!("report.figure.read_latency"), |cluster| milliseconds(cluster.latency_ms.read.p50)),
+        (PART, text!("report.figure.p99"), |cluster| milliseconds(cluster.latency_ms.read.p99)),
+        (PART, text!("report.figure.p999"), |cluster| milliseconds(cluster.latency_ms.read.p999)),
+        (PART, text!("report.figure.mean"), |cluster| milliseconds(cluster.latency_ms.read.mean)),
+        (WHOLE, text!("report.figure.write_latency"), |cluster| milliseconds(cluster.latency_ms.write.p50)),
+        (PART, text!("report.figure.p99"), |cluster| milliseconds(cluster.latency_ms.write.p99)),
+        (PART, text!("report.figure.p999"), |cluster| milliseconds(cluster.latency_ms.write.p999)),
+        (PART, text!("report.figure.mean"), |cluster| milliseconds(cluster.latency_ms.write.mean)),
+        (WHOLE, text!("report.figure.scan_latency"), |cluster| milliseconds(cluster.latency_ms.scan.p99)),
+        (WHOLE, text!("report.figure.top_latency"), |cluster| milliseconds(cluster.latency_ms.top.p99)),
+        (WHOLE, text!("report.figure.join_latency"), |cluster| milliseconds(cluster.latency_ms.join.p99)),
+        (WHOLE, text!("report.figure.retries"), |cluster| some(cluster.retries)),
+        (WHOLE, text!("report.figure.stale_reads"), |cluster| whole(cluster.stale_reads)),
+        (PART, text!("report.figure.stalest"), |cluster| {
+            if cluster.stale_reads > 0 { decimals(cluster.stale_age_ms_max, 1) } else { NONE.to_string() }
+        }),
+        (PART, text!("report.figure.deleted_rows"), |cluster| some(cluster.reads_of_deleted_rows)),
+        (WHOLE, text!("report.figure.visible_after"), |cluster| {
+            milliseconds(cluster.staleness.t_visibility_ms_p999)
+        }),
+        (WHOLE, text!("report.figure.missed_own_write"), |cluster| some(cluster.sessions.read_your_writes)),
+        (PART, text!("report.figure.saw_less"), |cluster| some(cluster.sessions.monotonic_reads)),
+        (PART, text!("report.figure.saw_less_than_writer"), |cluster| some(cluster.sessions.causal)),
+        (WHOLE, text!("report.figure.writes_out_of_order"), |cluster| {
+            some(cluster.sessions.monotonic_writes)
+        }),
+        (PART, text!("report.figure.writes_before_reads"), |cluster| {
+            some(cluster.sessions.writes_follow_reads)
+        }),
+        (WHOLE, text!("report.figure.agree_after"), |cluster| milliseconds(cluster.convergence_ms_max)),
+        (PART, text!("report.figure.do_not_agree"), |cluster| some(cluster.replicas_behind)),
+        (WHOLE, text!("report.figure.lost_writes"), |cluster| whole(cluster.lost_acknowledged_writes)),
+        (PART, text!("report.figure.lost_by_failover"), |cluster| lost(cluster, |lost| lost.failover)),
+        (PART, text!("report.figure.lost_by_last_write"), |cluster| {
+            lost(cluster, |lost| lost.last_write_wins)
+        }),
+        (PART, text!("report.figure.lost_by_tombstone"), |cluster| lost(cluster, |lost| lost.tombstone)),
+        (PART, text!("report.figure.lost_with_replicas"), |cluster| lost(cluster, |lost| lost.replicas)),
+        (WHOLE, text!("report.figure.conflicts"), |cluster| {
+            some(cluster.ledger.map_or(0, |ledger| ledger.conflicted))
+        }),
+        (PART, text!("report.figure.split_brain"), |cluster| some(cluster.split_brain_writes)),
+        (WHOLE, text!("report.figure.errant"), |cluster| some(cluster.errant_transactions)),
+        (WHOLE, text!("report.figure.diverged"), |cluster| some(cluster.diverged_rows.unwrap_or(0))),
+        (WHOLE, text!("report.figure.recovery_point"), |cluster| milliseconds(cluster.recovery_point_ms_max)),
+        (PART, text!("report.figure.recovery_time"), |cluster| milliseconds(cluster.recovery_time_ms_max)),
+        (WHOLE, text!("report.figure.lag"), |cluster| milliseconds(cluster.replication_lag_ms_max)),
+        (WHOLE, text!("report.figure.false_convictions"), |cluster| {
+            some(cluster.false_convictions.unwrap_or(0))
+        }),
+        (WHOLE, text!("report.figure.ownership"), |cluster| {
+            let deviation = cluster.ownership.as_ref().map(|owned| owned.coefficient_of_variation);
+            deviation.map_or(NONE.to_string(), |deviation| decimals(deviation, 3))
+        }),
+        (WHOLE, text!("report.figure.tables_per_read"), |cluster| {
+            stored(cluster, |storage| storage.tables_per_read)
+        }),
+        (WHOLE, text!("report.figure.tables_most"), |cluster| {
+            stored(cluster, |storage| Some(storage.tables_max as f64))
+        }),
+        (WHOLE, text!("report.figure.write_amplification"), |cluster| {
+            stored(cluster, |storage| storage.write_amplification)
+        }),
+        (WHOLE, text!("report.figure.writes_waited"), |cluster| {
+            some(cluster.storage.map_or(0, |storage| storage.writes_stalled))
+        }),
+        (PART, text!("report.figure.writes_waited_too_long"), |cluster| {
+            some(cluster.storage.map_or(0, |storage| storage.writes_dropped))
+        }),
+        (WHOLE, text!("report.figure.views_taken"), |cluster| views(cluster, |views| Some(views.taken))),
+        (PART, text!("report.figure.views_counted"), |cluster| views(cluster, |views| Some(views.counted))),
+        (PART, text!("report.figure.views_missing"), |cluster| views(cluster, |views| Some(views.missing))),
+        (PART, text!("report.figure.views_overdue"), |cluster| {
+            views(cluster, |views| Some(views.overdue).filter(|_| views.missing > 0))
+        }),
+        (PART, text!("report.figure.views_counted_twice"), |cluster| {
+            views(cluster, |views| Some(views.counted_twice))
+        }),
+        (PART, text!("report.figure.dead_letters"), |cluster| {
+            views(cluster, |views| {
+                Some(views.dead_letters_malformed + views.dead_letters_late).filter(|dead| *dead > 0)
+            })
+        }),
+        (WHOLE, text!("report.figure.stored_after"), |cluster| {
+            served(cluster, |service| service.stored_after_ms.p50)
+        }),
+        (PART, text!("report.figure.p99"), |cluster| served(cluster, |service| service.stored_after_ms.p99)),
+        (WHOLE, text!("report.figure.readable_after"), |cluster| {
+            served(cluster, |service| service.shown_after_ms.p50)
+        }),
+        (PART, text!("report.figure.p99"), |cluster| served(cluster, |service| service.shown_after_ms.p99)),
+        (WHOLE, text!("report.figure.rows_per_view"), |cluster| {
+            counted(cluster, |service| service.row_writes_per_view)
+        }),
+        (WHOLE, text!("report.figure.queries_per_page"), |cluster| {
+            counted(cluster, |service| service.queries_per_page)
+        }),
+        (PART, text!("report.figure.joins_per_page"), |cluster| {
+            counted(cluster, |service| service.joins_per_page)
+        }),
+        (WHOLE, text!("report.figure.stored"), |cluster| {
+            counted(cluster, |service| Some(service.database_mb + service.object_store_mb))
+        }),
+        (PART, text!("report.figure.growth"), |cluster| {
+            counted(cluster, |service| Some(service.growth_mb_per_hour))
+        }),
+        (WHOLE, text!("report.figure.worker_hours"), |cluster| {
+            counted(cluster, |service| Some(service.worker_hours))
+        }),
+        (WHOLE, text!("report.figure.cost"), |cluster| decimals(cluster.cost.usd_per_hour, 3)),
+        (PART, text!("report.figure.cost_per_month"), |cluster| decimals(cluster.cost.usd_per_month, 2)),
+        (PART, text!("report.figure.cost_per_million"), |cluster| {
+            cluster.cost.usd_per_million_operations.map_or(NONE.to_string(), |usd| decimals(usd, 3))
+        }),
+    ];
+    let rows = figures.into_iter();
+    rows.map(|(is_part, label, figure)| Row {
+        is_part,
+        label,
+        values: report.clusters.iter().map(figure).collect(),
+    })
+    .filter(|row| row.values.iter().any(|value| value != NONE))
+    .collect()
+}
+
+const NONE: &str = "–";
+
+/// A count that most clusters do not have.
+fn some(count: u64) -> String {
+    if count > 0 { whole(count) } else { NONE.to_string() }
+}
+
+/// Writes that a rule lost.
+fn lost(cluster: &ClusterReport, rule: fn(LostReport) -> u64) -> String {
+    some(cluster.ledger.map_or(0, |ledger| rule(ledger.lost)))
+}
+
+/// A figure of log-structured stores.
+fn stored(cluster: &ClusterReport, figure: fn(StorageReport) -> Option<f64>) -> String {
+    cluster.storage.and_then(figure).map_or(NONE.to_string(), |value| decimals(value, 2))
+}
+
+/// A figure of the views of a service.
+fn views(cluster: &ClusterReport, figure: fn(&ViewsReport) -> Option<u64>) -> String {
+    let found = cluster.service.as_ref().and_then(|service| figure(&service.views));
+    found.map_or(NONE.to_string(), whole)
+}
+
+/// A time of a service.
+fn served(cluster: &ClusterReport, figure: fn(&ServiceReport) -> Option<f64>) -> String {
+    milliseconds(cluster.service.as_ref().and_then(figure))
+}
+
+/// A number of a service.
+fn counted(cluster: &ClusterReport, figure: fn(&ServiceReport) -> Option<f64>) -> String {
+    cluster.service.as_ref().and_then(figure).map_or(NONE.to_string(), |number| decimals(number, 3))
+}
+
+/// The whole report as text.
+pub fn text(report: &RunReport) -> String {
+    let mut out = String::new();
+    let names: Vec<String> = report.clusters.iter().map(|cluster| cluster.name.clone()).collect();
+    let _ = writeln!(out, "{} ({}), seed {}", report.title, report.scenario, report.seed);
+    let _ = writeln!(out, "{}", ran(report));
+    let rows = rows(report);
+    let label_width = rows.iter().map(|row| width(&row.indented())).max().unwrap_or(0);
+    let widths: Vec<usize> = names
+        .iter()
+        .enumerate()
+        .map(|(at, name)| rows.iter().map(|row| width(&row.values[at])).max().unwrap_or(0).max(width(name)))
+        .collect();
+    let mut line = |label: &str, values: &[String]| {
+        let _ = write!(out, "{label}{}", " ".repeat(label_width - width(label)));
+        for (value, column) in values.iter().zip(&widths) {
+            let _ = write!(out, "  {}{value}", " ".repeat(column - width(value)));
+        }
+        out.push('\n');
+    };
+    line("", &names);
+    rows.iter().for_each(|row| line(&row.indented(), &row.values));
+    for cluster in report.clusters.iter().filter(|cluster| !cluster.causes.is_empty()) {
+        let causes: Vec<String> =
+            cluster.causes.iter().map(|cause| format!("{} {}", whole(cause.count), cause.cause)).collect();
+        let _ = writeln!(out, "{}, not ok: {}", cluster.name, causes.join(", "));
+    }
+    for cluster in &report.clusters {
+        bill(&mut out, cluster);
+    }
+    // The same for every cluster.
+    for table in report.clusters.iter().take(1).flat_map(|cluster| &cluster.bill) {
+        let _ = writeln!(out, "\n{}: {}", table.title, table.assumes);
+    }
+    if !(report.faults.is_empty() && report.checks.is_empty()) {
+        out.push('\n');
+    }
+    for fault in &report.faults {
+        let _ = writeln!(out, "{}", fault_line(fault));
+    }
+    for check in &report.checks {
+        let _ = writeln!(out, "check: {check}");
+    }
+    out
+}
+
+/// What a cluster costs, would need and asks for.
+fn bill(out: &mut String, cluster: &ClusterReport) {
+    for table in &cluster.bill {
+        let _ = writeln!(out, "\n{}: {}", cluster.name, table.title);
+        let lines = || std::iter::once(&table.head).chain(&table.rows).filter(|line| !line.is_empty());
+        let columns = lines().map(Vec::len).max().unwrap_or(0);
+        let widest =
+            |column: usize| lines().filter_map(|line| line.get(column)).map(|cell| width(cell)).max();
+        let widths: Vec<usize> = (0..columns).map(|column| widest(column).unwrap_or(0)).collect();
+        for line in lines() {
+            let _ = write!(out, "  {}{}", line[0], " ".repeat(widths[0] - width(&line[0])));
+            for (cell, column) in line.iter().zip(&widths).skip(1) {
+                // Words begin where the column does, numbers end where it does.
+                let space = if table.head.is_empty() { 0 } else { column - width(cell) };
+                let _ = write!(out, "  {}{cell}", " ".repeat(space));
+            }
+            out.push('\n');
+        }
+        if !table.note.is_empty() {
+            let _ = writeln!(out, "  {}", table.note);
+        }
+    }
+}
+
+/// How long it was simulated and how long that took.
+pub fn ran(report: &RunReport) -> String {
+    let mut out = text!(
+        "report.ran",
+        seconds = decimals(report.simulated_ms / 1_000.0, 3),
+        events = whole(report.events),
+        hash = report.trace_hash,
+        behaviour = report.behaviour,
+    );
+    // The page looks at no clock for it.
+    if let (Some(wall_ms), Some(speed)) = (report.wall_ms, report.events_per_second) {
+        let _ = write!(out, "; took {} ms, {} events a second", decimals(wall_ms, 0), whole(speed as u64));
+    }
+    out
+}
+
+/// A fault and what it touched, in one line.
+pub fn fault_line(fault: &FaultReport) -> String {
+    let seconds = |ms: f64| decimals(ms / 1_000.0, 1);
+    let (begin, label) = (seconds(fault.begin_ms), &fault.label);
+    let what = match fault.end_ms {
+        Some(end) => text!("report.fault", begin, end = seconds(end), fault = label),
+        None => text!("report.fault.to_end", begin, fault = label),
+    };
+    if !fault.begun {
+        return format!("{what}; {}", text!("report.fault.not_begun"));
+    }
+    if !fault.has_target {
+        return format!("{what}; {}", text!("report.fault.no_target"));
+    }
+    let touched = fault.touched.iter().map(|touched| {
+        text!(
+            "report.fault.touched",
+            cluster = touched.cluster,
+            stopped = whole(touched.messages_stopped),
+            delayed = whole(touched.messages_delayed),
+            doubled = whole(touched.messages_duplicated),
+            operations = whole(touched.operations_not_ok),
+            lost = whole(touched.lost_writes),
+            stale = whole(touched.stale_reads),
+        )
+    });
+    std::iter::once(what).chain(touched).collect::<Vec<String>>().join("; ")
+}
+
+fn width(text: &str) -> usize {
+    text.chars().count()
+}
+
+fn milliseconds(value: Option<f64>) -> String {
+    value.map_or(NONE.to_string(), |ms| decimals(ms, if ms < 10.0 { 2 } else { 1 }))
+}

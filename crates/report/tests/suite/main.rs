@@ -1,0 +1,31 @@
+//! The tests of this crate, in one binary.
+
+mod backups;
+mod behaviours;
+mod charts;
+mod corpus;
+mod cost;
+mod cut_ledger;
+mod data;
+mod designs;
+mod expression;
+mod kafka;
+mod lanes;
+mod pbs;
+mod quorums;
+mod resharding;
+mod ring_mechanisms;
+mod ring_scenarios;
+mod ring_systems;
+mod schema_change;
+mod service;
+mod service_mechanisms;
+mod service_scenarios;
+mod sessions;
+mod simple_scenarios;
+mod space_time;
+mod sql_mechanisms;
+mod sql_scenarios;
+mod sql_systems;
+mod story;
+mod versions;

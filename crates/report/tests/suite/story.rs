@@ -1,0 +1,233 @@
+//! What is told of a run: its turning points, each once, and nothing that did not happen.
+
+use faultline_content::presets;
+use faultline_engine::SimTime;
+use faultline_session::Session;
+use faultline_session::ending::ending;
+use faultline_session::frame::{Figures, Line, NARRATION_MAX, Severity};
+use faultline_session::frames::ending_of;
+use faultline_session::story::{Story, Told, Topic, read};
+use faultline_session::{driver::Driver, protocol::FromWorker, protocol::ToWorker};
+
+fn ran(name: &str) -> Session {
+    let scenario = presets::find(name).expect("a bundled scenario").scenario().expect("it is valid");
+    let mut session = Session::open(scenario, None, Vec::new(), None).expect("it opens");
+    session.run_until(session.end());
+    session
+}
+
+fn lines(session: &Session) -> Vec<&Line> {
+    session.narration().collect()
+}
+
+/// Where in the story something stands.
+fn at(lines: &[&Line], what: &str) -> usize {
+    let found = lines.iter().position(|line| line.text.contains(what));
+    found.unwrap_or_else(|| panic!("nothing says {what:?}: {lines:#?}"))
+}
+
+#[test]
+fn a_crash_is_told_by_what_broke_who_noticed_who_took_over_and_what_was_lost() {
+    let session = ran("primary-crash");
+    let lines = lines(&session);
+    let turns = [
+        "**mysql-1-1 and ring-1 crashed**",
+        "requests failed** or got no answer",
+        "it counts as dead",
+        "**mysql-1-2** takes over",
+        "had not reached the new primary: lost",
+        "**All requests succeed again.**",
+        "This has ended: **mysql-1-1 and ring-1 crashed**",
+    ];
+    let places = turns.map(|turn| at(&lines, turn));
+    assert!(places.is_sorted(), "{places:?}");
+    assert!(lines.len() < 40, "{} lines", lines.len());
+    let lost = session.clusters()[0].lost_acknowledged_writes();
+    assert!(lines[places[4]].text.starts_with(&format!("**{lost}** writes")), "{}", lines[places[4]].text);
+}
+
+#[test]
+fn a_lease_is_told_to_run_out_when_it_does_and_before_somebody_takes_over() {
+    let session = ran("github-2018");
+    let lines = lines(&session);
+    let ran_out = lines[at(&lines, "has run out")];
+    let of_cluster: Vec<&Line> =
+        lines.iter().filter(|line| line.cluster == ran_out.cluster).copied().collect();
+    let takes_over = of_cluster[at(&of_cluster, "takes over")];
+    assert!(ran_out.at_ns < takes_over.at_ns, "{} and {}", ran_out.text, takes_over.text);
+}
+
+#[test]
+fn what_happens_again_is_one_line_that_counts_all_of_it() {
+    let session = ran("with-a-cache");
+    let of_cache = |line: &&&Line| line.text.contains("got old data");
+    let lines = lines(&session);
+    let stale: Vec<&&Line> = lines.iter().filter(of_cache).collect();
+    // Before the one fault of this run, and after it.
+    assert_eq!(stale.len(), 2, "{lines:#?}");
+    let counted = |line: &&&Line| -> u64 {
+        let number = line.text.split("**").nth(1).expect("a number stands out").replace(',', "");
+        number.parse().expect("it is whole")
+    };
+    let all: u64 = session.clusters().iter().map(|run| run.recorder().counts.stale_reads).sum();
+    assert_eq!(stale.iter().map(counted).sum::<u64>(), all);
+    // Nobody had promised that a cache is up to date.
+    assert!(stale.iter().all(|line| line.severity == Severity::Warning && line.evidence.is_some()));
+    assert!(session.state().marks().iter().all(|mark| !mark.is_promised));
+}
+
+#[test]
+fn a_story_is_the_same_however_often_it_is_listened_to() {
+    let mut often =
+        Session::open(ran("zone-partition").scenario().clone(), None, Vec::new(), None).expect("it opens");
+    for step in 1..=900 {
+        often.run_until(SimTime(often.end().0 * step / 900));
+    }
+    let once = ran("zone-partition");
+    assert_eq!(lines(&often), lines(&once));
+}
+
+/// A page that hears only what is new has the same story as one that reads all of it.
+#[test]
+fn frames_bring_each_line_as_it_is_now() {
+    let mut driver = Driver::new();
+    let scenario = serde_json::to_string(ran("primary-crash").scenario()).expect("JSON");
+    let mut time = 0.0;
+    let mut clock = || {
+        time += 0.4;
+        time
+    };
+    let mut heard: Vec<Line> = Vec::new();
+    let mut said =
+        driver.handle(ToWorker::Open { scenario, seed: None, commands: Vec::new(), play: false }, &mut clock);
+    said.extend(driver.handle(ToWorker::Speed(20.0), &mut clock));
+    said.extend(driver.handle(ToWorker::Play, &mut clock));
+    loop {
+        let mut is_over = false;
+        for said in said.drain(..) {
+            let FromWorker::Frame(frame) = said else { continue };
+            is_over = frame.finished;
+            for line in frame.narration {
+                match heard.iter_mut().find(|known| known.number == line.number) {
+                    Some(known) => *known = line,
+                    None => heard.push(line),
+                }
+            }
+        }
+        if is_over {
+            break;
+        }
+        said = driver.handle(ToWorker::Drawn, &mut clock);
+        said.extend(driver.slice(&mut clock));
+    }
+    let all: Vec<Line> = driver.session().expect("a run").narration().cloned().collect();
+    assert_eq!(heard, all);
+}
+
+fn tell(story: &mut Story, at: u64, cluster: u8, topic: Option<Topic>, text: &str) {
+    let (at, severity) = (SimTime(at), Severity::Plain);
+    story.tell(Told { at, cluster: Some(cluster), topic, severity, text: text.to_string(), evidence: None });
+}
+
+#[test]
+fn lines_are_changed_until_something_else_breaks_and_equal_ones_are_counted() {
+    let mut story = Story::default();
+    tell(&mut story, 1, 0, Some(Topic::Dead), "one is dead");
+    tell(&mut story, 2, 0, None, "it rains.");
+    tell(&mut story, 3, 0, Some(Topic::Dead), "two are dead");
+    tell(&mut story, 4, 0, None, "it rains.");
+    tell(&mut story, 5, 0, None, "it rains.");
+    story.begin_episode();
+    tell(&mut story, 6, 0, Some(Topic::Dead), "three are dead");
+    let told: Vec<(u64, &str)> = story.lines().map(|line| (line.at_ns, line.text.as_str())).collect();
+    assert_eq!(told, [(1, "two are dead"), (2, "it rains. (3 times)"), (6, "three are dead")]);
+    let new: Vec<u32> = story.since(3).map(|line| line.number).collect();
+    assert_eq!(new, [1, 2], "changed since the third time something was told");
+}
+
+#[test]
+fn a_long_story_keeps_its_beginning_and_its_end() {
+    let mut story = Story::default();
+    for number in 0..NARRATION_MAX as u64 + 50 {
+        let severity = if number < 3 { Severity::Warning } else { Severity::Plain };
+        let text = format!("number {number}");
+        story.tell(Told { at: SimTime(number), cluster: None, topic: None, severity, text, evidence: None });
+    }
+    let told: Vec<&str> = story.lines().map(|line| line.text.as_str()).collect();
+    assert_eq!(told.len(), NARRATION_MAX);
+    assert_eq!(told[..4], ["number 0", "number 1", "number 2", "number 53"]);
+    assert_eq!(told.last(), Some(&&*format!("number {}", NARRATION_MAX + 49)));
+}
+
+#[test]
+fn what_clusters_have_in_common_is_read_once() {
+    let mut story = Story::default();
+    for (at, cluster, text) in [(0, 0, "same"), (1, 1, "same"), (2, 0, "other"), (600_000_000, 2, "same")] {
+        tell(&mut story, at, cluster, None, text);
+    }
+    let read = read(story.lines());
+    let read: Vec<(&str, &[u8])> = read.iter().map(|one| (one.line.text.as_str(), &*one.clusters)).collect();
+    assert_eq!(
+        read,
+        [("same", &[0, 1][..]), ("other", &[0]), ("same", &[2])],
+        "half a second later is another time"
+    );
+}
+
+#[test]
+fn a_run_ends_with_what_it_lost_and_one_thing_to_try() {
+    let ended = ending_of(&ran("primary-crash"));
+    let [sql, ring] = &ended.designs[..] else { panic!("{ended:?}") };
+    assert!(sql.sentence.contains("lost 197") && !sql.is_good, "{sql:?}");
+    assert_eq!(ring.cells[1], "0");
+    assert!(ring.sentence.contains("of all requests failed"), "{ring:?}");
+    assert!(ended.next.contains("only once a copy has it"), "{}", ended.next);
+
+    let all_well = Figures { invoked: 10_000, ok: 10_000, ..Figures::default() };
+    let worse = Figures { ok: 9_000, failed: 1_000, lost_acknowledged_writes: 7, ..all_well.clone() };
+    let ended = ending([("Mine", "design", &worse), ("Yours", "design", &all_well)].into_iter());
+    assert!(ended.next.contains("**Yours**: it lost nothing"), "{}", ended.next);
+    let said = &ended.designs[0].sentence;
+    assert!(said.contains("lost 7") && said.contains("10 %"), "what else went wrong is said too: {said}");
+
+    let failed = |cause: &str| Figures {
+        ok: 9_000,
+        failed: 1_000,
+        causes: vec![("another".to_string(), 1), (cause.to_string(), 999)],
+        ..all_well.clone()
+    };
+    for (cause, helps) in [
+        ("timed out", "a shorter time-out"),
+        ("turned away: overloaded", "more nodes"),
+        ("shard has no primary", "a configuration service"),
+        ("something else", "Find in the story"),
+    ] {
+        let ended = ending([("A", "design", &failed(cause))].into_iter());
+        assert!(ended.next.contains(helps), "{cause}: {}", ended.next);
+    }
+
+    let one_of_many = Figures { ok: 9_999, unknown: 1, ..all_well.clone() };
+    let ended = ending([("A", "design", &all_well), ("B", "design", &one_of_many)].into_iter());
+    let answered = ended.designs.iter().map(|came| came.cells[0].as_str()).collect::<Vec<_>>();
+    assert_eq!(answered, ["100 %", "99.99 %"], "all of them only where it is so");
+    let sentences = ended.designs.iter().map(|came| came.sentence.as_str()).collect::<Vec<_>>();
+    assert!(sentences[0].contains("answered everybody"), "{sentences:?}");
+    assert!(sentences[1].contains("all but **1** request"), "{sentences:?}");
+    assert!(ended.designs.iter().all(|came| came.is_good));
+}
+
+#[test]
+fn a_new_primary_that_has_no_copy_left_to_wait_for_is_told() {
+    for (replicas, is_told) in [(1, true), (2, false)] {
+        let session = faultline_test_runs::run(faultline_test_runs::scenario(&serde_json::json!({
+            "version": 1, "name": "alone", "title": "Alone", "duration_ms": 7_000, "workload": {"rate_per_s": 100, "reads": 0},
+            "clusters": [{"sharded_sql": {"replicas": replicas, "replication": {"semi_synchronous": {}}}}],
+            "faults": [{"at_ms": 1_000, "do": {"crash": {"nodes": {"nodes": ["mysql-1-1"]}}}}]
+        })));
+        assert_eq!(
+            session.narration().any(|line| line.text.contains("all its copies are down")),
+            is_told,
+            "with {replicas} copies"
+        );
+    }
+}

@@ -1,0 +1,5 @@
+//! The tests of this crate, in one binary.
+
+mod ring_storage;
+mod rows;
+mod token_ring;

@@ -1,0 +1,534 @@
+//! What a cluster is made of, however it was written down: parts, and who calls whom.
+//!
+//! `sharded_sql` and `gossip_ring` are short for designs that many sites have in common. Whoever builds a cluster, lays
+//! it out, prices it or names its nodes works with a [`Design`], and knows of no short forms.
+
+use super::design_schema::{
+    AppSection, BalancerSection, BoardSection, CachePartSection, Caching, CountingSection, DesignSection,
+    PartSection, UsersSection, WireSection,
+};
+use super::names::Seat;
+use super::schema::{
+    ClusterSection, PlacementSection, RingSection, Scenario, ServiceSection, SqlSection, VersionsMode,
+};
+use super::service_schema::{LogSection, ObjectStoreSection, WorkersSection};
+use crate::kind::Kind;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
+
+/// A cluster as it is built.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Design {
+    pub name: String,
+    /// `sharded_sql`, `gossip_ring` or `design`, as the file has it.
+    pub kind: &'static str,
+    /// In the order in which their nodes are built.
+    pub parts: Vec<Part>,
+    pub wires: Vec<Wire>,
+    /// Settings of the counting service, whose parts come together.
+    counting: Option<Box<ServiceSection>>,
+    pub placement: Vec<PlacementSection>,
+    board: BoardSection,
+}
+
+/// One box of a design.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Part {
+    /// Unique in its design.
+    pub key: String,
+    /// What the names of its nodes begin with.
+    prefix: String,
+    pub content: Content,
+}
+
+/// What a part is.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Content {
+    Users(UsersSection),
+    Ring(Box<RingSection>),
+    Database(Box<SqlSection>),
+    /// By name; their settings are among those of the counting service.
+    Collectors(String),
+    EventLog(Box<LogSection>),
+    Workers(Box<WorkersSection>),
+    Readers(String),
+    ObjectStore(Box<ObjectStoreSection>),
+    LoadBalancer(Box<BalancerSection>),
+    Service(Box<AppSection>),
+    Cache(Box<CachePartSection>),
+}
+
+/// Who calls whom, by places among the parts.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Wire {
+    pub from: usize,
+    pub to: usize,
+    /// To a cache: what is done with it.
+    pub cache: Option<Caching>,
+    /// Kinds of data that it is for; if it names none, all that no other wire of its caller names.
+    data: Vec<String>,
+}
+
+impl Part {
+    /// What people read: its own name, or the one by which wires know it.
+    pub fn name(&self) -> &str {
+        let name = match &self.content {
+            Content::Users(users) => &users.name,
+            Content::LoadBalancer(balancer) => &balancer.name,
+            Content::Service(service) => &service.name,
+            Content::Cache(cache) => &cache.name,
+            Content::Database(sql) => &sql.name,
+            Content::Ring(ring) => &ring.name,
+            Content::EventLog(log) => &log.name,
+            Content::Workers(workers) => &workers.name,
+            Content::ObjectStore(store) => &store.name,
+            Content::Collectors(name) | Content::Readers(name) => name,
+        };
+        if name.is_empty() { &self.key } else { name }
+    }
+}
+
+impl Content {
+    /// Its kind in scenario files and reports.
+    pub fn kind(&self) -> Kind {
+        match self {
+            Content::Users(_) => Kind::Users,
+            Content::Ring(_) => Kind::Ring,
+            Content::Database(_) => Kind::Database,
+            Content::Collectors(_) => Kind::Collectors,
+            Content::EventLog(_) => Kind::EventLog,
+            Content::Workers(_) => Kind::Workers,
+            Content::Readers(_) => Kind::Readers,
+            Content::ObjectStore(_) => Kind::ObjectStore,
+            Content::LoadBalancer(_) => Kind::LoadBalancer,
+            Content::Service(_) => Kind::Service,
+            Content::Cache(_) => Kind::Cache,
+        }
+    }
+
+    /// Parts are built in this order.
+    fn rank(&self) -> u8 {
+        match self {
+            Content::Users(_) => 0,
+            Content::Ring(_) => 1,
+            Content::Database(_) => 2,
+            Content::Collectors(_) => 3,
+            Content::EventLog(_) => 4,
+            Content::Workers(_) => 5,
+            Content::Readers(_) => 6,
+            Content::ObjectStore(_) => 7,
+            Content::LoadBalancer(_) => 8,
+            Content::Service(_) => 9,
+            Content::Cache(_) => 10,
+        }
+    }
+}
+
+impl Design {
+    /// What a cluster of a scenario is made of. Wires that lead nowhere are left out: a valid one has none.
+    pub fn of(cluster: &ClusterSection) -> Design {
+        let drawn = as_drawn(cluster);
+        let part = |(key, part): (&String, &PartSection)| Part {
+            key: key.clone(),
+            prefix: if drawn.plain_names { String::new() } else { format!("{key}-") },
+            content: content(part),
+        };
+        let mut parts: Vec<Part> = Vec::new();
+        for part in drawn.parts.iter().map(part) {
+            // Parts of one kind stay in the order of their names.
+            parts.insert(parts.partition_point(|other| other.content.rank() <= part.content.rank()), part);
+        }
+        let place = |key: &str| parts.iter().position(|part| part.key == key);
+        let wires = drawn.wires.iter().filter_map(|wire| {
+            let (from, to) = (place(&wire.from)?, place(&wire.to)?);
+            Some(Wire { from, to, cache: wire.cache, data: wire.data.clone() })
+        });
+        Design {
+            name: drawn.name.clone(),
+            kind: cluster.kind(),
+            wires: wires.collect(),
+            counting: counting(&drawn).map(Box::new),
+            placement: drawn.placement.clone(),
+            board: drawn.board,
+            parts,
+        }
+    }
+
+    /// How it is drawn.
+    pub fn board(&self) -> &BoardSection {
+        &self.board
+    }
+
+    /// The finished system that it is, as files call it; `design` if it is none. One that was written out stays what it
+    /// was as long as it has the same kinds of part.
+    pub fn system(&self) -> &'static str {
+        let is_added =
+            |part: &Part| matches!(part.content.kind(), Kind::LoadBalancer | Kind::Service | Kind::Cache);
+        let is_of_system = |part: &Part| part.prefix.is_empty() && !is_added(part);
+        match (self.ring(), self.sql()) {
+            _ if self.kind != "design" => self.kind,
+            _ if !self.parts.iter().all(is_of_system) => "design",
+            (Some(_), _) => "gossip_ring",
+            (None, Some(_)) => "sharded_sql",
+            (None, None) => "design",
+        }
+    }
+
+    /// What the nodes of a part are called, and everybody who names one.
+    pub fn node_name(&self, seat: Seat) -> String {
+        format!("{}{}", self.parts[usize::from(seat.part)].prefix, seat.post.name())
+    }
+
+    /// Places of the parts that a part calls, in the order of its wires.
+    pub fn called_by(&self, part: usize) -> impl Iterator<Item = &Wire> {
+        self.wires.iter().filter(move |wire| wire.from == part)
+    }
+
+    /// The wire from a cache to its store, if it writes behind.
+    pub fn behind(&self, cache: usize) -> Option<&Wire> {
+        let is_called = self.callers_of(cache).next().is_some();
+        self.called_by(cache).next().filter(|_| is_called)
+    }
+
+    /// What is done with the cache that a wire leads to. If nothing is said, one that has a wire to a store writes behind.
+    pub fn caching(&self, wire: &Wire) -> Caching {
+        let usual = if self.behind(wire.to).is_some() { Caching::WriteBehind } else { Caching::Aside };
+        wire.cache.unwrap_or(usual)
+    }
+
+    /// Whether writes of a kind of data are taken before their store has them: by a cache that writes behind, or by an
+    /// event log.
+    pub fn is_written_later(&self, data: &str) -> bool {
+        let is_cache = |part: &usize| matches!(self.parts[*part].content, Content::Cache(_));
+        let writes_behind = |cache: usize| {
+            self.behind(cache).is_some()
+                && self.wires.iter().any(|wire| wire.to == cache && self.carries(wire, data))
+        };
+        let record = self.record_of(data).filter(|_| self.counting.is_none());
+        record.is_some_and(|record| self.callers_of(record).filter(is_cache).any(writes_behind))
+            || (0..self.parts.len()).any(|part| self.published_to(part, data).is_some())
+    }
+
+    /// The event log to which a service writes a kind of data, in place of its stores. One that nobody calls writes nothing.
+    pub fn published_to(&self, service: usize, data: &str) -> Option<usize> {
+        let is_service = matches!(self.parts[service].content, Content::Service(_))
+            && self.callers_of(service).next().is_some();
+        let is_log = |wire: &&Wire| matches!(self.parts[wire.to].content, Content::EventLog(_));
+        let logs = self.called_by(service).filter(|_| is_service).filter(is_log);
+        logs.filter(|wire| self.carries(wire, data)).map(|wire| wire.to).next()
+    }
+
+    /// Places of the parts that call a part.
+    pub fn callers_of(&self, part: usize) -> impl Iterator<Item = usize> + '_ {
+        self.wires.iter().filter(move |wire| wire.to == part).map(|wire| wire.from)
+    }
+
+    /// Whether a kind of data goes along a wire.
+    pub fn carries(&self, wire: &Wire, data: &str) -> bool {
+        let names_it = |wire: &Wire| wire.data.iter().any(|named| named == data);
+        // What a cache or an event log is for says nothing of where the data is.
+        let others = || self.called_by(wire.from).filter(|other| self.is_asked(other.to));
+        let is_elsewhere = || self.is_asked(wire.to) && others().any(names_it);
+        names_it(wire) || wire.data.is_empty() && !is_elsewhere()
+    }
+
+    /// Whether whoever is wired to a part asks it for data: neither a cache nor an event log has the last word on anything.
+    fn is_asked(&self, part: usize) -> bool {
+        !matches!(self.parts[part].content, Content::Cache(_) | Content::EventLog(_))
+    }
+
+    /// Those that a part asks for a kind of data, in the order of its wires; caches and event logs aside.
+    pub fn asked_for<'d>(&'d self, part: usize, data: &'d str) -> impl Iterator<Item = usize> + 'd {
+        let own = self.called_by(part).filter(move |wire| self.carries(wire, data)).map(|wire| wire.to);
+        own.filter(|called| self.is_asked(*called))
+    }
+
+    /// The part that has the last word on what is in the rows of a design, if there is one for all of them; else on the first
+    /// kind of data.
+    pub fn record(&self) -> Option<usize> {
+        if self.counting.is_some() {
+            return (0..self.parts.len()).find(|part| self.is_store(*part));
+        }
+        let named = self.wires.iter().flat_map(|wire| &wire.data).map(String::as_str);
+        std::iter::once("").chain(named).find_map(|data| self.record_of(data))
+    }
+
+    /// The part that has the last word on what is in rows of a kind: the store that is asked first. A service writes to
+    /// further ones, but reads from this one.
+    pub fn record_of(&self, data: &str) -> Option<usize> {
+        let users = (0..self.parts.len()).find(|part| matches!(self.parts[*part].content, Content::Users(_)));
+        self.asked_first(users?, data).first().copied()
+    }
+
+    /// The stores that answer what a part asks of a kind of data, each way to its first: one, unless a load balancer
+    /// spreads requests over services with stores of their own.
+    pub fn asked_first(&self, part: usize, data: &str) -> BTreeSet<usize> {
+        let (mut found, mut next, mut seen) = (BTreeSet::new(), vec![part], BTreeSet::new());
+        while let Some(part) = next.pop().filter(|part| seen.insert(*part)) {
+            let mut asked = self.answering(part, data).into_iter();
+            match self.parts[part].content {
+                _ if self.is_store(part) => drop(found.insert(part)),
+                Content::LoadBalancer(_) => next.extend(asked),
+                _ => next.extend(asked.next()),
+            }
+        }
+        found
+    }
+
+    /// Those that can answer what a part asks of a kind of data. What goes through an event log is where its workers write it.
+    fn answering(&self, part: usize, data: &str) -> Vec<usize> {
+        let asked: Vec<usize> = self.asked_for(part, data).collect();
+        let workers = self.readers_of(part, data);
+        let written: Vec<usize> = workers.iter().flat_map(|workers| self.asked_for(*workers, data)).collect();
+        if written.is_empty() {
+            return asked;
+        }
+        let both: Vec<usize> = asked.into_iter().filter(|store| written.contains(store)).collect();
+        if both.is_empty() { written } else { both }
+    }
+
+    /// The workers that take what a service publishes of a kind of data.
+    fn readers_of(&self, service: usize, data: &str) -> Vec<usize> {
+        let Some(log) = self.published_to(service, data) else { return Vec::new() };
+        let is_worker = |part: &usize| matches!(self.parts[*part].content, Content::Workers(_));
+        self.callers_of(log).filter(is_worker).collect()
+    }
+
+    /// A part that is asked for a kind of data, and has nobody to ask for it. What nobody reads can go by way of an event log
+    /// alone.
+    pub fn dead_end(&self, part: usize, data: &str, is_read: bool) -> Option<usize> {
+        let (mut next, mut seen) = (vec![part], BTreeSet::new());
+        while let Some(part) = next.pop() {
+            let mut asked: Vec<usize> = self.asked_for(part, data).collect();
+            if asked.is_empty() && !is_read {
+                asked = self.readers_of(part, data);
+            }
+            if asked.is_empty() && !self.is_store(part) {
+                return Some(part);
+            }
+            next.extend(asked.into_iter().filter(|asked| seen.insert(*asked)));
+        }
+        None
+    }
+
+    /// Whether a part keeps rows.
+    pub fn is_store(&self, part: usize) -> bool {
+        match self.parts[part].content {
+            Content::Ring(_) | Content::Database(_) => true,
+            // That of a counting service has what workers put aside.
+            Content::ObjectStore(_) => self.counting.is_none(),
+            _ => false,
+        }
+    }
+
+    /// The ring that has the last word on what is in a row, if it is one.
+    pub fn record_ring(&self) -> Option<&RingSection> {
+        match &self.parts[self.record()?].content {
+            Content::Ring(ring) => Some(ring),
+            _ => None,
+        }
+    }
+
+    /// Its rings, with their places among the parts.
+    pub fn rings(&self) -> impl Iterator<Item = (usize, &RingSection)> + Clone {
+        self.parts.iter().enumerate().filter_map(|(place, part)| match &part.content {
+            Content::Ring(ring) => Some((place, &**ring)),
+            _ => None,
+        })
+    }
+
+    /// Its databases, with their places among the parts.
+    pub fn databases(&self) -> impl Iterator<Item = (usize, &SqlSection)> + Clone {
+        self.parts.iter().enumerate().filter_map(|(place, part)| match &part.content {
+            Content::Database(sql) => Some((place, &**sql)),
+            _ => None,
+        })
+    }
+
+    /// The ring that is asked first, or the first one.
+    pub fn main_ring(&self) -> Option<usize> {
+        let record = self.record();
+        let mut rings = self.rings().map(|(place, _)| place);
+        rings.clone().find(|place| Some(*place) == record).or_else(|| rings.next())
+    }
+
+    /// The same of databases.
+    pub fn main_database(&self) -> Option<usize> {
+        let record = self.record();
+        let mut databases = self.databases().map(|(place, _)| place);
+        databases.clone().find(|place| Some(*place) == record).or_else(|| databases.next())
+    }
+
+    pub fn ring(&self) -> Option<&RingSection> {
+        let main = self.main_ring()?;
+        self.rings().find(|(place, _)| *place == main).map(|(_, ring)| ring)
+    }
+
+    pub fn sql(&self) -> Option<&SqlSection> {
+        let main = self.main_database()?;
+        self.databases().find(|(place, _)| *place == main).map(|(_, sql)| sql)
+    }
+
+    /// The counting service, if there is one.
+    pub fn service(&self) -> Option<&ServiceSection> {
+        self.counting.as_deref()
+    }
+
+    /// Settings of the counting service, for its parts.
+    pub(super) fn counting(&self) -> &ServiceSection {
+        self.service().expect("parts of a counting service have its settings")
+    }
+
+    /// Whether its rows are counters that replicas add to.
+    pub fn has_counters(&self) -> bool {
+        self.record_ring()
+            .is_some_and(|ring| matches!(ring.versions, VersionsMode::GCounter | VersionsMode::PnCounter))
+    }
+
+    /// The numbers of the clients that each part of users has. Every part has one at least, if there are enough.
+    pub(super) fn clients(&self, clients: u32) -> Vec<RangeInclusive<u32>> {
+        let shares: Vec<f64> = self
+            .parts
+            .iter()
+            .filter_map(|part| match &part.content {
+                Content::Users(users) => Some(users.share),
+                _ => None,
+            })
+            .collect();
+        let all: f64 = shares.iter().sum();
+        let mut ranges: Vec<RangeInclusive<u32>> = Vec::new();
+        let (mut given, mut sum) = (0, 0.0);
+        for (place, share) in shares.iter().enumerate() {
+            sum += share;
+            let after = (shares.len() - place - 1) as u32;
+            let upto = (f64::from(clients) * sum / all + 0.5) as u32;
+            let upto = upto.max(given + 1).min(clients.saturating_sub(after)).max(given);
+            ranges.push(given + 1..=upto);
+            given = upto;
+        }
+        ranges
+    }
+}
+
+fn content(part: &PartSection) -> Content {
+    match part {
+        PartSection::Users(users) => Content::Users(users.clone()),
+        PartSection::LoadBalancer(balancer) => Content::LoadBalancer(Box::new(balancer.clone())),
+        PartSection::Service(service) => Content::Service(Box::new(service.clone())),
+        PartSection::Cache(cache) => Content::Cache(Box::new(cache.clone())),
+        PartSection::Database(sql) => Content::Database(sql.clone()),
+        PartSection::Ring(ring) => Content::Ring(ring.clone()),
+        PartSection::Collectors(collectors) => Content::Collectors(collectors.name.clone()),
+        PartSection::EventLog(log) => Content::EventLog(Box::new(log.clone())),
+        PartSection::Workers(workers) => Content::Workers(workers.clone()),
+        PartSection::Readers(readers) => Content::Readers(readers.name.clone()),
+        PartSection::ObjectStore(store) => Content::ObjectStore(Box::new(store.clone())),
+    }
+}
+
+/// The settings of a counting service, if all its parts are there.
+fn counting(drawn: &DesignSection) -> Option<ServiceSection> {
+    let mut service = ServiceSection::default();
+    let (mut found, mut database, mut has_ring) = (0, None, false);
+    for part in drawn.parts.values() {
+        match part {
+            PartSection::Collectors(collectors) => service.collectors = collectors.clone(),
+            PartSection::EventLog(log) => service.log = log.clone(),
+            PartSection::Workers(workers) => service.workers = (**workers).clone(),
+            PartSection::Readers(readers) => service.readers = readers.clone(),
+            PartSection::ObjectStore(store) => service.object_store = store.clone(),
+            PartSection::Database(sql) => database = database.or(Some(sql)),
+            PartSection::Ring(_) => has_ring = true,
+            _ => {}
+        }
+        found += usize::from(part.kind().is_counting());
+    }
+    let CountingSection { store, model, follow_every } = drawn.counting.clone().unwrap_or_default();
+    // Counts are in the ring, titles and names in the database beside it.
+    let metadata = database.filter(|_| has_ring).cloned();
+    let service = ServiceSection { store, model, follow_every, metadata, ..service };
+    (found == Kind::COUNTING.len()).then_some(service)
+}
+
+/// Writes every cluster of a scenario out as parts and wires. A run of it has the same trace hash.
+pub fn draw(scenario: &mut Scenario) {
+    for cluster in &mut scenario.clusters {
+        *cluster = ClusterSection::Design(Box::new(as_drawn(cluster)));
+    }
+}
+
+/// The same cluster as somebody could have drawn it. Its store shows its nodes.
+pub fn as_drawn(cluster: &ClusterSection) -> DesignSection {
+    match cluster {
+        ClusterSection::ShardedSql(sql) => {
+            let own = SqlSection { service: None, placement: Vec::new(), ..SqlSection::clone(sql) };
+            let main = ("sql", PartSection::Database(Box::new(own)));
+            written_out(&sql.name, main, sql.service.as_deref(), &sql.placement)
+        }
+        ClusterSection::GossipRing(ring) => {
+            let own = RingSection { service: None, placement: Vec::new(), ..RingSection::clone(ring) };
+            let main = ("ring", PartSection::Ring(Box::new(own)));
+            written_out(&ring.name, main, ring.service.as_deref(), &ring.placement)
+        }
+        ClusterSection::Design(drawn) => DesignSection::clone(drawn),
+    }
+}
+
+fn written_out(
+    name: &str,
+    (main, section): (&str, PartSection),
+    service: Option<&ServiceSection>,
+    placement: &[PlacementSection],
+) -> DesignSection {
+    let wire = |from: &str, to: &str| WireSection {
+        from: from.to_string(),
+        to: to.to_string(),
+        ..WireSection::default()
+    };
+    let mut parts = BTreeMap::new();
+    parts.insert(main.to_string(), section);
+    let mut wires = Vec::new();
+    parts.insert("people".to_string(), PartSection::Users(UsersSection::default()));
+    let counting = match service {
+        None => {
+            wires.push(wire("people", main));
+            None
+        }
+        Some(service) => {
+            let own = [
+                ("collectors", PartSection::Collectors(service.collectors.clone())),
+                ("log", PartSection::EventLog(service.log.clone())),
+                ("workers", PartSection::Workers(Box::new(service.workers.clone()))),
+                ("readers", PartSection::Readers(service.readers.clone())),
+                ("objects", PartSection::ObjectStore(service.object_store.clone())),
+            ];
+            parts.extend(own.map(|(key, part)| (key.to_string(), part)));
+            let ways = [
+                ("people", "collectors"),
+                ("people", "readers"),
+                ("collectors", "log"),
+                ("workers", "log"),
+                ("workers", main),
+                ("workers", "objects"),
+                ("readers", main),
+                ("readers", "objects"),
+            ];
+            wires.extend(ways.map(|(from, to)| wire(from, to)));
+            if let Some(titles) = &service.metadata {
+                parts.insert("titles".to_string(), PartSection::Database(titles.clone()));
+                wires.extend([wire("workers", "titles"), wire("readers", "titles")]);
+            }
+            let ServiceSection { store, model, follow_every, .. } = *service;
+            Some(CountingSection { store, model, follow_every })
+        }
+    };
+    DesignSection {
+        name: name.to_string(),
+        parts,
+        wires,
+        counting,
+        placement: placement.to_vec(),
+        plain_names: true,
+        board: BoardSection { open: vec![main.to_string()], ..BoardSection::default() },
+    }
+}

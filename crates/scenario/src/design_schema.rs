@@ -1,0 +1,380 @@
+//! The part of the scenario file about a design that somebody drew: parts, and wires between them.
+//!
+//! A part takes the fields of the section that a finished cluster has for it, under the same names. What is left out
+//! of it is the simplest that there is ([`simplest`](super::simplest)).
+
+use super::limits::*;
+use super::ring_schema::RingSection;
+use super::schema::{MachineSection, PlacementSection, lognormal};
+use super::service_schema::{
+    CollectorsSection, LogSection, ModelMode, ObjectStoreSection, ReadersSection, Stored, WorkersSection,
+};
+use super::sql_schema::{CircuitBreakerSection, RetriesSection, SqlSection};
+use crate::kind::Kind;
+use faultline_engine::Distribution;
+pub use faultline_front::settings::{Balancing, Caching};
+use faultline_setting::{Settings, above_zero, characters, entries};
+use serde::ser::SerializeStruct;
+use serde::{Deserialize, Serialize, Serializer};
+use std::collections::BTreeMap;
+
+/// A design: parts, and wires that say who calls whom.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub struct DesignSection {
+    /// Unique in the scenario.
+    #[setting(default = "Mine", range = characters(1, NAME_CHARS_MAX))]
+    pub name: String,
+    /// By name: lower-case letters, digits and hyphens. The nodes of a part are called after it.
+    pub parts: BTreeMap<String, PartSection>,
+    /// Who calls whom: `["app", "db"]`, or an object where more is to be said.
+    #[setting(range = entries(0, WIRES_MAX, "wires"))]
+    pub wires: Vec<WireSection>,
+    /// What workers make of views, where there is a counting service.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub counting: Option<CountingSection>,
+    /// Nodes that stand elsewhere than in turn.
+    #[setting(range = entries(0, 64, "entries"))]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub placement: Vec<PlacementSection>,
+    /// Nodes are called as in a finished cluster: `mysql-1-1` in place of `db-mysql-1-1`. Only where no two parts
+    /// would have a name in common.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub plain_names: bool,
+    /// How it is drawn; it changes nothing in a run.
+    #[serde(skip_serializing_if = "BoardSection::is_empty")]
+    pub board: BoardSection,
+}
+
+/// One part of a design.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
+pub enum PartSection {
+    /// People, who ask for something.
+    Users(UsersSection),
+    /// Passes requests on to one of those behind it.
+    LoadBalancer(BalancerSection),
+    /// Processes without data of their own: they do the steps of a request.
+    Service(AppSection),
+    /// Memory that answers before a store has to.
+    Cache(CachePartSection),
+    /// MySQL: one server, unless more is said.
+    Database(Box<SqlSection>),
+    /// Equal nodes on a token ring: three with three copies, unless more is said.
+    Ring(Box<RingSection>),
+    /// What viewers report their views to.
+    Collectors(CollectorsSection),
+    /// Keeps views until they are counted.
+    EventLog(LogSection),
+    /// Count views.
+    Workers(Box<WorkersSection>),
+    /// Answer what was counted.
+    Readers(ReadersSection),
+    /// Keeps what is read seldom, and what workers put aside.
+    ObjectStore(ObjectStoreSection),
+}
+
+impl PartSection {
+    /// Its kind in scenario files and reports.
+    pub fn kind(&self) -> Kind {
+        match self {
+            PartSection::Users(_) => Kind::Users,
+            PartSection::LoadBalancer(_) => Kind::LoadBalancer,
+            PartSection::Service(_) => Kind::Service,
+            PartSection::Cache(_) => Kind::Cache,
+            PartSection::Database(_) => Kind::Database,
+            PartSection::Ring(_) => Kind::Ring,
+            PartSection::Collectors(_) => Kind::Collectors,
+            PartSection::EventLog(_) => Kind::EventLog,
+            PartSection::Workers(_) => Kind::Workers,
+            PartSection::Readers(_) => Kind::Readers,
+            PartSection::ObjectStore(_) => Kind::ObjectStore,
+        }
+    }
+}
+
+/// People. All parts of them divide the workload's clients.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub struct UsersSection {
+    /// What it is called in texts.
+    #[serde(alias = "title")]
+    pub name: String,
+    /// Their part of the clients, beside that of other users.
+    #[setting(default = 1.0, range = above_zero(1_000.0), label = "Their share of the requests")]
+    pub share: f64,
+}
+
+/// A load balancer.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub struct BalancerSection {
+    /// What it is called in texts.
+    #[serde(alias = "title")]
+    pub name: String,
+    /// Load balancers side by side; users go to any of them.
+    #[setting(default = 1, range = 1..=16, label = "Load balancers")]
+    pub nodes: u32,
+    /// Who gets the next request.
+    #[setting(default = Balancing::InTurn, label = "Requests go to")]
+    pub balancing: Balancing,
+    /// It asks each node behind it regularly whether that node is alive.
+    #[setting(label = "Health checks")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub health_check: Option<BalancerCheckSection>,
+    /// After this an answer is no longer waited for.
+    #[setting(
+        default = 30_000.0, range = TIMEOUT_MS, label = "Time-out", system("nginx", 60_000),
+        system("HAProxy", 30_000)
+    )]
+    pub timeout_ms: f64,
+    /// Failures in a row after which somebody gets no requests for a while; 0: it does not look at them.
+    #[setting(default = 1, range = 0..=100, label = "Failures until avoided", system("nginx", 1))]
+    pub max_fails: u32,
+    /// How long whoever failed is avoided.
+    #[setting(default = 10_000.0, range = TIMEOUT_MS, label = "Avoided for", when = "max_fails", system("nginx", 10_000))]
+    pub fail_timeout_ms: f64,
+    /// A read that was refused or timed out is passed on to the next.
+    #[setting(default = true, label = "Reads go on to the next")]
+    pub next_if_failed: bool,
+    /// What each load balancer runs on; a larger machine costs more.
+    #[setting(
+        label = "Machine of load balancers", choices(super::offered::ec2_machines()), named = "{} of load balancers",
+        without = &["provisioned_iops", "provisioned_mb_per_s"]
+    )]
+    pub machine: MachineSection,
+    /// How long one core works on one request.
+    #[setting(default = lognormal(0.02, 0.3), label = "Core time per request")]
+    pub service: Distribution,
+}
+
+/// How a load balancer finds out who is there.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub struct BalancerCheckSection {
+    /// From one check to the next.
+    #[setting(default = 2_000.0, range = INTERVAL_MS, label = "Health check interval", system("HAProxy", 2_000))]
+    pub interval_ms: f64,
+    /// Checks in a row without an answer after which somebody gets no requests.
+    #[setting(default = 3, range = 1..=100, label = "Misses until out", unit = "in a row", system("HAProxy", 3))]
+    pub fall: u32,
+    /// Answers in a row after which it gets some again.
+    #[setting(default = 2, range = 1..=100, label = "Answers until back", unit = "in a row", system("HAProxy", 2))]
+    pub rise: u32,
+}
+
+/// A service without data of its own.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub struct AppSection {
+    /// What it is called in texts.
+    #[serde(alias = "title")]
+    pub name: String,
+    /// Equal processes, each on a machine of its own.
+    #[setting(default = 1, range = SERVICE_NODES, label = "Processes")]
+    pub nodes: u32,
+    /// Requests that one process has under way at most; the next is turned away.
+    #[setting(default = 200, range = IN_FLIGHT, label = "Requests at once", system("Tomcat 11", 200))]
+    pub in_flight_max: u32,
+    /// Connections of one process to each server of a database.
+    #[setting(default = 10, range = 1..=10_000, label = "Connection pool", system("HikariCP 6", 10))]
+    pub pool_size: u32,
+    /// A request that waits longer for a connection gives up.
+    #[setting(default = 30_000.0, range = TIMEOUT_MS, label = "Wait for a connection", system("HikariCP 6", 30_000))]
+    pub pool_timeout_ms: f64,
+    /// After this it no longer waits for an answer of whom it calls.
+    #[setting(default = 5_000.0, range = TIMEOUT_MS, label = "Time-out of a call")]
+    pub timeout_ms: f64,
+    /// After this it no longer waits for a cache, and goes to the store.
+    #[setting(default = 50.0, range = TIMEOUT_MS, label = "Time-out of a cache")]
+    pub cache_timeout_ms: f64,
+    /// A call that failed is made again, each time after a longer wait. Without it, none is.
+    #[setting(label = "Retries")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub retries: Option<RetriesSection>,
+    /// After some failures in a row, calls to a store or a service fail at once for a while; a cache has its own time-out.
+    #[setting(label = "Circuit breaker")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub circuit_breaker: Option<CircuitBreakerSection>,
+    /// What each process runs on; a larger machine costs more.
+    #[setting(
+        label = "Machine of the service", choices(super::offered::ec2_machines()), named = "{} of the service",
+        without = &["provisioned_iops", "provisioned_mb_per_s"]
+    )]
+    pub machine: MachineSection,
+    /// How long one core works on one request, calls aside.
+    #[setting(default = lognormal(0.5, 0.4), label = "Core time per request")]
+    pub service: Distribution,
+}
+
+/// A cache that services look into.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub struct CachePartSection {
+    /// What it is called in texts.
+    #[serde(alias = "title")]
+    pub name: String,
+    /// Each has a part of the keys, by consistent hashing.
+    #[setting(default = 1, range = 1..=64, label = "Cache nodes")]
+    pub nodes: u32,
+    /// Rows that one node keeps at most; the least recently used make room.
+    #[setting(default = 100_000, range = 1..=1_000_000, label = "Size", unit = "rows a node")]
+    pub entries: u32,
+    /// How long a row is kept; 0: until it has to make room.
+    #[setting(default = 60_000.0, range = SPAN_MS, label = "Time to live")]
+    pub ttl_ms: f64,
+    /// If it writes behind: how long a row waits until it is written to the store.
+    #[setting(default = 5_000.0, range = SPAN_MS, label = "Write to the store after", system("Apache Ignite", 5_000))]
+    pub write_delay_ms: f64,
+    /// If it writes behind: rows that one node writes to the store at once, at most.
+    #[setting(
+        default = 512, range = 1..=10_000, label = "Write at once", unit = "rows", system("Apache Ignite", 512),
+        system("Hazelcast", 1)
+    )]
+    pub write_batch: u32,
+    /// If it writes behind: rows that may wait for the store; new writes wait until there is room again.
+    #[setting(
+        default = 15_360, range = 1..=1_000_000, label = "Rows that may wait", unit = "rows a node",
+        system("Apache Ignite", 15_360)
+    )]
+    pub write_rows_max: u32,
+    /// If it writes behind: how long it waits after a failure of the store until it writes the row again.
+    #[setting(default = 1_000.0, range = TIMEOUT_MS, label = "Write again after", system("Hazelcast", 1_000))]
+    pub write_retry_ms: f64,
+    /// What each node runs on; a larger machine costs more.
+    #[setting(
+        label = "Machine of the cache", choices(super::offered::ec2_machines()), named = "{} of the cache",
+        without = &["provisioned_iops", "provisioned_mb_per_s"]
+    )]
+    pub machine: MachineSection,
+    /// How long one core works on one request.
+    #[setting(default = lognormal(0.01, 0.3), label = "Core time per request")]
+    pub service: Distribution,
+}
+
+/// What workers make of views.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub struct CountingSection {
+    /// Each view is a row, or counts by video and window, or counts with each view in the object store.
+    #[setting(default = Stored::Aggregates, label = "What is stored")]
+    pub store: Stored,
+    /// Names stand once and pages are joined, or every row has what a page needs.
+    #[setting(default = ModelMode::Denormalized, label = "Data model")]
+    pub model: ModelMode,
+    /// Every so many views of a viewer is followed to where it can be read; 0 is none.
+    #[setting(default = 100, range = 0..=1_000_000, label = "Views followed", unit = "views apart")]
+    pub follow_every: u32,
+}
+
+/// A wire: who calls whom. A file may write it as a pair: `["app", "db"]`.
+#[derive(Clone, Debug, Default, PartialEq, Deserialize, Settings)]
+#[serde(deny_unknown_fields)]
+pub struct WireSection {
+    /// The part that calls.
+    #[setting(required)]
+    pub from: String,
+    /// The part that it calls.
+    #[setting(required)]
+    pub to: String,
+    /// To a cache: what is done with it.
+    #[serde(default)]
+    pub cache: Option<Caching>,
+    /// Kinds of data (`workload.data`) that go along it. If it names none: all that no other wire of its caller names.
+    #[serde(default)]
+    pub data: Vec<String>,
+}
+
+/// As a pair, where nothing else is said of it.
+impl Serialize for WireSection {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let further = usize::from(self.cache.is_some()) + usize::from(!self.data.is_empty());
+        if further == 0 {
+            return [&self.from, &self.to].serialize(serializer);
+        }
+        let mut wire = serializer.serialize_struct("WireSection", 2 + further)?;
+        wire.serialize_field("from", &self.from)?;
+        wire.serialize_field("to", &self.to)?;
+        if let Some(cache) = self.cache {
+            wire.serialize_field("cache", &cache)?;
+        }
+        if !self.data.is_empty() {
+            wire.serialize_field("data", &self.data)?;
+        }
+        wire.end()
+    }
+}
+
+#[cfg(not(target_arch = "wasm32"))]
+impl schemars::JsonSchema for WireSection {
+    fn schema_name() -> std::borrow::Cow<'static, str> {
+        "WireSection".into()
+    }
+
+    fn json_schema(generator: &mut schemars::SchemaGenerator) -> schemars::Schema {
+        let caching = generator.subschema_for::<Option<Caching>>();
+        schemars::json_schema!({
+            "description": "Who calls whom: a pair of parts, or an object where more is to be said.",
+            "anyOf": [
+                {"type": "array", "items": {"type": "string"}, "minItems": 2, "maxItems": 2},
+                {
+                    "type": "object",
+                    "properties": {
+                        "from": {"type": "string"}, "to": {"type": "string"}, "cache": caching,
+                        "data": {"type": "array", "items": {"type": "string"}, "maxItems": DATA_MAX}
+                    },
+                    "required": ["from", "to"],
+                    "additionalProperties": false
+                }
+            ]
+        })
+    }
+}
+
+/// How a design is drawn.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub struct BoardSection {
+    /// Middle of each part, from the left and from the top of a board 884 wide and 520 high. Parts that are not named
+    /// stand where a tidy layout puts them.
+    pub places: BTreeMap<String, Place>,
+    /// Parts that show their nodes.
+    #[setting(range = entries(0, PARTS_MAX, "parts"))]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub open: Vec<String>,
+    /// Words on the board.
+    #[setting(range = entries(0, NOTES_MAX, "notes"))]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub notes: Vec<NoteSection>,
+}
+
+impl BoardSection {
+    pub fn is_empty(&self) -> bool {
+        self.places.is_empty() && self.open.is_empty() && self.notes.is_empty()
+    }
+}
+
+/// A point of the board.
+pub type Place = [f64; 2];
+
+/// A few words on the board.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct NoteSection {
+    /// Where they begin.
+    #[setting(required)]
+    pub at: Place,
+    /// What they say.
+    #[setting(required, range = characters(1, SENTENCE_CHARS_MAX))]
+    pub text: String,
+}

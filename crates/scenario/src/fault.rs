@@ -1,0 +1,538 @@
+//! Faults as a scenario file or a user names them, before they meet a cluster.
+//!
+//! A fault names nodes, zones or roles. Every cluster of a run gets the same
+//! script and picks what it has: a crash of `ring-1` does nothing to a cluster
+//! without such a node, and says so.
+
+use super::limits::*;
+use super::names::ring_node_number;
+use faultline_engine::Distribution;
+use faultline_setting::{Settings, above_zero, entries};
+use faultline_texts::text;
+use serde::{Deserialize, Serialize};
+
+/// Which nodes: all that any of its parts names.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub struct Selector {
+    /// By zone name.
+    #[setting(range = entries(0, SELECTED_MAX, "names"))]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub zones: Vec<String>,
+    /// By node name.
+    #[setting(range = entries(0, SELECTED_MAX, "names"))]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub nodes: Vec<String>,
+    /// By role name (`mysql`, `ring-node`, …).
+    #[setting(range = entries(0, SELECTED_MAX, "names"))]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub roles: Vec<String>,
+    /// By name of a part of a drawn design.
+    #[setting(range = entries(0, SELECTED_MAX, "names"))]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub parts: Vec<String>,
+    /// Everything.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub all: bool,
+}
+
+impl Selector {
+    pub fn all() -> Selector {
+        Selector { all: true, ..Selector::default() }
+    }
+
+    pub fn zone(name: &str) -> Selector {
+        Selector { zones: vec![name.to_string()], ..Selector::default() }
+    }
+
+    pub fn node(name: &str) -> Selector {
+        Selector { nodes: vec![name.to_string()], ..Selector::default() }
+    }
+
+    pub fn is_empty(&self) -> bool {
+        let lists = [&self.zones, &self.nodes, &self.roles, &self.parts];
+        !self.all && lists.into_iter().all(Vec::is_empty)
+    }
+
+    /// In words: `zone a`, `r3 and r4`, `everything`.
+    pub fn describe(&self) -> String {
+        if self.all {
+            return text!("said.fault.everything").to_string();
+        }
+        let mut parts: Vec<String> = self.zones.iter().map(|zone| text!("said.fault.zone", zone)).collect();
+        parts.extend(self.roles.iter().map(|role| text!("said.fault.every", role)));
+        parts.extend(self.parts.iter().cloned());
+        parts.extend(self.nodes.iter().cloned());
+        match parts.len() {
+            0 => text!("said.fault.nothing").to_string(),
+            1 => parts.remove(0),
+            _ => {
+                let last = parts.pop().expect("two parts or more");
+                text!("said.fault.list", nodes = parts.join(", "), last)
+            }
+        }
+    }
+}
+
+/// Something that an operator has done to a shard or to a node of a ring, and that is then over.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Undertaking {
+    Move,
+    SchemaChange,
+    Restore,
+    Join,
+    Leave,
+    Replace,
+}
+
+impl Undertaking {
+    /// Whether it is done to a node of a ring, not to a shard.
+    pub fn is_of_ring(self) -> bool {
+        matches!(self, Undertaking::Join | Undertaking::Leave | Undertaking::Replace)
+    }
+}
+
+/// What a fault does.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
+pub enum FaultSpec {
+    /// Memory lost, and with `disk_lost` the disk too; restarts when lifted.
+    Crash {
+        nodes: Selector,
+        /// Whether it comes back with an empty disk.
+        #[serde(default)]
+        disk_lost: bool,
+    },
+    /// A crash and a start at once.
+    Restart { nodes: Selector },
+    /// Stands still; resumes when lifted.
+    Pause { nodes: Selector },
+    /// Service times `factor` times as long.
+    SlowMachine {
+        nodes: Selector,
+        #[setting(range = SLOWNESS)]
+        factor: f64,
+    },
+    /// Disk times `factor` times as long.
+    SlowDisk {
+        nodes: Selector,
+        #[setting(range = SLOWNESS)]
+        factor: f64,
+    },
+    /// Nothing passes between groups. Nodes in no group reach everybody. As the last group, `all` is everything else.
+    Partition {
+        #[setting(range = entries(2, 16, "groups"))]
+        groups: Vec<Selector>,
+    },
+    /// Nothing passes from one set to the other; the way back stays open.
+    OneWayCut { from: Selector, to: Selector },
+    /// Each message is lost with `probability`.
+    Loss {
+        #[serde(default = "Selector::all")]
+        from: Selector,
+        #[serde(default = "Selector::all")]
+        to: Selector,
+        #[setting(range = SHARE)]
+        probability: f64,
+    },
+    /// Each message takes longer.
+    Delay {
+        #[serde(default = "Selector::all")]
+        from: Selector,
+        #[serde(default = "Selector::all")]
+        to: Selector,
+        extra: Distribution,
+    },
+    /// Each datagram arrives twice with `probability`; streams discard the copy.
+    Duplication {
+        #[serde(default = "Selector::all")]
+        from: Selector,
+        #[serde(default = "Selector::all")]
+        to: Selector,
+        #[setting(range = SHARE)]
+        probability: f64,
+    },
+    /// Wall clocks are off by `offset_ms` (negative: behind).
+    ClockSkew {
+        nodes: Selector,
+        #[setting(range = -SPAN_MS_MAX..=SPAN_MS_MAX)]
+        offset_ms: f64,
+    },
+    /// Clients send `factor` times as much.
+    LoadSpike {
+        #[setting(range = 0.0..=100.0)]
+        factor: f64,
+    },
+    /// This share of all operations goes to the most popular key.
+    HotKey {
+        #[setting(range = SHARE)]
+        share: f64,
+    },
+    /// The part of a shard from a place on moves to a shard that stands by; lifted, it is given up if it is not done.
+    Split {
+        /// The shard's number, from 1.
+        #[setting(range = SHARD)]
+        shard: u16,
+        /// Where the names begin that move, such as G or K5; in a cluster sharded by hash, the first digits of the hash, such as 80.
+        at: String,
+    },
+    /// All that a shard has moves to a neighbour; lifted, it is given up if it is not done.
+    Merge {
+        /// The shard's number, from 1.
+        #[setting(range = SHARD)]
+        shard: u16,
+        /// The neighbour's number.
+        #[setting(range = SHARD)]
+        into: u16,
+    },
+    /// The schema of a shard's table changes; lifted, it is given up if it is not done.
+    SchemaChange {
+        /// The shard's number, from 1.
+        #[setting(range = SHARD)]
+        shard: u16,
+    },
+    /// A shard is restored from its backups; lifted, it is given up if it has not begun.
+    Restore {
+        /// The shard's number, from 1.
+        #[setting(range = SHARD)]
+        shard: u16,
+        /// As it was so long before; without it, as the newest backup has it.
+        #[setting(range = 0.0..=DURATION_MS_MAX)]
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        back_ms: Option<f64>,
+    },
+    /// This share of the views that are reported to a service makes no sense.
+    Poison {
+        #[setting(range = SHARE)]
+        share: f64,
+    },
+    /// A version of the workers goes out that leaves the views of one kind of device out; lifted, one that does not.
+    CountingBug {
+        /// Its number, from 0.
+        #[setting(range = 0..=3)]
+        device: u8,
+    },
+    /// Workers count everything again from the views in the object store.
+    Recount {},
+    /// All partitions of the log are dealt out to workers anew.
+    Rebalance {},
+    /// So many workers run from now on, the first ones; lifted, as many as in the beginning.
+    ScaleWorkers {
+        /// At least 1; more than `workers.nodes` are there if `workers.spares` stand by.
+        #[setting(range = SERVICE_NODES)]
+        workers: u32,
+    },
+    /// Workers write rows with a field more; readers learn of it later, one after the other.
+    AddField {
+        /// How much later the first reader gets its new version.
+        #[setting(default = 10_000.0, range = SPAN_MS)]
+        #[serde(default = "FaultSpec::default_readers_after_ms")]
+        readers_after_ms: f64,
+    },
+    /// A channel gets another name.
+    Rename {
+        /// From 0; there are as many as a twentieth of the videos.
+        #[setting(range = 0..=KEYS_MAX)]
+        channel: u32,
+    },
+    /// A node joins a ring that it is no part of; lifted, it is given up if reads do not go to it yet.
+    Join {
+        /// By name; see `spares`.
+        node: String,
+    },
+    /// A node leaves its ring; lifted, it is given up if reads do not go to others yet.
+    Leave {
+        /// By name.
+        node: String,
+    },
+    /// A node takes the place of one that is believed dead; lifted, it is given up as a join is.
+    Replace {
+        /// The dead one, by name.
+        node: String,
+        /// Who takes its place, by name; see `spares`.
+        by: String,
+    },
+    /// A person makes a server the primary of its shard, and points everybody to it: for a database without a configuration
+    /// service.
+    Promote {
+        /// By name.
+        node: String,
+    },
+    /// The configuration service moves the role of the primary to a replica, without losing a write.
+    Switchover {
+        /// The shard's number, from 1.
+        #[setting(range = SHARD)]
+        shard: u16,
+    },
+    /// A person gives the diverged servers of a shard a new copy; see `failover.rebuild_by_hand`.
+    Rebuild {
+        /// The shard's number, from 1.
+        #[setting(range = SHARD)]
+        shard: u16,
+    },
+    /// A transaction has read the table at a shard's primary, and stays open until this is lifted. Schema changes wait for it.
+    LongTransaction {
+        /// The shard's number, from 1.
+        #[setting(range = SHARD)]
+        shard: u16,
+    },
+}
+
+/// The selectors of a fault, to be read (`iter`) or changed (`iter_mut`).
+macro_rules! selectors {
+    ($fault:expr, $iter:ident) => {
+        match $fault {
+            FaultSpec::Crash { nodes, .. }
+            | FaultSpec::Restart { nodes }
+            | FaultSpec::Pause { nodes }
+            | FaultSpec::SlowMachine { nodes, .. }
+            | FaultSpec::SlowDisk { nodes, .. }
+            | FaultSpec::ClockSkew { nodes, .. } => vec![nodes],
+            FaultSpec::Partition { groups } => groups.$iter().collect(),
+            FaultSpec::OneWayCut { from, to }
+            | FaultSpec::Loss { from, to, .. }
+            | FaultSpec::Delay { from, to, .. }
+            | FaultSpec::Duplication { from, to, .. } => vec![from, to],
+            FaultSpec::LoadSpike { .. }
+            | FaultSpec::HotKey { .. }
+            | FaultSpec::Split { .. }
+            | FaultSpec::Merge { .. }
+            | FaultSpec::SchemaChange { .. }
+            | FaultSpec::Switchover { .. }
+            | FaultSpec::Rebuild { .. }
+            | FaultSpec::LongTransaction { .. }
+            | FaultSpec::Restore { .. }
+            | FaultSpec::Poison { .. }
+            | FaultSpec::CountingBug { .. }
+            | FaultSpec::Recount {}
+            | FaultSpec::Rebalance {}
+            | FaultSpec::ScaleWorkers { .. }
+            | FaultSpec::AddField { .. }
+            | FaultSpec::Rename { .. }
+            | FaultSpec::Join { .. }
+            | FaultSpec::Leave { .. }
+            | FaultSpec::Replace { .. }
+            | FaultSpec::Promote { .. } => Vec::new(),
+        }
+    };
+}
+
+impl FaultSpec {
+    /// In plain words, as bands and captions show it.
+    pub fn describe(&self) -> String {
+        match self {
+            FaultSpec::Crash { nodes, disk_lost } => {
+                text!("said.fault.crash", nodes = nodes.describe(), is_disk_lost = disk_lost)
+            }
+            FaultSpec::Restart { nodes } => text!("said.fault.restart", nodes = nodes.describe()),
+            FaultSpec::Pause { nodes } => text!("said.fault.pause", nodes = nodes.describe()),
+            FaultSpec::SlowMachine { nodes, factor } => {
+                text!("said.fault.slow_machine", nodes = nodes.describe(), factor)
+            }
+            FaultSpec::SlowDisk { nodes, factor } => {
+                text!("said.fault.slow_disk", nodes = nodes.describe(), factor)
+            }
+            FaultSpec::Partition { groups } => {
+                let mut groups = groups.iter().map(Selector::describe);
+                let first = groups.next();
+                let others =
+                    groups.rev().reduce(|others, group| text!("said.fault.partition.more", group, others));
+                match first.zip(others) {
+                    Some((group, others)) => text!("said.fault.partition.two", group, others),
+                    None => text!("said.fault.partition").to_string(),
+                }
+            }
+            FaultSpec::OneWayCut { from, to } => {
+                text!("said.fault.one_way_cut", from = from.describe(), to = to.describe())
+            }
+            FaultSpec::Loss { from, to, probability } => {
+                on_way(text!("said.fault.loss", share = percent(*probability)), from, to)
+            }
+            FaultSpec::Delay { from, to, extra } => {
+                let later = match extra.mean_ms() {
+                    Some(ms) => text!("said.fault.delay.ms", ms),
+                    None => text!("said.fault.delay").to_string(),
+                };
+                on_way(later, from, to)
+            }
+            FaultSpec::Duplication { from, to, probability } => {
+                on_way(text!("said.fault.duplication", share = percent(*probability)), from, to)
+            }
+            FaultSpec::ClockSkew { nodes, offset_ms } => {
+                text!(
+                    "said.fault.clock_skew",
+                    nodes = nodes.describe(),
+                    offset = format_args!("{offset_ms:+}")
+                )
+            }
+            FaultSpec::LoadSpike { factor } => text!("said.fault.load_spike", factor),
+            FaultSpec::HotKey { share } => text!("said.fault.hot_key", share = percent(*share)),
+            FaultSpec::Split { shard, at } => text!("said.fault.split", shard, at),
+            FaultSpec::Merge { shard, into } => text!("said.fault.merge", shard, into),
+            FaultSpec::SchemaChange { shard } => text!("said.fault.schema_change", shard),
+            FaultSpec::Switchover { shard } => text!("said.fault.switchover", shard),
+            FaultSpec::Rebuild { shard } => text!("said.fault.rebuild", shard),
+            FaultSpec::LongTransaction { shard } => text!("said.fault.long_transaction", shard),
+            FaultSpec::Restore { shard, back_ms: None } => text!("said.fault.restore", shard),
+            FaultSpec::Restore { shard, back_ms: Some(back) } => {
+                text!("said.fault.restore.before", shard, seconds = back / 1e3)
+            }
+            FaultSpec::Poison { share } => text!("said.fault.poison", share = percent(*share)),
+            FaultSpec::CountingBug { device } => text!("said.fault.counting_bug", device),
+            FaultSpec::Recount {} => text!("said.fault.recount").to_string(),
+            FaultSpec::Rebalance {} => text!("said.fault.rebalance").to_string(),
+            FaultSpec::ScaleWorkers { workers: 1 } => text!("said.fault.scale_workers.one").to_string(),
+            FaultSpec::ScaleWorkers { workers } => text!("said.fault.scale_workers", workers),
+            FaultSpec::AddField { .. } => text!("said.fault.add_field").to_string(),
+            FaultSpec::Rename { channel } => text!("said.fault.rename", channel),
+            FaultSpec::Join { node } => text!("said.fault.join", node),
+            FaultSpec::Leave { node } => text!("said.fault.leave", node),
+            FaultSpec::Replace { node, by } => text!("said.fault.replace", node, by),
+            FaultSpec::Promote { node } => text!("said.fault.promote", node),
+        }
+    }
+
+    /// Its name in scenario files.
+    pub fn name(&self) -> &'static str {
+        match self {
+            FaultSpec::Crash { .. } => "crash",
+            FaultSpec::Restart { .. } => "restart",
+            FaultSpec::Pause { .. } => "pause",
+            FaultSpec::SlowMachine { .. } => "slow_machine",
+            FaultSpec::SlowDisk { .. } => "slow_disk",
+            FaultSpec::Partition { .. } => "partition",
+            FaultSpec::OneWayCut { .. } => "one_way_cut",
+            FaultSpec::Loss { .. } => "loss",
+            FaultSpec::Delay { .. } => "delay",
+            FaultSpec::Duplication { .. } => "duplication",
+            FaultSpec::ClockSkew { .. } => "clock_skew",
+            FaultSpec::LoadSpike { .. } => "load_spike",
+            FaultSpec::HotKey { .. } => "hot_key",
+            FaultSpec::Split { .. } => "split",
+            FaultSpec::Merge { .. } => "merge",
+            FaultSpec::SchemaChange { .. } => "schema_change",
+            FaultSpec::Switchover { .. } => "switchover",
+            FaultSpec::Rebuild { .. } => "rebuild",
+            FaultSpec::LongTransaction { .. } => "long_transaction",
+            FaultSpec::Restore { .. } => "restore",
+            FaultSpec::Poison { .. } => "poison",
+            FaultSpec::CountingBug { .. } => "counting_bug",
+            FaultSpec::Recount {} => "recount",
+            FaultSpec::Rebalance {} => "rebalance",
+            FaultSpec::ScaleWorkers { .. } => "scale_workers",
+            FaultSpec::AddField { .. } => "add_field",
+            FaultSpec::Rename { .. } => "rename",
+            FaultSpec::Join { .. } => "join",
+            FaultSpec::Leave { .. } => "leave",
+            FaultSpec::Replace { .. } => "replace",
+            FaultSpec::Promote { .. } => "promote",
+        }
+    }
+
+    /// Whether it is over as soon as it has begun.
+    pub fn is_instant(&self) -> bool {
+        matches!(
+            self,
+            FaultSpec::Restart { .. }
+                | FaultSpec::Recount {}
+                | FaultSpec::Rebalance {}
+                | FaultSpec::Rename { .. }
+                | FaultSpec::Promote { .. }
+                | FaultSpec::Switchover { .. }
+                | FaultSpec::Rebuild { .. }
+        )
+    }
+
+    /// What an operator asks for that is over when it is done, and of which shard or ring node (from 1).
+    pub fn operation(&self) -> Option<(Undertaking, u16)> {
+        match self {
+            FaultSpec::Split { shard, .. } | FaultSpec::Merge { shard, .. } => {
+                Some((Undertaking::Move, *shard))
+            }
+            FaultSpec::SchemaChange { shard } => Some((Undertaking::SchemaChange, *shard)),
+            FaultSpec::Restore { shard, .. } => Some((Undertaking::Restore, *shard)),
+            FaultSpec::Join { node } => Some((Undertaking::Join, numbered(node))),
+            FaultSpec::Leave { node } => Some((Undertaking::Leave, numbered(node))),
+            FaultSpec::Replace { by, .. } => Some((Undertaking::Replace, numbered(by))),
+            FaultSpec::Crash { .. }
+            | FaultSpec::Restart { .. }
+            | FaultSpec::Pause { .. }
+            | FaultSpec::SlowMachine { .. }
+            | FaultSpec::SlowDisk { .. }
+            | FaultSpec::Partition { .. }
+            | FaultSpec::OneWayCut { .. }
+            | FaultSpec::Loss { .. }
+            | FaultSpec::Delay { .. }
+            | FaultSpec::Duplication { .. }
+            | FaultSpec::ClockSkew { .. }
+            | FaultSpec::LoadSpike { .. }
+            | FaultSpec::HotKey { .. }
+            | FaultSpec::Poison { .. }
+            | FaultSpec::CountingBug { .. }
+            | FaultSpec::Recount {}
+            | FaultSpec::Rebalance {}
+            | FaultSpec::ScaleWorkers { .. }
+            | FaultSpec::AddField { .. }
+            | FaultSpec::Rename { .. }
+            | FaultSpec::Switchover { .. }
+            | FaultSpec::Rebuild { .. }
+            | FaultSpec::LongTransaction { .. }
+            | FaultSpec::Promote { .. } => None,
+        }
+    }
+
+    /// Every set of nodes that it names.
+    pub fn selectors(&self) -> Vec<&Selector> {
+        selectors!(self, iter)
+    }
+
+    /// Leaves out all nodes that are not among these names and roles; false if nobody is left where somebody was.
+    pub fn retain_nodes(&mut self, names: &[String], roles: &[&str]) -> bool {
+        let selectors: Vec<&mut Selector> = selectors!(self, iter_mut);
+        selectors.into_iter().all(|selector| {
+            selector.nodes.retain(|node| names.contains(node));
+            selector.roles.retain(|role| roles.contains(&role.as_str()));
+            !selector.is_empty()
+        })
+    }
+}
+
+fn numbered(node: &str) -> u16 {
+    ring_node_number(node).and_then(|number| u16::try_from(number).ok()).unwrap_or(0)
+}
+
+/// A fault of messages, with the way on which it meets them.
+fn on_way(fault: String, from: &Selector, to: &Selector) -> String {
+    match (from.all, to.all) {
+        (true, true) => fault,
+        (false, true) => text!("said.fault.way.from", fault, from = from.describe()),
+        (true, false) => text!("said.fault.way.to", fault, to = to.describe()),
+        (false, false) => {
+            text!("said.fault.way.from_to", fault, from = from.describe(), to = to.describe())
+        }
+    }
+}
+
+fn percent(probability: f64) -> f64 {
+    (probability * 1000.0).round() / 10.0
+}
+
+/// A fault with its time, as the scenario schedules it.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct ScheduledFault {
+    /// Milliseconds from the start of the run.
+    #[setting(required, range = 0.0..=DURATION_MS_MAX)]
+    pub at_ms: f64,
+    /// How long it lasts; without it, to the end of the run.
+    #[setting(range = above_zero(DURATION_MS_MAX))]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub for_ms: Option<f64>,
+    /// What it does.
+    #[setting(required)]
+    #[serde(rename = "do")]
+    pub fault: FaultSpec,
+}

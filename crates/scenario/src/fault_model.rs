@@ -1,0 +1,219 @@
+//! A fault model says what may happen at all: which kinds of faults, how many, to whom, and for how long.
+//!
+//! The search tries only schedules that the model allows. A design that held can still be broken by anything else.
+//!
+//! Simplified:
+//! - Every fault ends. A crashed machine comes back, after 15 seconds at the latest if the model says nothing else.
+//! - A cut is one fault, however many links it cuts. A crash of two machines is two faults, unless the model is about zones.
+//! - A slow machine is 10 to 1,000 times slower, a clock is up to 30 seconds wrong, and a spike is 2 to 5 times the load.
+//! - A message that was sent arrives even if its sender crashes. So one crash alone loses nothing under asynchronous
+//!   replication while the replica keeps up. A real machine loses what it has not yet put on the wire; here that takes a cut.
+//! - All schedules meet the same traffic. Another seed gives other traffic.
+//!
+//! Left out:
+//! - Bugs, wrong settings, mistakes of people, and attacks.
+//! - Disks that are full, return wrong data, or only pretend to have written.
+//! - Clocks that run too fast or too slowly. A wrong clock is off by a fixed time, and does not change timers.
+//! - Faults during planned work, such as a split of a shard or a node that joins.
+//! - Crashes of the users' own machines and of the object store.
+//! - People who help. Nobody promotes a replica by hand.
+
+use super::document::read;
+use super::error::UnknownName;
+use super::fault::FaultSpec;
+use faultline_texts::text;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+/// Faults of one schedule, at most.
+pub const FAULTS_MAX: u32 = 8;
+/// The longest fault that a model can allow: ten minutes.
+pub const LONGEST_MS_MAX: f64 = 600_000.0;
+
+/// A kind of fault that a model can allow.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Kind {
+    Crash,
+    Pause,
+    Cut,
+    OneWayCut,
+    Loss,
+    Slow,
+    Clock,
+    Spike,
+    DiskLost,
+}
+
+use Kind::*;
+
+impl Kind {
+    pub const ALL: [Kind; 9] = [Crash, Pause, Cut, OneWayCut, Loss, Slow, Clock, Spike, DiskLost];
+
+    /// None for a fault that no model has, such as the work of an operator.
+    pub fn of(fault: &FaultSpec) -> Option<Kind> {
+        Some(match fault {
+            FaultSpec::Crash { disk_lost: false, .. } => Crash,
+            FaultSpec::Crash { disk_lost: true, .. } => DiskLost,
+            FaultSpec::Pause { .. } => Pause,
+            FaultSpec::SlowMachine { .. } | FaultSpec::SlowDisk { .. } => Slow,
+            FaultSpec::Partition { .. } => Cut,
+            FaultSpec::OneWayCut { .. } => OneWayCut,
+            FaultSpec::Loss { .. } => Loss,
+            FaultSpec::ClockSkew { .. } => Clock,
+            FaultSpec::LoadSpike { .. } => Spike,
+            _ => return None,
+        })
+    }
+
+    /// Whether it acts on the network between two sides.
+    pub fn has_sides(self) -> bool {
+        matches!(self, Cut | OneWayCut | Loss)
+    }
+
+    /// In the plural: `crashes`.
+    pub fn describe(self) -> &'static str {
+        match self {
+            Crash => text!("model.kind.crash"),
+            Pause => text!("model.kind.pause"),
+            Cut => text!("model.kind.cut"),
+            OneWayCut => text!("model.kind.one-way-cut"),
+            Loss => text!("model.kind.loss"),
+            Slow => text!("model.kind.slow"),
+            Clock => text!("model.kind.clock"),
+            Spike => text!("model.kind.spike"),
+            DiskLost => text!("model.kind.disk-lost"),
+        }
+    }
+}
+
+/// What may happen. A file has these fields, or the name of a ready-made model.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(remote = "Self", deny_unknown_fields, default)]
+pub struct FaultModel {
+    pub kinds: Vec<Kind>,
+    /// Faults that last at the same moment, at most.
+    pub at_a_time: u32,
+    /// Faults of a schedule, at most.
+    pub in_all: u32,
+    /// Whether every fault hits a whole zone.
+    pub zones: bool,
+    /// Parts, roles or nodes that faults may hit; all, if the list is empty.
+    pub only: Vec<String>,
+    /// Parts, roles or nodes that no fault is aimed at. They can still stand on the other side of a cut.
+    pub spare: Vec<String>,
+    pub shortest_ms: f64,
+    pub longest_ms: f64,
+}
+
+impl Default for FaultModel {
+    fn default() -> FaultModel {
+        FaultModel {
+            kinds: vec![Crash, Pause, Cut],
+            at_a_time: 2,
+            in_all: 3,
+            zones: false,
+            only: Vec::new(),
+            spare: Vec::new(),
+            shortest_ms: 500.0,
+            longest_ms: 15_000.0,
+        }
+    }
+}
+
+impl FaultModel {
+    /// The ready-made models, each with its name and its title. The first is the default.
+    pub fn ready_made() -> [(&'static str, &'static str, FaultModel); 7] {
+        let of = |kinds: &[Kind], at_a_time, in_all| FaultModel {
+            kinds: kinds.to_vec(),
+            at_a_time,
+            in_all,
+            ..FaultModel::default()
+        };
+        [
+            ("usual", text!("model.usual"), FaultModel::default()),
+            ("one-crash", text!("model.one-crash"), of(&[Crash], 1, 1)),
+            ("one-machine-at-a-time", text!("model.one-machine"), of(&[Crash, Pause, Slow], 1, 3)),
+            ("one-zone", text!("model.one-zone"), FaultModel { zones: true, ..of(&[Crash, Cut], 1, 1) }),
+            ("any-cut", text!("model.any-cut"), of(&[Cut, OneWayCut], 2, 3)),
+            ("everything-but-lost-disks", text!("model.but-disks"), of(&Kind::ALL[..8], 3, 4)),
+            ("everything", text!("model.everything"), of(&Kind::ALL, 3, 4)),
+        ]
+    }
+
+    /// A ready-made model. `one-machine` is short for `one-machine-at-a-time`.
+    pub fn named(name: &str) -> Result<FaultModel, String> {
+        let all = FaultModel::ready_made();
+        let found = all.iter().find(|(own, ..)| *own == name || own.strip_suffix("-at-a-time") == Some(name));
+        found.map(|(.., model)| model.clone()).ok_or_else(|| {
+            UnknownName::new("fault model", name, all.iter().map(|(name, ..)| name.to_string()).collect())
+                .to_string()
+        })
+    }
+
+    /// A model of the kinds in a list such as `crash,cut`, with the default's numbers.
+    pub fn of_kinds(list: &str) -> Result<FaultModel, String> {
+        let kinds = read(&list.split(',').map(str::trim).collect()).map_err(|error| error.message)?;
+        Ok(FaultModel { kinds, ..FaultModel::default() })
+    }
+
+    /// Says what is wrong with its numbers. Names are checked when the model meets a design.
+    pub fn check(&self) -> Result<(), String> {
+        if self.kinds.is_empty() {
+            return Err(text!("model.no-kinds").to_string());
+        }
+        for (name, number) in [("at_a_time", self.at_a_time), ("in_all", self.in_all)] {
+            if !(1..=FAULTS_MAX).contains(&number) {
+                return Err(format!("`{name}` is {number}; it must be from 1 to {FAULTS_MAX}"));
+            }
+        }
+        let spans = [
+            ("longest_ms", self.longest_ms, LONGEST_MS_MAX),
+            ("shortest_ms", self.shortest_ms, self.longest_ms),
+        ];
+        for (name, ms, most) in spans {
+            if !(1.0..=most).contains(&ms) {
+                return Err(format!("`{name}` is {ms}; it must be from 1 to {most}"));
+            }
+        }
+        Ok(())
+    }
+
+    /// All that it allows, in sentences.
+    pub fn describe(&self) -> String {
+        let kinds: Vec<&str> = self.kinds.iter().map(|kind| kind.describe()).collect();
+        let mut said = vec![text!(
+            "model.allows",
+            kinds = kinds.join(", "),
+            at_a_time = self.at_a_time.min(self.in_all),
+            in_all = self.in_all,
+            least = self.shortest_ms / 1e3,
+            seconds = self.longest_ms / 1e3
+        )];
+        said.extend(self.zones.then(|| text!("model.zones").to_string()));
+        said.extend((!self.only.is_empty()).then(|| text!("model.only", names = self.only.join(", "))));
+        said.extend((!self.spare.is_empty()).then(|| text!("model.spare", names = self.spare.join(", "))));
+        said.extend((!self.kinds.contains(&DiskLost)).then(|| text!("model.disks").to_string()));
+        said.join(" ")
+    }
+}
+
+impl Serialize for FaultModel {
+    fn serialize<S: serde::Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+        FaultModel::serialize(self, to)
+    }
+}
+
+impl<'de> Deserialize<'de> for FaultModel {
+    fn deserialize<D: serde::Deserializer<'de>>(from: D) -> Result<FaultModel, D::Error> {
+        #[derive(Deserialize)]
+        #[serde(transparent)]
+        struct Fields(#[serde(with = "FaultModel")] FaultModel);
+
+        let model = match Value::deserialize(from)? {
+            Value::String(name) => FaultModel::named(&name),
+            fields => read(&fields).map(|Fields(model)| model).map_err(|error| error.message),
+        };
+        model.and_then(|model| model.check().map(|()| model)).map_err(serde::de::Error::custom)
+    }
+}

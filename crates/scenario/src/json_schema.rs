@@ -1,0 +1,81 @@
+//! The scenario format as a JSON Schema (draft 2020-12), for editors and other programs.
+//!
+//! Fields, kinds, defaults and descriptions come from the types themselves, the ranges from what is
+//! written at their fields (`crates/setting/src`). What a schema cannot say (r at most n, shards that cover the
+//! alphabet, nodes that exist) is left to `validate`, and stands in the descriptions.
+
+use super::schema::Scenario;
+use faultline_setting::{Content, Field, Settings, Shape, Type};
+use schemars::generate::SchemaSettings;
+use serde_json::{Map, Value};
+use std::collections::BTreeSet;
+
+/// The schema of a scenario file.
+pub fn json_schema() -> Value {
+    let schema = SchemaSettings::draft2020_12().into_generator().into_root_schema_for::<Scenario>();
+    let mut schema = schema.to_value();
+    let mut known = BTreeSet::new();
+    add_ranges(&mut schema, &Scenario::described(), &mut known);
+    schema
+}
+
+/// Of a type and all that it is made of, each once.
+fn add_ranges(schema: &mut Value, of: &Type, known: &mut BTreeSet<&'static str>) {
+    match &of.shape {
+        Shape::Optional(of) | Shape::List(of) => add_ranges(schema, of, known),
+        Shape::Section(fields) if known.insert(of.name) => {
+            let holder = if of.name == "Scenario" { "" } else { of.name };
+            for field in fields {
+                add(schema, holder, field.name, field);
+                add_ranges(schema, &(field.of)(), known);
+            }
+        }
+        Shape::Kinds(kinds) if known.insert(of.name) => {
+            for kind in kinds {
+                let holder = format!("{}/{}", of.name, kind.name);
+                match &kind.content {
+                    Content::None => {}
+                    Content::One(field) => {
+                        add(schema, &holder, "", field);
+                        add_ranges(schema, &(field.of)(), known);
+                    }
+                    Content::Fields(fields) => {
+                        for field in fields {
+                            add(schema, &holder, field.name, field);
+                            add_ranges(schema, &(field.of)(), known);
+                        }
+                    }
+                }
+            }
+        }
+        _ => {}
+    }
+}
+
+fn add(schema: &mut Value, holder: &str, name: &str, field: &Field) {
+    let range = field.range.map(|range| range.keywords());
+    let keywords = range.into_iter().chain([field.words.keywords.clone()]);
+    let keywords: Vec<(String, Value)> =
+        keywords.filter_map(|one| Some(one.as_object()?.clone())).flatten().collect();
+    if !keywords.is_empty() {
+        let place = property(schema, holder, name);
+        place.unwrap_or_else(|| panic!("the schema has no {holder}.{name}")).extend(keywords);
+    }
+}
+
+/// One field's schema. An empty holder is the scenario itself; `FaultSpec/crash` a kind.
+fn property<'a>(schema: &'a mut Value, holder: &str, field: &str) -> Option<&'a mut Map<String, Value>> {
+    let holder = match holder.split_once('/') {
+        None if holder.is_empty() => schema,
+        None => schema.get_mut("$defs")?.get_mut(holder)?,
+        Some((name, variant)) => schema
+            .get_mut("$defs")?
+            .get_mut(name)?
+            .get_mut("oneOf")?
+            .as_array_mut()?
+            .iter_mut()
+            .find_map(|one| one.get_mut("properties")?.get_mut(variant))?,
+    };
+    let place = if field.is_empty() { holder } else { holder.get_mut("properties")?.get_mut(field)? };
+    place.as_object_mut()
+}

@@ -1,0 +1,147 @@
+//! What a design promises. One list serves the checks of scenarios, the search, challenges, lessons and interviews.
+//!
+//! A promise is written as a name, with its limit behind a colon: `linearizable`, `p99-below:50ms`.
+//! `report/promises.rs` says how each is measured.
+//!
+//! **To add a promise.** Its name in this file; the compiler then asks how it is measured (`crates/report/src/promises.rs`),
+//! which guesses attack it (`crates/search/src/guesses.rs`) and what it means (`crates/page/src/breaking/form.rs`). Test: a
+//! design in each file of `tests/search/`.
+
+use super::document::parse_tree;
+use super::error::UnknownName;
+use faultline_texts::text;
+use serde::{Deserialize, Serialize};
+use std::fmt;
+use std::str::FromStr;
+
+/// Something that has to hold in a run.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
+pub enum Promise {
+    NoAcknowledgedWriteLost,
+    Linearizable,
+    NeverOlderThan { ms: f64 },
+    EveryViewCountedOnce,
+    Answered { percent: f64 },
+    P99Below { ms: f64 },
+    BackWithin { ms: f64 },
+    OnePrimary,
+    StoresAgree,
+}
+
+/// The longest time that a promise can name: ten minutes.
+pub const LIMIT_MS_MAX: f64 = 600_000.0;
+
+impl Promise {
+    /// Every promise, with the limit that it has if none is written.
+    pub const ALL: [Promise; 9] = [
+        Promise::NoAcknowledgedWriteLost,
+        Promise::Linearizable,
+        Promise::NeverOlderThan { ms: 1_000.0 },
+        Promise::EveryViewCountedOnce,
+        Promise::Answered { percent: 95.0 },
+        Promise::P99Below { ms: 100.0 },
+        Promise::BackWithin { ms: 10_000.0 },
+        Promise::OnePrimary,
+        Promise::StoresAgree,
+    ];
+
+    /// Its name, without the limit.
+    pub fn name(self) -> &'static str {
+        match self {
+            Promise::NoAcknowledgedWriteLost => "no-acknowledged-write-lost",
+            Promise::Linearizable => "linearizable",
+            Promise::NeverOlderThan { .. } => "never-older-than",
+            Promise::EveryViewCountedOnce => "every-view-counted-once",
+            Promise::Answered { .. } => "answered",
+            Promise::P99Below { .. } => "p99-below",
+            Promise::BackWithin { .. } => "back-within",
+            Promise::OnePrimary => "one-primary",
+            Promise::StoresAgree => "stores-agree",
+        }
+    }
+
+    /// Its limit, with the unit: `ms` or `%`. A promise without a limit allows no exception.
+    pub fn limit(self) -> Option<(f64, &'static str)> {
+        match self {
+            Promise::NeverOlderThan { ms } | Promise::P99Below { ms } | Promise::BackWithin { ms } => {
+                Some((ms, "ms"))
+            }
+            Promise::Answered { percent } => Some((percent, "%")),
+            _ => None,
+        }
+    }
+
+    /// The same promise with another limit, if it has a limit.
+    pub fn with_limit(mut self, limit: f64) -> Promise {
+        if let Promise::NeverOlderThan { ms: own }
+        | Promise::P99Below { ms: own }
+        | Promise::BackWithin { ms: own }
+        | Promise::Answered { percent: own } = &mut self
+        {
+            *own = limit;
+        }
+        self
+    }
+
+    /// As a sentence without its full stop.
+    pub fn describe(self) -> String {
+        match self {
+            Promise::NoAcknowledgedWriteLost => text!("promise.kept").to_string(),
+            Promise::Linearizable => text!("promise.linearizable").to_string(),
+            Promise::NeverOlderThan { ms } => text!("promise.fresh", ms),
+            Promise::EveryViewCountedOnce => text!("promise.counted").to_string(),
+            Promise::Answered { percent } => text!("promise.answered", percent),
+            Promise::P99Below { ms } => text!("promise.fast", ms),
+            Promise::BackWithin { ms } => text!("promise.back", seconds = ms / 1e3),
+            Promise::OnePrimary => text!("promise.one-primary").to_string(),
+            Promise::StoresAgree => text!("promise.agree").to_string(),
+        }
+    }
+}
+
+impl fmt::Display for Promise {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.name())?;
+        self.limit().map_or(Ok(()), |(limit, unit)| write!(f, ":{limit}{unit}"))
+    }
+}
+
+impl FromStr for Promise {
+    type Err = String;
+
+    fn from_str(written: &str) -> Result<Promise, String> {
+        let (name, limit) =
+            written.split_once(':').map_or((written, None), |(name, limit)| (name, Some(limit)));
+        let Some(promise) = Promise::ALL.into_iter().find(|promise| promise.name() == name) else {
+            let names = Promise::ALL.iter().map(|promise| promise.name().to_string()).collect();
+            return Err(UnknownName::new("promise", name, names).to_string());
+        };
+        let Some(limit) = limit else { return Ok(promise) };
+        let (units, most, right): (&[(&str, f64)], _, _) = match promise.limit() {
+            None => return Err(format!("{name} has no limit; leave out the colon and what follows")),
+            Some((_, "%")) => (&[("%", 1.0)], 100.0, "0% to 100%"),
+            Some(_) => (&[("ms", 1.0), ("s", 1e3)], LIMIT_MS_MAX, "0ms to 600s"),
+        };
+        let read =
+            |(unit, size): &(&str, f64)| Some(parse_tree(limit.strip_suffix(unit)?).ok()?.as_f64()? * size);
+        match units.iter().find_map(read) {
+            Some(limit) if (0.0..=most).contains(&limit) => Ok(promise.with_limit(limit)),
+            _ => Err(format!("the limit of {name} must be from {right}, with its unit, as in {promise}")),
+        }
+    }
+}
+
+impl TryFrom<String> for Promise {
+    type Error = String;
+
+    fn try_from(written: String) -> Result<Promise, String> {
+        written.parse()
+    }
+}
+
+impl From<Promise> for String {
+    fn from(promise: Promise) -> String {
+        promise.to_string()
+    }
+}

@@ -1,0 +1,520 @@
+//! The scenario file, field by field. Times are milliseconds unless the name says otherwise.
+//!
+//! Unknown fields are errors. Every field with a default says which; a field
+//! that is left out is as if its default stood there.
+
+pub use super::cost_schema::*;
+use super::design::Design;
+pub use super::design_schema::*;
+use super::draft::Draft;
+use super::fault::ScheduledFault;
+use super::limits::*;
+pub use super::membership_schema::*;
+use super::names::{Seat, zone_of};
+use super::promise::Promise;
+pub use super::ring_schema::*;
+pub use super::service_schema::*;
+pub use super::sql_schema::*;
+use faultline_engine::{Distribution, Encryption, SimDuration};
+use faultline_setting::{
+    Check, Numbers, Ranged, Settings, above_zero, between, characters, entries, zero_or,
+};
+#[cfg(not(target_arch = "wasm32"))]
+use faultline_setting::{Shape, Type};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// The version of the format that this program writes.
+pub const SCENARIO_VERSION: u32 = 1;
+
+/// Everything a run starts from.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct Scenario {
+    /// Version of this format.
+    #[setting(required, range = Numbers::ANY, keywords(serde_json::json!({"const": SCENARIO_VERSION})))]
+    pub version: u32,
+    /// Lower-case words joined by hyphens; the command line knows it by this.
+    #[setting(
+        required, range = characters(1, NAME_CHARS_MAX),
+        keywords(serde_json::json!({"pattern": "^[a-z0-9]+(-[a-z0-9]+)*$"}))
+    )]
+    pub name: String,
+    /// What the gallery shows it under.
+    #[setting(required, range = characters(1, SENTENCE_CHARS_MAX))]
+    pub title: String,
+    /// One sentence that the run answers.
+    #[setting(range = characters(0, SENTENCE_CHARS_MAX))]
+    #[serde(default)]
+    pub question: String,
+    /// What to try, one plain sentence each.
+    #[setting(range = entries(0, 12, "sentences"))]
+    #[serde(default, rename = "try")]
+    pub things_to_try: Vec<String>,
+    /// Of every random stream; the same seed gives the same run.
+    #[setting(default = 1, range = Numbers::ANY)]
+    #[serde(default = "Scenario::default_seed")]
+    pub seed: u64,
+    /// Simulated length of the run.
+    #[setting(required, range = between(1.0, DURATION_MS_MAX))]
+    pub duration_ms: f64,
+    /// Zone names.
+    #[setting(
+        default = ["a", "b", "c"].map(String::from).to_vec(), range = entries(1, ZONES_MAX, "names"),
+        keywords(serde_json::json!({"uniqueItems": true}))
+    )]
+    #[serde(default = "Scenario::default_zones")]
+    pub zones: Vec<String>,
+    /// Which zones lie together; without any, all zones are one region.
+    #[setting(range = entries(0, ZONES_MAX, "regions"))]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub regions: Vec<RegionSection>,
+    /// How messages travel when nothing is wrong.
+    #[serde(default)]
+    pub network: NetworkSection,
+    /// Who asks for what.
+    #[setting(required)]
+    pub workload: WorkloadSection,
+    /// Each is given the same workload and faults.
+    #[setting(required, range = entries(1, 4, "clusters"))]
+    pub clusters: Vec<ClusterSection>,
+    /// What is broken, and when. Every cluster gets all of them.
+    #[setting(range = entries(0, 200, "faults"))]
+    #[serde(default)]
+    pub faults: Vec<ScheduledFault>,
+    /// What the command line judges a run by.
+    #[serde(default)]
+    pub checks: ChecksSection,
+    /// What machines, storage and traffic cost; single prices can be changed in the bill of a cluster. Name
+    /// of a price sheet, such as `own-hardware`.
+    #[setting(
+        default = "aws-us-east-1-on-demand",
+        label = "Price sheet",
+        choices(super::offered::price_sheets())
+    )]
+    #[serde(default = "Scenario::default_prices")]
+    pub prices: String,
+    /// Items of that sheet at other prices.
+    #[setting(range = entries(0, 100, "prices"))]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub price_overrides: Vec<PriceOverride>,
+    /// What it takes to build and to run a cluster.
+    #[serde(default)]
+    pub effort: EffortSection,
+    /// What is drawn on the board and does not run yet; it changes nothing in a run.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub draft: Option<Draft>,
+}
+
+impl Scenario {
+    /// The region of a zone, as an index; a zone that no region names is in the first one.
+    pub fn region_of_zone(&self, zone: u8) -> u8 {
+        let name = &self.zones[usize::from(zone)];
+        self.regions.iter().position(|region| region.zones.contains(name)).unwrap_or(0) as u8
+    }
+
+    /// The zone of a node, as an index.
+    pub fn zone_of(&self, design: &Design, seat: Seat) -> u8 {
+        zone_of(design, seat, &self.zones)
+    }
+
+    pub fn region_of(&self, design: &Design, seat: Seat) -> u8 {
+        self.region_of_zone(self.zone_of(design, seat))
+    }
+}
+
+/// Zones that lie together.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct RegionSection {
+    /// Unique among the regions.
+    #[setting(required, range = characters(1, NAME_CHARS_MAX))]
+    pub name: String,
+    /// Names of zones; every zone stands in one region.
+    #[setting(required, range = entries(1, ZONES_MAX, "names"))]
+    pub zones: Vec<String>,
+}
+
+/// Where some nodes stand, in place of their zone in turn.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct PlacementSection {
+    /// The zone's name.
+    #[setting(required)]
+    pub zone: String,
+    /// Names of nodes.
+    #[setting(range = entries(0, SELECTED_MAX, "names"))]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub nodes: Vec<String>,
+    /// Roles, all nodes of each; a node's own name counts more.
+    #[setting(range = entries(0, SELECTED_MAX, "names"))]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub roles: Vec<String>,
+}
+
+/// How messages travel when nothing is wrong.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub struct NetworkSection {
+    /// One way, within a zone.
+    #[setting(default = lognormal(0.15, 0.3), label = "Delay within a zone")]
+    pub same_zone: Distribution,
+    /// One way, between zones.
+    #[setting(default = lognormal(0.6, 0.25), label = "Delay between zones")]
+    pub cross_zone: Distribution,
+    /// One way, between regions; if nothing is said, as between the coasts of the United States.
+    #[setting(default = lognormal(40.4, 0.04), label = "Between regions")]
+    pub cross_region: Distribution,
+    /// Probability that a packet is lost; streams send it again.
+    #[setting(default = 0.0, range = 0.0..=0.5, label = "Packet loss", step = 0.01)]
+    pub loss: f64,
+    /// Each link carries only so much at a time; what comes faster waits.
+    #[setting(
+        range = BANDWIDTH_MBIT_PER_S, label = "Limited bandwidth", unit = "Mbit/s", on = 100,
+        amount("Bandwidth", "Of each link, each way.")
+    )]
+    pub bandwidth_mbit_per_s: Option<f64>,
+    /// A stalled connection is given up after this.
+    #[setting(default = 10_000.0, range = TIMEOUT_MS, label = "Connection time-out")]
+    pub stream_timeout_ms: f64,
+}
+
+/// Who asks for what.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct WorkloadSection {
+    /// Client processes that share the load evenly, spread over the zones.
+    #[setting(default = 12, range = 1..=256, label = "Clients")]
+    #[serde(default = "WorkloadSection::default_clients")]
+    pub clients: u32,
+    /// Operations a second from all clients together, at random moments (Poisson).
+    #[setting(required, range = above_zero(200_000.0), label = "Load", unit = "operations/s")]
+    pub rate_per_s: f64,
+    /// Share of the operations that are reads; the rest are writes.
+    #[setting(default = 0.9, range = SHARE, label = "Share of reads", step = 0.05)]
+    #[serde(default = "WorkloadSection::default_reads")]
+    pub reads: f64,
+    /// Share of the writes that delete their row.
+    #[setting(range = SHARE, label = "Share of deletes", step = 0.05)]
+    #[serde(default)]
+    pub deletes: f64,
+    /// Each write adds one to its row, in place of overwriting it.
+    #[setting(label = "Writes count")]
+    #[serde(default)]
+    pub counts: bool,
+    /// Share of the writes that take one away, where writes count.
+    #[setting(range = SHARE, label = "Share that takes away", step = 0.05)]
+    #[serde(default)]
+    pub decrements: f64,
+    /// Share of the reads that ask for a range of keys. Of a ring only with wide rows.
+    #[setting(range = SHARE, label = "Scans", unit = "of the reads")]
+    #[serde(default)]
+    pub scans: f64,
+    /// Share of the reads that ask for the rows written most often. Sharded SQL only.
+    #[setting(range = SHARE, label = "Tops", unit = "of the reads")]
+    #[serde(default)]
+    pub tops: f64,
+    /// Share of the reads that ask for a row and the one that it refers to. Sharded SQL only.
+    #[setting(range = SHARE, label = "Joins", unit = "of the reads")]
+    #[serde(default)]
+    pub joins: f64,
+    /// Rows that a scan spans and a top asks for.
+    #[setting(default = 10, range = 1..=1_000, label = "Rows of a scan or top", unit = "rows")]
+    #[serde(default = "WorkloadSection::default_query_rows")]
+    pub query_rows: u16,
+    /// Number of keys: the fewer, the more operations on the same one.
+    #[setting(default = 10_000, range = 1..=KEYS_MAX, label = "Keys")]
+    #[serde(default = "WorkloadSection::default_keys")]
+    pub keys: u32,
+    /// 0 is uniform; at 0.99, which YCSB uses, a few keys get most operations.
+    #[setting(default = 0.99, range = 0.0..=2.0, label = "Skew of keys", unit = "Zipf", step = 0.01)]
+    #[serde(default = "WorkloadSection::default_zipf_theta")]
+    pub zipf_theta: f64,
+    /// Size of what a write carries: constant, or between two numbers.
+    #[setting(label = "Payload of a write", unit = "bytes")]
+    #[serde(default)]
+    pub payload_bytes: PayloadBytes,
+    /// After this a client no longer waits: the outcome is unknown.
+    #[setting(default = 1_000.0, range = TIMEOUT_MS, label = "Client time-out")]
+    #[serde(default = "WorkloadSection::default_timeout_ms")]
+    pub timeout_ms: f64,
+    /// Operations that one client has under way at most; above it, it refuses at once.
+    #[setting(default = 1_024, range = IN_FLIGHT, label = "Operations under way", unit = "at most")]
+    #[serde(default = "WorkloadSection::default_in_flight_max")]
+    pub in_flight_max: u32,
+    /// Kinds of data, such as photos and accounts: every row is of one of them. Wires of a design say which go along them,
+    /// so that each kind can have a store of its own.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub data: BTreeMap<String, DataSection>,
+    /// Kinds of requests, such as to look at a seat and to book it, where they are more than one read or write: a service does
+    /// the steps of each. `reads` then counts for nothing.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub requests: BTreeMap<String, RequestSection>,
+    /// Each acknowledged write is read again after some delays, to see when it becomes visible.
+    #[setting(label = "Reads after writes")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub probes: Option<ProbesSection>,
+}
+
+impl WorkloadSection {
+    /// The names of all kinds of data; one without a name where all rows are alike.
+    pub fn kinds_of_data(&self) -> impl Iterator<Item = &str> + Clone {
+        let only = self.data.is_empty().then_some("");
+        self.data.keys().map(String::as_str).chain(only)
+    }
+}
+
+/// A kind of data.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub struct DataSection {
+    /// Its part of the rows, beside that of the others.
+    #[setting(default = 1.0, range = above_zero(1_000.0))]
+    pub share: f64,
+}
+
+/// A kind of request.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct RequestSection {
+    /// Its part of the requests, beside that of the others.
+    #[setting(default = 1.0, range = above_zero(1_000.0))]
+    #[serde(default = "RequestSection::default_share")]
+    pub share: f64,
+    /// What is done one after the other: `read`, `write`, `write_if_unchanged` or `append`, and to which kind of data, if there
+    /// are several, such as `read seats`.
+    #[setting(required, range = entries(1, 8, "steps"))]
+    pub steps: Vec<String>,
+}
+
+/// Reads that follow each acknowledged write: its client reads the key again, through any endpoint.
+///
+/// They come on top of the workload's rate, and concern clusters without a service, which follows views by itself. `staleness` in a report is counted from them.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub struct ProbesSection {
+    /// Delays after the acknowledgement, rising; each write is read at one of them, in turn.
+    #[setting(
+        default = vec![0.0, 1.0, 5.0, 10.0, 50.0], range = (entries(0, 16, "delays"), between(0.0, 60_000.0))
+    )]
+    pub at_ms: Vec<f64>,
+    /// Further reads after each write, around the delay after which one in a thousand is stale.
+    #[setting(default = 2, range = 0..=16, label = "Searching reads", unit = "per write")]
+    pub searching: u32,
+}
+
+/// Size of a payload.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(untagged)]
+pub enum PayloadBytes {
+    /// Always as many.
+    Constant(u32),
+    /// From the first to the second number, each equally likely.
+    Uniform([u32; 2]),
+}
+
+impl Default for PayloadBytes {
+    fn default() -> Self {
+        PayloadBytes::Constant(200)
+    }
+}
+
+/// Two kinds without a name: neither can be described as a field.
+impl Settings for PayloadBytes {
+    fn check(&self, check: &mut Check) {
+        const BYTES: Numbers = between(0.0, 1_048_576.0);
+        match self {
+            PayloadBytes::Constant(bytes) => bytes.check("", &BYTES, check),
+            PayloadBytes::Uniform(range) => {
+                for (index, bytes) in range.iter().enumerate() {
+                    let before = check.enter_entry(index);
+                    bytes.check("", &BYTES, check);
+                    check.leave(before);
+                }
+            }
+        }
+    }
+
+    #[cfg(not(target_arch = "wasm32"))]
+    fn described() -> Type {
+        Type::plain(Shape::Whole)
+    }
+}
+
+/// One architecture under test.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
+pub enum ClusterSection {
+    /// Query proxies, shard proxies, MySQL primaries and replicas, a configuration service.
+    ShardedSql(Box<SqlSection>),
+    /// Equal nodes on a token ring, with quorums and gossip.
+    GossipRing(Box<RingSection>),
+    /// Parts and wires that somebody drew.
+    Design(Box<DesignSection>),
+}
+
+impl ClusterSection {
+    pub fn name(&self) -> &str {
+        match self {
+            ClusterSection::ShardedSql(sql) => &sql.name,
+            ClusterSection::GossipRing(ring) => &ring.name,
+            ClusterSection::Design(design) => &design.name,
+        }
+    }
+
+    /// Its kind in scenario files and reports.
+    pub fn kind(&self) -> &'static str {
+        match self {
+            ClusterSection::ShardedSql(_) => "sharded_sql",
+            ClusterSection::GossipRing(_) => "gossip_ring",
+            ClusterSection::Design(_) => "design",
+        }
+    }
+}
+
+/// When an acknowledged write is on disk.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
+pub enum SyncPolicy {
+    /// The acknowledgement waits for the fsync (shared with others: group commit).
+    #[setting(choice = "at every write")]
+    EveryWrite,
+    /// An fsync runs at this interval; writes acknowledged since the last one can be lost in a crash.
+    #[setting(default = 1_000.0, range = INTERVAL_MS, choice = "at an interval", label = "Flush interval")]
+    EveryMs(f64),
+}
+
+/// A machine type of the price sheet, with its capacity.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub struct MachineSection {
+    /// An item of the price sheet, priced by the hour.
+    #[setting(default = "EC2 m6i.large")]
+    pub machine_type: String,
+    /// Jobs that it works on at once.
+    #[setting(default = 2, range = 1..=256)]
+    pub cores: u16,
+    /// How many jobs may wait for a core; one more is turned away.
+    #[setting(default = 512, range = 1..=1_000_000, label = "Queue", unit = "jobs")]
+    pub queue_limit: u32,
+    /// Provisioned storage, priced by gigabyte and month.
+    #[setting(default = 0.0, range = 0.0..=1_000_000.0, label = "Storage", unit = "GB")]
+    pub storage_gb: f64,
+    /// Reads and fsyncs a second that its volume does at most, priced beyond what it includes; 0: not
+    /// bounded.
+    #[setting(default = 0.0, range = zero_or(100.0, 256_000.0), label = "IOPS", unit = "IOPS")]
+    pub provisioned_iops: f64,
+    /// What its volume reads and writes in sequence at most, priced beyond what it includes; 0: what it
+    /// includes.
+    #[setting(default = 0.0, range = zero_or(1.0, 10_000.0), label = "Throughput", unit = "MB/s")]
+    pub provisioned_mb_per_s: f64,
+}
+
+impl MachineSection {
+    /// A machine with 100 GB of storage.
+    pub(super) fn with_volume(machine_type: &str) -> MachineSection {
+        let machine_type = machine_type.to_string();
+        MachineSection { machine_type, storage_gb: 100.0, ..MachineSection::default() }
+    }
+}
+
+/// A disk's times.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub struct DiskSection {
+    /// Time of one read that memory does not have.
+    #[setting(default = lognormal(0.5, 0.3), label = "Disk read")]
+    pub read: Distribution,
+    /// Time of one fsync; writes that wait together share it.
+    #[setting(default = lognormal(0.9, 0.4), label = "Disk fsync")]
+    pub fsync: Distribution,
+    /// Reads and fsyncs that the disk does at once; further ones queue.
+    #[setting(default = 1, range = 1..=64, label = "Disk channels")]
+    pub channels: u32,
+}
+
+/// Encryption, and what it costs.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub struct EncryptionSection {
+    /// Messages between nodes, clients included, are encrypted, which takes core time.
+    #[setting(label = "TLS")]
+    pub in_transit: bool,
+    /// Core time for each message received and its answer.
+    #[setting(default = 0.01, range = CORE_MS, label = "TLS per message", when = "in_transit")]
+    pub message_ms: f64,
+    /// Core time for each kilobyte of a message.
+    #[setting(default = 0.002, range = CORE_MS, label = "TLS per kilobyte", when = "in_transit")]
+    pub kilobyte_ms: f64,
+    /// What is on disk is encrypted, which takes core time.
+    #[setting(label = "Encryption at rest")]
+    pub at_rest: bool,
+    /// Core time for each page read and each write that goes to disk.
+    #[setting(default = 0.02, range = CORE_MS, label = "Encryption per page or write", when = "at_rest")]
+    pub io_ms: f64,
+}
+
+impl EncryptionSection {
+    /// Core time that it costs; none for what is off.
+    pub fn cost(&self) -> Encryption {
+        let only_if =
+            |on: bool, cost_ms: f64| if on { SimDuration::from_ms_f64(cost_ms) } else { SimDuration::ZERO };
+        Encryption {
+            per_message: only_if(self.in_transit, self.message_ms),
+            per_kilobyte: only_if(self.in_transit, self.kilobyte_ms),
+            per_io: only_if(self.at_rest, self.io_ms),
+        }
+    }
+}
+
+/// Limits that a run must keep; exit code 1 of the command line if one is violated.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub struct ChecksSection {
+    /// Acknowledged writes that nobody can read any more.
+    #[setting(range = Numbers::ANY)]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub lost_acknowledged_writes_max: Option<u64>,
+    /// Reads older than a write acknowledged before they began.
+    #[setting(range = Numbers::ANY)]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stale_reads_max: Option<u64>,
+    /// Of reads and writes alike.
+    #[setting(range = above_zero(86_400_000.0))]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub latency_ms_p99_max: Option<f64>,
+    /// Share of operations that succeed.
+    #[setting(range = SHARE)]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub success_share_min: Option<f64>,
+    /// Promises by name, such as `linearizable` or `back-within:10s`; `faultline break --help` lists them.
+    #[setting(range = entries(0, 16, "promises"))]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub promises: Vec<String>,
+}
+
+impl ChecksSection {
+    /// The promises that it names. A valid scenario has no other names.
+    pub fn promised(&self) -> impl Iterator<Item = Promise> + '_ {
+        self.promises.iter().filter_map(|name| name.parse().ok())
+    }
+}
+
+pub(super) fn lognormal(median_ms: f64, sigma: f64) -> Distribution {
+    Distribution::Lognormal(faultline_engine::distribution::Lognormal { median_ms, sigma })
+}

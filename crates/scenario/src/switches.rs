@@ -1,0 +1,374 @@
+//! The page's switches, `static/switches.json`, from what is written at the settings.
+//!
+//! The page loads the file when its panel of settings is opened, so that no word of it is in a program that
+//! is downloaded. What an entry can say stands in `ui/design/switch.rs`. A setting with a label has a control:
+//!
+//! | setting | control |
+//! |---|---|
+//! | true or false | a toggle |
+//! | a number | a number; a toggle before it, if its words say what is written when it is on or off |
+//! | one of several kinds | a choice, and behind it the numbers of the kind that is chosen |
+//! | a section that may be missing | a toggle, and behind it the settings of the section |
+//! | a distribution | its median, or its constant |
+//!
+//! Which part of a cluster a control stands under, and in which order, says [`PARTS`].
+
+use super::schema::{
+    AppSection, BalancerSection, CachePartSection, RingSection, Scenario, ServiceSection, SqlSection,
+    UsersSection,
+};
+use super::switch_parts::PARTS;
+use faultline_setting::{Content, Field, Kind, Limits, Settings, Shape, Type, Words};
+use serde_json::{Map, Value, json};
+
+/// The text of the file.
+pub fn switches_file() -> String {
+    let entries: Vec<String> = switches().iter().map(Control::written).collect();
+    format!("[\n{}\n]\n", entries.join(",\n"))
+}
+
+/// A control, as an entry of the file.
+struct Control {
+    /// The kind of cluster that it belongs to; empty for what all share.
+    cluster: &'static str,
+    part: &'static str,
+    path: String,
+    /// Its other fields, in their order.
+    fields: Vec<(&'static str, Value)>,
+}
+
+impl Control {
+    /// In three lines: what it is, what it writes, what it says.
+    fn written(&self) -> String {
+        let mut lines = [String::new(), String::new(), String::new()];
+        let own = [("cluster", json!(self.cluster)), ("part", json!(self.part)), ("path", json!(self.path))];
+        for (name, value) in own.iter().chain(&self.fields) {
+            let line = match *name {
+                "cluster" | "part" | "path" | "when" | "label" | "control" => 0,
+                "help" => 2,
+                _ => 1,
+            };
+            if *name != "cluster" || !self.cluster.is_empty() {
+                let comma = if lines[line].is_empty() { "" } else { ", " };
+                lines[line] += &format!("{comma}\"{name}\": {value}");
+            }
+        }
+        let lines: Vec<String> = lines.into_iter().filter(|line| !line.is_empty()).collect();
+        format!("  {{\n    {}\n  }}", lines.join(",\n    "))
+    }
+}
+
+/// Every control, in the order of the panel.
+fn switches() -> Vec<Control> {
+    let sections = [
+        ("sharded_sql", SqlSection::described()),
+        ("gossip_ring", RingSection::described()),
+        ("", Scenario::described()),
+        ("service", ServiceSection::described()),
+        ("users", UsersSection::described()),
+        ("load_balancer", BalancerSection::described()),
+        ("service_part", AppSection::described()),
+        ("cache", CachePartSection::described()),
+    ];
+    let mut placed = Vec::new();
+    for (cluster, of) in sections {
+        let mut controls = Vec::new();
+        let section = Section { cluster, ..Section::default() };
+        for field in fields(&of).iter().filter(|field| !(cluster == "service" && field.words.apart)) {
+            section.controls(field, &mut controls);
+        }
+        // What is named nowhere stands behind its neighbour.
+        let mut place = (0, 0);
+        for control in controls {
+            place = place_of(cluster, &control.path).unwrap_or(place);
+            placed.push((place, Control { part: PARTS[place.0].1, ..control }));
+        }
+    }
+    placed.sort_by_key(|(place, _)| *place);
+    placed.into_iter().map(|(_, control)| control).collect()
+}
+
+/// The part of a path, and its place there: where the longest beginning of it is named.
+fn place_of(cluster: &str, path: &str) -> Option<(usize, usize)> {
+    let mut found: Option<(usize, (usize, usize))> = None;
+    for (part, (_, _, settings)) in PARTS.iter().enumerate().filter(|(_, (of, _, _))| *of == cluster) {
+        for (place, named) in settings.iter().enumerate() {
+            let is_within =
+                path.strip_prefix(named).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'));
+            if is_within && found.is_none_or(|(length, _)| named.len() > length) {
+                found = Some((named.len(), (part, place)));
+            }
+        }
+    }
+    found.map(|(_, place)| place)
+}
+
+fn fields(of: &Type) -> &[Field] {
+    match &of.shape {
+        Shape::Section(fields) => fields,
+        Shape::Optional(of) => fields(of),
+        _ => &[],
+    }
+}
+
+/// A section of the format, where it stands in a cluster.
+#[derive(Clone, Default)]
+struct Section {
+    cluster: &'static str,
+    /// From the cluster to the section, with a dot at the end.
+    path: String,
+    /// What must be there for the section to mean anything.
+    when: String,
+    /// Its values by default, where whoever holds the section says so.
+    defaults: Value,
+    /// What the holder says of what is inside: [`Words::named`], [`Words::without`], [`Words::only_with`].
+    holder: Words,
+    holder_path: String,
+}
+
+impl Section {
+    /// All controls of a field, and of what is in it.
+    fn controls(&self, field: &Field, into: &mut Vec<Control>) {
+        if self.holder.without.contains(&field.name) {
+            return;
+        }
+        let of = (field.of)();
+        let path = format!("{}{}", self.path, field.name);
+        let default = self.defaults.get(field.name).or(field.default.as_ref()).map(plain);
+        if !field.words.label.is_empty() {
+            self.own_controls(field, &of, default.as_ref(), into);
+        }
+        let when = if of.is_optional() { path.clone() } else { self.when_of(field) };
+        let inner = Section {
+            path: format!("{path}."),
+            when,
+            defaults: default.unwrap_or_default(),
+            holder: field.words.clone(),
+            holder_path: self.path.clone(),
+            ..self.clone()
+        };
+        match &of.there().shape {
+            // Of what stands apart, and in it apart again, only whether it is there is asked here.
+            Shape::Section(fields) => {
+                let shown = fields.iter().filter(|inner| !field.words.apart || inner.words.apart);
+                shown.for_each(|field| inner.controls(field, into));
+            }
+            Shape::Kinds(kinds) if field.words.choices.is_empty() => {
+                kinds.iter().for_each(|kind| inner.controls_of_kind(kind, into));
+            }
+            _ => {}
+        }
+    }
+
+    /// What can be set of a kind, if it is the one that is chosen.
+    fn controls_of_kind(&self, kind: &Kind, into: &mut Vec<Control>) {
+        let path = format!("{}{}", self.path, kind.name);
+        let chosen = Section { when: path.clone(), ..self.clone() };
+        match &kind.content {
+            Content::None => {}
+            Content::One(field) => chosen.controls(field, into),
+            Content::Fields(fields) => {
+                let chosen = Section { path: format!("{path}."), defaults: Value::Null, ..chosen };
+                fields.iter().for_each(|field| chosen.controls(field, into));
+            }
+        }
+    }
+
+    fn when_of(&self, field: &Field) -> String {
+        let only_with = self.holder.only_with.iter().find(|(name, _)| *name == field.name);
+        match only_with {
+            Some((_, when)) => format!("{}{when}", self.holder_path),
+            None if field.words.when.is_empty() => self.when.clone(),
+            None => format!("{}{}", self.path, field.words.when),
+        }
+    }
+
+    /// What is asked of a field itself: a switch, a number, or both.
+    fn own_controls(&self, field: &Field, of: &Type, default: Option<&Value>, into: &mut Vec<Control>) {
+        let words = &field.words;
+        let path = format!("{}{}", self.path, field.name);
+        if matches!(of.shape, Shape::Times) && words.choices.is_empty() {
+            return into.push(self.median(&path, words, default));
+        }
+        let (when, asked) = (self.when_of(field), Asked::of(field, of, default));
+        // Real systems have a number, not a switch before it.
+        let own = if words.amount.is_some() { words.help.clone() } else { help(&words.help, words) };
+        into.push(self.control(&path, &when, words.label, asked, &own));
+        if let Some((label, text)) = words.amount {
+            let usual = default.filter(|default| !default.is_null()).unwrap_or(&words.on);
+            let asked = Asked::number(&unit(field), words.step, Some(usual));
+            into.push(self.control(&path, &path, label, asked, &help(text, words)));
+        }
+        if let Some((control, (system, default))) = into.last_mut().zip(words.systems.first())
+            && field.name.contains("_ms")
+        {
+            control.fields.push(("real", json!([system, default])));
+        }
+    }
+
+    /// Of a distribution the parameter that says most: shown where the distribution is of this kind.
+    fn median(&self, path: &str, words: &Words, default: Option<&Value>) -> Control {
+        let parameters = [("lognormal", "/median_ms", "ms, median"), ("constant_ms", "", "ms")];
+        let default = default.cloned().unwrap_or_default();
+        let found = parameters.into_iter().find(|(kind, _, _)| default.get(kind).is_some());
+        let (kind, parameter, unit) = found.expect("by default, times are lognormal or constant");
+        let asked = Asked::number(unit, words.step, default.pointer(&format!("/{kind}{parameter}")));
+        let when = format!("{path}.{kind}");
+        self.control(
+            &format!("{when}{}", parameter.replace('/', ".")),
+            &when,
+            words.label,
+            asked,
+            &words.help,
+        )
+    }
+
+    fn control(&self, path: &str, when: &str, label: &str, asked: Asked, help: &str) -> Control {
+        let when = Some(("when", json!(when))).filter(|_| !when.is_empty());
+        let said = [("label", json!(self.label(label))), ("control", json!(asked.control))];
+        let fields = when.into_iter().chain(said).chain(asked.fields).chain([("help", json!(help))]);
+        Control { cluster: self.cluster, part: "", path: path.to_string(), fields: fields.collect() }
+    }
+
+    /// What a control is called where it stands.
+    fn label(&self, label: &str) -> String {
+        match self.holder.named {
+            "" => label.to_string(),
+            named if named.starts_with("{}") => named.replace("{}", label),
+            named => {
+                let (first, rest) = label.split_at(1);
+                named.replace("{}", &format!("{}{rest}", first.to_ascii_lowercase()))
+            }
+        }
+    }
+}
+
+/// A control, and the fields of its entry that only such a control has.
+struct Asked {
+    control: &'static str,
+    fields: Vec<(&'static str, Value)>,
+}
+
+impl Asked {
+    fn of(field: &Field, of: &Type, default: Option<&Value>) -> Asked {
+        let words = &field.words;
+        match &of.there().shape {
+            _ if !words.choices.is_empty() => {
+                let choices =
+                    words.choices.iter().map(|(value, label)| json!({"value": value, "label": label}));
+                let default = default.map(|default| like(&words.choices[0].0, default));
+                Asked::new("choice", vec![("choices", choices.collect())], default.as_ref())
+            }
+            Shape::Kinds(kinds) => {
+                let none = of.is_optional().then(|| json!({"value": null, "label": words.none}));
+                let choices = none.into_iter().chain(kinds.iter().map(choice)).collect();
+                Asked::new("choice", vec![("choices", choices)], default)
+            }
+            Shape::Flag => Asked::toggle(json!(true), json!(false), default),
+            Shape::Section(_) if words.apart => Asked::toggle(json!({}), Value::Null, default),
+            Shape::Section(fields) => Asked::toggle(section_default(fields), Value::Null, default),
+            _ if words.on.is_null() && words.amount.is_none() => {
+                Asked::number(&unit(field), words.step, default)
+            }
+            _ => {
+                let on =
+                    if words.on.is_null() { default.cloned().unwrap_or_default() } else { words.on.clone() };
+                Asked::toggle(on, words.off.clone(), default)
+            }
+        }
+    }
+
+    fn toggle(on: Value, off: Value, default: Option<&Value>) -> Asked {
+        Asked::new("toggle", vec![("on", on), ("off", off)], default)
+    }
+
+    fn number(unit: &str, step: f64, default: Option<&Value>) -> Asked {
+        let unit = Some(("unit", json!(unit))).filter(|_| !unit.is_empty());
+        let step = Some(("step", json!(step))).filter(|_| step > 0.0);
+        Asked::new("number", unit.into_iter().chain(step).collect(), default)
+    }
+
+    fn new(control: &'static str, mut fields: Vec<(&'static str, Value)>, default: Option<&Value>) -> Asked {
+        fields.extend(default.map(|default| ("default", default.clone())));
+        Asked { control, fields }
+    }
+}
+
+/// With the defaults of the real systems that have this setting.
+fn help(text: &str, words: &Words) -> String {
+    let systems: Vec<String> =
+        words.systems.iter().map(|(name, default)| format!("{name}: {}", grouped(default))).collect();
+    if systems.is_empty() {
+        return text.to_string();
+    }
+    format!("{} (default of {}).", text.trim_end_matches('.'), systems.join("; of "))
+}
+
+/// A number with commas between its thousands.
+fn grouped(value: &Value) -> String {
+    let Some(number) = value.as_u64() else { return value.to_string() };
+    let digits = number.to_string();
+    let mut text = String::new();
+    for (at, digit) in digits.char_indices() {
+        if at > 0 && (digits.len() - at) % 3 == 0 {
+            text.push(',');
+        }
+        text.push(digit);
+    }
+    text
+}
+
+/// Names end in their unit; a share says which numbers it can be.
+fn unit(field: &Field) -> String {
+    let name = field.name.trim_end_matches("_max");
+    match field.range {
+        _ if !field.words.unit.is_empty() => field.words.unit.to_string(),
+        _ if name.ends_with("_ms") => "ms".to_string(),
+        Some(Limits::Numbers(range)) if range.most <= 1.0 => format!("{} to {}", range.least, range.most),
+        _ => String::new(),
+    }
+}
+
+/// A kind, as a choice writes it and knows it again.
+fn choice(kind: &Kind) -> Value {
+    let label = kind.words.choice;
+    let content = match &kind.content {
+        Content::None => return json!({"value": kind.name, "label": label}),
+        Content::One(field) => field.default.as_ref().map(plain).unwrap_or_default(),
+        Content::Fields(fields) => section_default(fields),
+    };
+    json!({"value": {kind.name: content}, "label": label, "has": kind.name})
+}
+
+/// What a section is if nothing is said of it, without what is not there.
+fn section_default(fields: &[Field]) -> Value {
+    let there = fields.iter().filter_map(|field| {
+        let default = field.default.as_ref().filter(|default| !default.is_null())?;
+        Some((field.name.to_string(), plain(default)))
+    });
+    Value::Object(there.collect::<Map<String, Value>>())
+}
+
+/// Of an object the fields that a choice sets.
+fn like(choice: &Value, value: &Value) -> Value {
+    match (choice, value) {
+        (Value::Object(set), Value::Object(fields)) if set.len() > 1 => {
+            let fields = fields.iter().filter(|(name, _)| set.contains_key(*name));
+            Value::Object(fields.map(|(name, value)| (name.clone(), value.clone())).collect())
+        }
+        _ => value.clone(),
+    }
+}
+
+/// Numbers without a needless fraction.
+fn plain(value: &Value) -> Value {
+    match value {
+        Value::Number(number) => match number.as_f64() {
+            Some(float) if float == libm::trunc(float) && float.abs() < 9e15 => json!(float as i64),
+            _ => value.clone(),
+        },
+        Value::Array(list) => list.iter().map(plain).collect(),
+        Value::Object(fields) => fields.iter().map(|(name, value)| (name.clone(), plain(value))).collect(),
+        _ => value.clone(),
+    }
+}

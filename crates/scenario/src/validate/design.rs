@@ -1,0 +1,406 @@
+//! A drawn design: what its parts are called, who may call whom, and that everybody who asks can get an answer.
+
+use super::clusters::machine;
+use super::events::asks_for;
+use super::{Checked, gossip_ring, sharded_sql};
+use crate::design::{Content, Design};
+use crate::error::{ScenarioError, shortened};
+use crate::kind::Kind;
+use crate::kind::may_call;
+use crate::limits::{DATA_MAX, PART_CHARS_MAX, PARTS_MAX};
+use crate::prices::PriceSheet;
+use crate::schema::{Caching, DesignSection, PartSection, ReadFrom, Scenario, SqlSection, VersionsMode};
+use faultline_workload::steps::Act;
+use std::collections::BTreeSet;
+
+/// Checks a design by itself; `path` is where it stands.
+pub(super) fn check(path: &str, scenario: &Scenario, design: &DesignSection, prices: &PriceSheet) -> Checked {
+    if design.parts.len() > PARTS_MAX {
+        let problem = format!("has {} parts; at most {PARTS_MAX} are allowed", design.parts.len());
+        return Err(ScenarioError::wrong(format!("{path}.parts"), problem));
+    }
+    for (key, part) in &design.parts {
+        name(&format!("{path}.parts"), "a part", "db-2", key)?;
+        let at = format!("{path}.parts.{key}.{}", part.kind());
+        match part {
+            PartSection::Database(sql) => database(&at, sql, prices)?,
+            PartSection::Ring(ring) => gossip_ring::check(&at, scenario, ring, prices)?,
+            PartSection::LoadBalancer(balancer) => {
+                machine(&format!("{at}.machine"), &balancer.machine, prices)?
+            }
+            PartSection::Service(service) => machine(&format!("{at}.machine"), &service.machine, prices)?,
+            PartSection::Cache(cache) => machine(&format!("{at}.machine"), &cache.machine, prices)?,
+            _ => {}
+        }
+    }
+    counting(path, design)?;
+    wires(path, scenario, design)?;
+    let known = Known { path, design };
+    design.parts.iter().try_for_each(|(key, part)| known.reaches(key, part, scenario))
+}
+
+/// Lower-case letters, digits and hyphens, a letter first.
+pub(super) fn name(path: &str, what: &str, such_as: &str, key: &str) -> Checked {
+    let is_right = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
+    let begins = key.bytes().next().is_some_and(|first| first.is_ascii_lowercase());
+    if begins && key.len() <= PART_CHARS_MAX && key.bytes().all(is_right) && !key.ends_with('-') {
+        return Ok(());
+    }
+    let problem = format!(
+        "has {what} called \"{}\"; its name must be lower-case letters, digits and hyphens, a letter first, at most \
+         {PART_CHARS_MAX} characters, such as {such_as}",
+        shortened(key)
+    );
+    Err(ScenarioError::wrong(path, problem))
+}
+
+/// What only proxies of a database can do.
+fn database(at: &str, sql: &SqlSection, prices: &PriceSheet) -> Checked {
+    sharded_sql::check(at, sql, prices)?;
+    let wrong = |field: &str, problem: &str| Err(ScenarioError::wrong(format!("{at}.{field}"), problem));
+    if sql.service.is_some() {
+        return wrong("service", "is a counting service inside of a database; draw its parts beside it");
+    }
+    if !sql.placement.is_empty() {
+        return wrong("placement", "stands inside of a part; it must stand beside `parts`, in the design");
+    }
+    if sql.config_nodes == 0 && sql.spare_shards > 0 {
+        return wrong("spare_shards", "needs somebody who moves keys there; give `config_nodes` 1 or 3");
+    }
+    Ok(())
+}
+
+/// The parts of a counting service come together, each once.
+fn counting(path: &str, design: &DesignSection) -> Checked {
+    let mut kinds = Vec::new();
+    let is_there = |kind: Kind| design.parts.values().any(|part| part.kind() == kind);
+    // Without these, the others are parts on their own.
+    if !is_there(Kind::Collectors) && !is_there(Kind::Readers) {
+        return Ok(());
+    }
+    for (key, part) in design.parts.iter().filter(|(_, part)| part.kind().is_counting()) {
+        if kinds.contains(&part.kind()) {
+            let problem =
+                format!("is another {}; a counting service has each of its parts once", part.kind());
+            return Err(ScenarioError::wrong(format!("{path}.parts.{key}"), problem));
+        }
+        kinds.push(part.kind());
+    }
+    if kinds.is_empty() || kinds.len() == Kind::COUNTING.len() {
+        return Ok(());
+    }
+    let missing = Kind::COUNTING.into_iter().filter(|kind| !kinds.contains(kind));
+    let missing: Vec<&str> = missing.map(Kind::name).collect();
+    let problem = format!(
+        "have a part of a counting service, which also needs {}; add what is missing, or take the others out",
+        missing.join(", ")
+    );
+    Err(ScenarioError::wrong(format!("{path}.parts"), problem))
+}
+
+/// Every wire leads from a part to another, and one may call the other.
+fn wires(path: &str, scenario: &Scenario, design: &DesignSection) -> Checked {
+    for (index, wire) in design.wires.iter().enumerate() {
+        let at = format!("{path}.wires[{index}]");
+        let part = |field: &str, key: &str| {
+            design.parts.get(key).ok_or_else(|| {
+                let possible = design.parts.keys().cloned().collect();
+                ScenarioError::unknown(format!("{at}.{field}"), "part", key, possible)
+            })
+        };
+        let (from, to) = (part("from", &wire.from)?, part("to", &wire.to)?);
+        let wrong = |problem: String| Err(ScenarioError::wrong(&at, problem));
+        let (caller, called) = (&wire.from, &wire.to);
+        if caller == called {
+            return wrong(format!("leads from {caller} to itself; it must lead to another part"));
+        }
+        if design.wires[..index].iter().any(|other| (&other.from, &other.to) == (caller, called)) {
+            return wrong(format!("is a second wire from {caller} to {called}; one is enough"));
+        }
+        if let Some(right) = who_is_called(from, to) {
+            return wrong(format!(
+                "leads from {caller} to {called}, and {} do not call {}: {right}",
+                from.kind(),
+                to.kind()
+            ));
+        }
+        let data = &scenario.workload.data;
+        if let Some(kind) = wire.data.iter().find(|kind| !data.contains_key(*kind)) {
+            if data.is_empty() {
+                return wrong(format!(
+                    "is for {}, and `workload.data` has no kinds of data; name them there: {{\"{}\": {{}}, \"others\": {{}}}}",
+                    shortened(kind),
+                    shortened(kind)
+                ));
+            }
+            let possible = data.keys().cloned().collect();
+            return Err(ScenarioError::unknown(format!("{at}.data"), "kind of data", kind, possible));
+        }
+        if wire.cache.is_some() && !matches!(to, PartSection::Cache(_)) {
+            return wrong(format!("says what is done with a cache, and {called} is none; leave `cache` out"));
+        }
+    }
+    Ok(())
+}
+
+/// What would be right, if one part may not call another.
+fn who_is_called(from: &PartSection, to: &PartSection) -> Option<&'static str> {
+    use PartSection::{
+        Cache, Collectors, Database, EventLog, LoadBalancer, ObjectStore, Readers, Ring, Service, Users,
+        Workers,
+    };
+    let right = match from {
+        Users(_) => "users call a load balancer, a service or a store",
+        LoadBalancer(_) => "a load balancer calls services",
+        Service(_) => "a service calls caches, stores, event logs and other services",
+        Cache(_) => "a cache calls only a store, which it writes to later; wire the service to the cache",
+        Database(_) | Ring(_) => "a store is only called; draw the wire the other way",
+        Collectors(_) => "collectors write to the event log",
+        EventLog(_) => "an event log is only called; draw the wire the other way",
+        Workers(_) => "workers call the event log, a store and the object store",
+        Readers(_) => "readers call a store and the object store",
+        ObjectStore(_) => "an object store is only called; draw the wire the other way",
+    };
+    (!may_call(from.kind(), to.kind())).then_some(right)
+}
+
+struct Known<'a> {
+    path: &'a str,
+    design: &'a DesignSection,
+}
+
+impl<'a> Known<'a> {
+    fn called_by(&self, key: &str) -> impl Iterator<Item = (&'a String, &'a PartSection)> {
+        let (parts, key) = (&self.design.parts, key.to_string());
+        let own = self.design.wires.iter().filter(move |wire| wire.from == key);
+        own.filter_map(|wire| parts.get_key_value(&wire.to))
+    }
+
+    fn wrong(&self, key: &str, problem: String) -> Checked {
+        Err(ScenarioError::wrong(format!("{}.parts.{key}", self.path), problem))
+    }
+
+    /// Whether a part that asks gets somewhere.
+    fn reaches(&self, key: &str, part: &PartSection, scenario: &Scenario) -> Checked {
+        match part {
+            PartSection::Users(_) => self.users(key),
+            PartSection::LoadBalancer(_) if self.called_by(key).next().is_none() => {
+                self.wrong(key, "passes requests on to nobody: draw a wire from it to a service".to_string())
+            }
+            PartSection::Service(_) => self.service(key, scenario),
+            PartSection::Cache(_) => self.cache(key, scenario),
+            _ => Ok(()),
+        }
+    }
+
+    fn users(&self, key: &str) -> Checked {
+        let called: Vec<_> = self.called_by(key).collect();
+        let counts =
+            |part: &PartSection| matches!(part, PartSection::Collectors(_) | PartSection::Readers(_));
+        match called.as_slice() {
+            [] => {
+                let right = "draw a wire from them to a service or a store";
+                self.wrong(key, format!("reach nothing: {right}"))
+            }
+            [(_, one)] if !counts(one) => Ok(()),
+            [(_, one), (_, other)] if counts(one) && counts(other) => Ok(()),
+            [(only, _)] => self.wrong(
+                key,
+                format!(
+                    "reach {only} alone; views go to collectors, and counts come from readers: wire both"
+                ),
+            ),
+            [(one, _), (other, _), ..] => self.wrong(
+                key,
+                format!("reach {one} and {other}; people ask in one place: put a service between them"),
+            ),
+        }
+    }
+
+    fn service(&self, key: &str, scenario: &Scenario) -> Checked {
+        let called: Vec<_> = self.called_by(key).collect();
+        let caches = called.iter().filter(|(_, part)| matches!(part, PartSection::Cache(_))).count();
+        if called.len() == caches {
+            let problem = "has nowhere to keep data: draw a wire from it to a store, or to another service";
+            return self.wrong(key, problem.to_string());
+        }
+        if caches > 1 {
+            let problem = format!("looks into {caches} caches; one is enough, and it can have more nodes");
+            return self.wrong(key, problem);
+        }
+        if self.comes_back(key) {
+            let problem = "calls itself by way of others; a request would go round without end";
+            return self.wrong(key, problem.to_string());
+        }
+        for (store, part) in called {
+            let PartSection::Ring(ring) = part else { continue };
+            let problem = match ring.versions {
+                VersionsMode::Siblings => "keeps siblings, and a service cannot tell which of them is right",
+                VersionsMode::CompareAndSet => "sets on a condition, which only its own clients do here",
+                VersionsMode::LastWriteWins if scenario.workload.counts => {
+                    "keeps the last write, and `workload.counts` adds to rows: two services would overwrite each other (to see \
+                     that, leave `counts` out and let `workload.requests` read a row and then write it)"
+                }
+                _ => continue,
+            };
+            let problem = format!("calls {store}, which {problem}; choose other `versions` for {store}");
+            return self.wrong(key, problem);
+        }
+        Ok(())
+    }
+
+    /// A cache that writes behind has one store, and every write to that comes through it.
+    fn cache(&self, key: &str, scenario: &Scenario) -> Checked {
+        let stores: Vec<_> = self.called_by(key).collect();
+        let callers: Vec<_> = self.design.wires.iter().filter(|wire| wire.to == key).collect();
+        let (store, kind) = match stores.as_slice() {
+            [] if callers.iter().any(|wire| wire.cache == Some(Caching::WriteBehind)) => {
+                let problem = "writes behind to nobody: draw a wire from it to a store";
+                return self.wrong(key, problem.to_string());
+            }
+            [] => return Ok(()),
+            _ if callers.is_empty() => return Ok(()),
+            [store] => *store,
+            [(one, _), (other, _), ..] => {
+                let problem =
+                    format!("writes behind to {one} and {other}; it can have one store: leave a wire out");
+                return self.wrong(key, problem);
+            }
+        };
+        let is_other =
+            |caching: Option<Caching>| caching.is_some_and(|caching| caching != Caching::WriteBehind);
+        if let Some(wire) = callers.iter().find(|wire| is_other(wire.cache)) {
+            let problem = format!(
+                "has a wire to {store}, so it writes behind, and {} wants something else of it; set `cache` of that wire to \
+                 write_behind, or leave the wire to {store} out",
+                wire.from
+            );
+            return self.wrong(key, problem);
+        }
+        if let Some(other) = self.writes_past(key, store) {
+            let problem = format!(
+                "writes behind to {store}, and {other} writes to {store} without it; whoever writes there must be a service with \
+                 wires to {key} and to {store}, and {store} must be its first store"
+            );
+            return self.wrong(key, problem);
+        }
+        if !scenario.workload.data.is_empty() {
+            let problem = "has a wire to a store, so it writes there later (write behind); it can do that only where all rows are of one kind: \
+                           take its wire away, or leave `workload.data` out";
+            return self.wrong(key, problem.to_string());
+        }
+        let counts = matches!(kind, PartSection::Ring(ring) if ring.versions != VersionsMode::LastWriteWins);
+        if counts || scenario.workload.counts {
+            let problem = "writes behind, and rows are counters here; a cache only knows the last write: leave its wire out";
+            return self.wrong(key, problem.to_string());
+        }
+        Ok(())
+    }
+
+    /// Who writes to the store of a cache that writes behind, but not through that cache; or reads elsewhere first.
+    fn writes_past(&self, cache: &str, store: &str) -> Option<&'a str> {
+        let calls = |key: &str, called: &str| self.called_by(key).any(|(other, _)| other == called);
+        let is_cache = |part: &PartSection| matches!(part, PartSection::Cache(_));
+        let is_asked = |part: &PartSection| !matches!(part, PartSection::Cache(_) | PartSection::EventLog(_));
+        let first = |key: &str| self.called_by(key).find(|(_, part)| is_asked(part)).map(|(first, _)| first);
+        let is_idle = |key: &str| {
+            is_cache(&self.design.parts[key]) && !self.design.wires.iter().any(|wire| wire.to == key)
+        };
+        let callers = self.design.wires.iter().filter(|wire| wire.to == store || wire.to == cache);
+        let mut callers = callers.map(|wire| wire.from.as_str()).filter(|caller| *caller != cache);
+        callers.find(|&caller| {
+            let writes_there = calls(caller, cache) && first(caller).is_some_and(|first| first == store);
+            !is_idle(caller) && !writes_there
+        })
+    }
+
+    /// Whether a service can be reached from itself.
+    fn comes_back(&self, key: &str) -> bool {
+        let mut seen: BTreeSet<&str> = BTreeSet::new();
+        let mut next: Vec<&str> = self.called_by(key).map(|(called, _)| called.as_str()).collect();
+        while let Some(called) = next.pop() {
+            if called == key {
+                return true;
+            }
+            if seen.insert(called) {
+                next.extend(self.called_by(called).map(|(further, _)| further.as_str()));
+            }
+        }
+        false
+    }
+}
+
+/// What a client reads is held against what all clients wrote: so all of them must ask the same store first, for each kind
+/// of data.
+pub(super) fn one_record(path: &str, design: &Design, scenario: &Scenario) -> Checked {
+    if design.service().is_some() {
+        return Ok(());
+    }
+    let wrong = |part: usize, problem: String| {
+        Err(ScenarioError::wrong(format!("{path}.parts.{}", design.parts[part].key), problem))
+    };
+    let users =
+        (0..design.parts.len()).filter(|part| matches!(design.parts[*part].content, Content::Users(_)));
+    let mut records = BTreeSet::new();
+    for data in scenario.workload.kinds_of_data() {
+        let is_read = scenario.workload.requests.is_empty() || asks_for(scenario, Act::Read, data);
+        if let Some(part) = users.clone().find_map(|users| design.dead_end(users, data, is_read)) {
+            let problem = match data {
+                "" => "is asked for what was written, and has no store to read it from: draw a wire from it to one".to_string(),
+                _ => format!("is asked for {data}, and has no wire for that: draw one, or name {data} on one"),
+            };
+            return wrong(part, problem);
+        }
+        let Some(record) = design.record_of(data) else { continue };
+        records.insert(record);
+        for users in users.clone() {
+            if let Some(other) = design.asked_first(users, data).into_iter().find(|store| *store != record) {
+                let [record, other] = [record, other].map(|store| &design.parts[store].key);
+                let problem = format!(
+                    "ask {other}, and others ask {record}; people must ask the same store first for the same data: give \
+                     the two stores different data (`workload.data`, and `data` on wires), or draw a design for each"
+                );
+                return wrong(users, problem);
+            }
+        }
+    }
+    let merges = |part: &usize| match &design.parts[*part].content {
+        Content::Ring(ring) => ring.versions != VersionsMode::LastWriteWins,
+        _ => false,
+    };
+    match records.iter().copied().find(merges).filter(|_| records.len() > 1) {
+        None => Ok(()),
+        Some(ring) => {
+            let problem = "shares the rows with other stores, and must keep the last write then: choose \
+                           `last_write_wins` for its `versions`";
+            wrong(ring, problem.to_string())
+        }
+    }
+}
+
+/// Kinds of data, and what wires say of them.
+pub(super) fn data(scenario: &Scenario) -> Checked {
+    let kinds = &scenario.workload.data;
+    if kinds.len() > DATA_MAX {
+        let problem = format!("has {} kinds; at most {DATA_MAX} are allowed", kinds.len());
+        return Err(ScenarioError::wrong("workload.data", problem));
+    }
+    kinds.keys().try_for_each(|kind| name("workload.data", "a kind of data", "photos", kind))
+}
+
+/// Queries over many rows need somebody who asks every shard, and freshness somebody who asks replicas.
+pub(super) fn queries(path: &str, sql: &SqlSection, asks_many_rows: bool) -> Checked {
+    let wrong = |field: &str, problem: String| Err(ScenarioError::wrong(format!("{path}.{field}"), problem));
+    if asks_many_rows && sql.query_proxies == 0 && sql.shard_count_in_all() > 1 {
+        let problem = "is 0, and the workload asks for rows of several shards at once; give at least 1: somebody has \
+                       to put their answers together";
+        return wrong("query_proxies", problem.to_string());
+    }
+    let needs_proxies = matches!(sql.reads, ReadFrom::WithinLagMs(_) | ReadFrom::ReadYourWritesWaitMs(_));
+    if needs_proxies && sql.shard_proxies == 0 {
+        let problem = "needs to know how far replicas are, which shard proxies ask them; give `shard_proxies` at least \
+                       1, or choose primary or replica";
+        return wrong("reads", problem.to_string());
+    }
+    Ok(())
+}

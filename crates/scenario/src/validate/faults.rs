@@ -1,0 +1,333 @@
+//! Faults, scheduled or begun by hand: the nodes that they name, and what those can do.
+//!
+//! A name is right if at least one cluster of the scenario has it; the others
+//! then have nothing there to break, and say so. Where a design is drawn, parts come and go: a name that is gone stays in
+//! the file, and the run says that it has no target.
+
+use super::Checked;
+use crate::design::{Content, Design};
+use crate::error::ScenarioError;
+use crate::fault::{FaultSpec, Selector};
+use crate::limits::{DURATION_MS_MAX, KEY_REPLICAS_MAX};
+use crate::names::{self, Post, Seat};
+use crate::schema::{PartitioningMode, Scenario, VersionsMode};
+use faultline_setting::{Check, above_zero, between};
+use faultline_sql::shard_map::hash_point;
+
+pub(super) fn check_schedule(scenario: &Scenario) -> Checked {
+    if scenario.faults.is_empty() {
+        return Ok(());
+    }
+    let known = Known::of(scenario);
+    for (index, scheduled) in scenario.faults.iter().enumerate() {
+        let path = format!("faults[{index}]");
+        let within_run = between(0.0, scenario.duration_ms);
+        if !within_run.contains(scheduled.at_ms) {
+            let problem = within_run.problem(scheduled.at_ms, false);
+            return Err(ScenarioError::wrong(format!("{path}.at_ms"), problem));
+        }
+        fault(&known, &format!("{path}.do.{}", scheduled.fault.name()), &scheduled.fault)?;
+    }
+    Ok(())
+}
+
+pub(super) fn check_command(scenario: &Scenario, spec: &FaultSpec, for_ms: Option<f64>) -> Checked {
+    let range = above_zero(DURATION_MS_MAX);
+    if let Some(for_ms) = for_ms.filter(|for_ms| !range.contains(*for_ms)) {
+        return Err(ScenarioError::wrong("for_ms", range.problem(for_ms, false)));
+    }
+    Check::all("", spec)?;
+    fault(&Known::of(scenario), spec.name(), spec)
+}
+
+fn fault(known: &Known, path: &str, fault: &FaultSpec) -> Checked {
+    let at = |field: &str| format!("{path}.{field}");
+    match fault {
+        FaultSpec::Crash { nodes, .. }
+        | FaultSpec::Restart { nodes }
+        | FaultSpec::Pause { nodes }
+        | FaultSpec::SlowMachine { nodes, .. }
+        | FaultSpec::SlowDisk { nodes, .. }
+        | FaultSpec::ClockSkew { nodes, .. } => known.check(&at("nodes"), nodes),
+        FaultSpec::Partition { groups } => known.check_groups(&at("groups"), groups),
+        FaultSpec::OneWayCut { from, to }
+        | FaultSpec::Loss { from, to, .. }
+        | FaultSpec::Duplication { from, to, .. }
+        | FaultSpec::Delay { from, to, .. } => {
+            known.check(&at("from"), from)?;
+            known.check(&at("to"), to)
+        }
+        FaultSpec::Poison { .. }
+        | FaultSpec::CountingBug { .. }
+        | FaultSpec::Recount {}
+        | FaultSpec::Rebalance {}
+        | FaultSpec::AddField { .. }
+        | FaultSpec::Rename { .. } => known.check_service(path),
+        FaultSpec::ScaleWorkers { workers } => {
+            known.check_service(path)?;
+            known.check_workers(&at("workers"), *workers)
+        }
+        FaultSpec::LoadSpike { .. }
+        | FaultSpec::HotKey { .. }
+        | FaultSpec::SchemaChange { .. }
+        | FaultSpec::Switchover { .. }
+        | FaultSpec::Rebuild { .. }
+        | FaultSpec::LongTransaction { .. }
+        | FaultSpec::Restore { .. } => Ok(()),
+        FaultSpec::Split { at: place, .. } => {
+            let is_name = super::sharded_sql::range_end(&at("at"), place);
+            if hash_point(&place.to_ascii_lowercase()).is_some() { Ok(()) } else { is_name.map(|_| ()) }
+        }
+        FaultSpec::Join { node } | FaultSpec::Leave { node } => known.check_ring_node(&at("node"), node),
+        FaultSpec::Replace { node, by } => {
+            known.check_ring_node(&at("node"), node)?;
+            known.check_ring_node(&at("by"), by)?;
+            if node == by {
+                let problem = format!("is {by}, the node itself; it must be another one, such as a spare");
+                return Err(ScenarioError::wrong(at("by"), problem));
+            }
+            Ok(())
+        }
+        FaultSpec::Promote { node } => known.check_server(&at("node"), node),
+        FaultSpec::Merge { shard, into } => {
+            if shard == into {
+                let problem = format!("is {into}, the shard itself; it must be a neighbour");
+                return Err(ScenarioError::wrong(at("into"), problem));
+            }
+            Ok(())
+        }
+    }
+}
+
+/// What can be named: the zones, and the nodes of every cluster.
+struct Known<'a> {
+    zones: &'a [String],
+    designs: Vec<Design>,
+    /// Per cluster; a name stands once, with its zone.
+    clusters: Vec<Vec<(String, Seat, u8)>>,
+    /// Roles and node names of any cluster, in order.
+    roles: Vec<&'static str>,
+    nodes: Vec<String>,
+}
+
+impl Known<'_> {
+    fn of(scenario: &Scenario) -> Known<'_> {
+        let mut clusters = Vec::new();
+        let mut found_roles: Vec<&'static str> = Vec::new();
+        let mut nodes: Vec<String> = Vec::new();
+        let designs: Vec<Design> = scenario.clusters.iter().map(Design::of).collect();
+        for design in &designs {
+            let mut cluster = Vec::new();
+            for seat in names::seats(design, &scenario.workload) {
+                let name = design.node_name(seat);
+                if !found_roles.contains(&seat.role()) {
+                    found_roles.push(seat.role());
+                }
+                if !nodes.contains(&name) {
+                    nodes.push(name.clone());
+                }
+                cluster.push((name, seat, scenario.zone_of(design, seat)));
+            }
+            clusters.push(cluster);
+        }
+        // Clients are many, all alike and seldom meant: list them last.
+        let (clients, mut nodes): (Vec<String>, Vec<String>) =
+            nodes.into_iter().partition(|name| is_client(name));
+        nodes.extend(clients);
+        let roles = names::ROLES.into_iter().filter(|role| found_roles.contains(role)).collect();
+        Known { zones: &scenario.zones, designs, clusters, roles, nodes }
+    }
+
+    fn check(&self, path: &str, selector: &Selector) -> Checked {
+        if selector.is_empty() {
+            let right = "give `nodes`, `zones` or `roles`, or \"all\": true";
+            return Err(ScenarioError::wrong(path, format!("names nothing; {right}")));
+        }
+        each(
+            path,
+            "zones",
+            &selector.zones,
+            "zone",
+            |name| self.zones.iter().any(|zone| zone == name),
+            || self.zones.to_vec(),
+        )?;
+        each(
+            path,
+            "nodes",
+            &selector.nodes,
+            "node",
+            |name| self.may_be_gone(name) || self.nodes.iter().any(|node| node == name),
+            || self.nodes.clone(),
+        )?;
+        each(
+            path,
+            "roles",
+            &selector.roles,
+            "role",
+            |name| self.roles.contains(&name) || self.is_drawn() && names::ROLES.contains(&name),
+            || self.roles.iter().map(|role| role.to_string()).collect(),
+        )?;
+        let parts = || self.designs.iter().flat_map(|design| &design.parts).map(|part| &part.key);
+        each(
+            path,
+            "parts",
+            &selector.parts,
+            "part",
+            |name| self.may_be_gone(name) || parts().any(|part| part == name),
+            || parts().cloned().collect(),
+        )
+    }
+
+    fn is_drawn(&self) -> bool {
+        self.designs.iter().any(|design| design.kind == "design")
+    }
+
+    /// Whether a name can be that of a part, or of a node, which was there before.
+    fn may_be_gone(&self, name: &str) -> bool {
+        let is_of_name = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
+        self.is_drawn() && !name.is_empty() && name.bytes().all(is_of_name)
+    }
+
+    /// There has to be a counting service.
+    fn check_service(&self, path: &str) -> Checked {
+        if self.designs.iter().any(|design| design.service().is_some()) {
+            return Ok(());
+        }
+        let problem = "concerns a counting service, and no cluster has one; give one a `service`";
+        Err(ScenarioError::wrong(path, problem))
+    }
+
+    /// One cluster at least has to have so many workers, with those that stand by.
+    fn check_workers(&self, path: &str, workers: u32) -> Checked {
+        let services = self.designs.iter().filter_map(Design::service);
+        let there = services.map(|service| service.workers.nodes + service.workers.spares).max().unwrap_or(0);
+        if (1..=there).contains(&workers) {
+            return Ok(());
+        }
+        let problem = format!(
+            "is {workers}; it must be from 1 to {there}, as many as a cluster has with those that stand by: raise \
+             `workers.spares` for more"
+        );
+        Err(ScenarioError::wrong(path, problem))
+    }
+
+    /// A server of a database that has no configuration service.
+    fn check_server(&self, path: &str, node: &str) -> Checked {
+        let is_server = |seat: &Seat| matches!(seat.post, Post::Mysql { .. });
+        let clusters = || self.designs.iter().zip(&self.clusters);
+        let mut named = clusters().filter_map(|(design, cluster)| {
+            let (_, seat, _) = cluster.iter().find(|(name, seat, _)| name == node && is_server(seat))?;
+            Some(&design.parts[usize::from(seat.part)].content)
+        });
+        match named.next() {
+            None if self.may_be_gone(node) => Ok(()),
+            None => {
+                let servers = self.clusters.iter().flatten().filter(|(_, seat, _)| is_server(seat));
+                let mut possible: Vec<String> = servers.map(|(name, ..)| name.clone()).collect();
+                possible.dedup();
+                Err(ScenarioError::unknown(path, "MySQL server", node, possible))
+            }
+            Some(Content::Database(sql)) if sql.config_nodes > 0 => {
+                let problem = format!(
+                    "is {node}, whose database has a configuration service: that alone promotes there; with \
+                     `config_nodes` 0 a person does"
+                );
+                Err(ScenarioError::wrong(path, problem))
+            }
+            Some(_) => Ok(()),
+        }
+    }
+
+    /// A node of a ring whose nodes can join and leave.
+    fn check_ring_node(&self, path: &str, node: &str) -> Checked {
+        let is_node = |seat: Seat| matches!(seat.post, Post::RingNode(_));
+        let named = |cluster: &[(String, Seat, u8)]| {
+            cluster.iter().any(|(name, seat, _)| name == node && is_node(*seat))
+        };
+        let mut rings =
+            self.designs.iter().zip(&self.clusters).filter(|(_, cluster)| named(cluster)).peekable();
+        if rings.peek().is_none() && self.may_be_gone(node) {
+            return Ok(());
+        }
+        if rings.peek().is_none() {
+            let mut possible: Vec<String> = Vec::new();
+            for (name, seat, _) in self.clusters.iter().flatten() {
+                if is_node(*seat) && !possible.contains(name) {
+                    possible.push(name.clone());
+                }
+            }
+            return Err(ScenarioError::unknown(path, "ring node", node, possible));
+        }
+        for (design, cluster) in rings {
+            let seat = cluster.iter().find(|(name, ..)| name == node).map(|(_, seat, _)| *seat);
+            let part = seat.map(|seat| &design.parts[usize::from(seat.part)].content);
+            let Some(Content::Ring(ring)) = part else { continue };
+            let problem = if ring.partitioning == PartitioningMode::EqualShares {
+                "divided into equal shares, which are fixed here; choose `partitioning` by_token or equal_ranges"
+            } else if ring.versions == VersionsMode::CompareAndSet {
+                "of rows under compare-and-set, whose ballots do not move here; choose other `versions`"
+            } else if ring.n == KEY_REPLICAS_MAX {
+                "with 16 replicas, and there is no room for one more while it changes; choose `n` up to 15"
+            } else {
+                continue;
+            };
+            let problem = format!("is {node}, of a ring that is {problem}");
+            return Err(ScenarioError::wrong(path, problem));
+        }
+        Ok(())
+    }
+
+    /// Two groups or more, none of which has a node in common with another.
+    fn check_groups(&self, path: &str, groups: &[Selector]) -> Checked {
+        for (index, group) in groups.iter().enumerate() {
+            self.check(&format!("{path}[{index}]"), group)?;
+        }
+        // As the last group, `all` is everything else.
+        let groups = match groups.split_last() {
+            Some((last, others)) if last.all && !others.iter().any(|other| other.all) => others,
+            _ => groups,
+        };
+        let nodes = self.designs.iter().zip(&self.clusters);
+        let nodes = nodes.flat_map(|(design, cluster)| cluster.iter().map(move |node| (design, node)));
+        for (design, (name, seat, zone)) in nodes {
+            let part = &design.parts[usize::from(seat.part)].key;
+            let selects =
+                |group: &Selector| group.parts.contains(part) || self.selects(group, name, *seat, *zone);
+            let mut of = groups.iter().enumerate().filter(|(_, group)| selects(group));
+            if let (Some((first, _)), Some((second, _))) = (of.next(), of.next()) {
+                let problem = format!("has {name} like {path}[{first}]; a node can stand in one group only");
+                return Err(ScenarioError::wrong(format!("{path}[{second}]"), problem));
+            }
+        }
+        Ok(())
+    }
+
+    fn selects(&self, selector: &Selector, name: &str, seat: Seat, zone: u8) -> bool {
+        selector.all
+            || selector.nodes.iter().any(|node| node == name)
+            || selector.roles.iter().any(|role| role == seat.role())
+            || self.zones.get(usize::from(zone)).is_some_and(|zone| selector.zones.contains(zone))
+    }
+}
+
+/// Whether a node is a client, by its name.
+fn is_client(name: &str) -> bool {
+    let (kind, _) = name.rsplit_once('-').unwrap_or_default();
+    kind == names::CLIENT || kind.ends_with("-client")
+}
+
+fn each(
+    path: &str,
+    field: &str,
+    names: &[String],
+    what: &'static str,
+    exists: impl Fn(&str) -> bool,
+    possible: impl Fn() -> Vec<String>,
+) -> Checked {
+    match names.iter().position(|name| !exists(name)) {
+        None => Ok(()),
+        Some(index) => {
+            Err(ScenarioError::unknown(format!("{path}.{field}[{index}]"), what, &names[index], possible()))
+        }
+    }
+}

@@ -1,0 +1,34 @@
+//! Refuses a run whose rows would not fit into memory, before it begins.
+
+use super::Checked;
+use crate::design::{Content, Design};
+use crate::limits::ROWS_HELD_MAX;
+use crate::{Scenario, ScenarioError};
+
+pub fn check(scenario: &Scenario) -> Checked {
+    let workload = &scenario.workload;
+    let asked = workload.rate_per_s * scenario.duration_ms / 1e3;
+    let keys = f64::from(workload.keys);
+    let (written, read) = ((asked * (1.0 - workload.reads)).min(keys), asked.min(keys));
+    let mut rows = 0.0;
+    for cluster in &scenario.clusters {
+        for part in &Design::of(cluster).parts {
+            rows += match &part.content {
+                Content::Database(sql) => {
+                    written * f64::from(sql.replicas + 1) + read * f64::from(sql.proxies_per_shard())
+                }
+                Content::Ring(ring) => written * f64::from(ring.copies_max(scenario.regions.len())),
+                Content::Cache(_) => read,
+                _ => 0.0,
+            };
+        }
+    }
+    if rows as u64 <= ROWS_HELD_MAX {
+        return Ok(());
+    }
+    let problem = format!(
+        "would let all nodes together hold up to {} rows, and at most {ROWS_HELD_MAX} fit into memory; take fewer keys, copies or designs, or a shorter run",
+        rows as u64
+    );
+    Err(ScenarioError::wrong("workload.keys", problem))
+}

@@ -1,0 +1,134 @@
+//! Requests of several steps: what they have to do with data, with the rest of the workload, and with who does the steps.
+
+use super::{Checked, design, part_path};
+use crate::ScenarioError;
+use crate::design::{Content, Design};
+use crate::requests::steps;
+use crate::schema::Scenario;
+use faultline_workload::data::Kinds;
+use faultline_workload::operation::KeyId;
+use faultline_workload::steps::{Act, Step};
+use std::collections::BTreeSet;
+
+/// Kinds of requests at most.
+const REQUESTS_MAX: usize = 16;
+
+pub(super) fn check(scenario: &Scenario) -> Checked {
+    let workload = &scenario.workload;
+    if workload.requests.is_empty() {
+        return Ok(());
+    }
+    let wrong = |path: &str, problem: String| Err(ScenarioError::wrong(path, problem));
+    if workload.requests.len() > REQUESTS_MAX {
+        let problem = format!("has {} kinds; at most {REQUESTS_MAX} are allowed", workload.requests.len());
+        return wrong("workload.requests", problem);
+    }
+    let others = [
+        ("counts", f64::from(u8::from(workload.counts))),
+        ("deletes", workload.deletes),
+        ("scans", workload.scans),
+        ("tops", workload.tops),
+        ("joins", workload.joins),
+    ];
+    if let Some((field, _)) = others.iter().find(|(_, value)| *value > 0.0) {
+        let problem = format!("says what is done, and so does `workload.{field}`; leave one of them out");
+        return wrong("workload.requests", problem);
+    }
+    let names: Vec<&str> = workload.kinds_of_data().collect();
+    let mut every: Vec<Vec<Step>> = Vec::new();
+    for (name, request) in &workload.requests {
+        design::name("workload.requests", "a kind of request", "book-a-seat", name)?;
+        let path = format!("workload.requests.{name}");
+        let steps = steps(&path, request, workload)?;
+        for (place, step) in steps.iter().enumerate() {
+            let has_read = |other: &Step| other.act == Act::Read && other.data == step.data;
+            if step.act == Act::WriteIfUnchanged && !steps[..place].iter().any(has_read) {
+                let data = names[step.data];
+                let read = format!("read {data}");
+                let problem =
+                    format!("does not know what was there; a step before it must be \"{}\"", read.trim_end());
+                return wrong(&format!("{path}.steps[{place}]"), problem);
+            }
+        }
+        every.push(steps);
+    }
+    let shares: Vec<f64> = workload.data.values().map(|data| data.share).collect();
+    let kinds = Kinds::new(&shares);
+    let touched: BTreeSet<usize> = every.iter().flatten().map(|step| step.data).collect();
+    let is_empty = |data: &usize| !(0..workload.keys as KeyId).any(|key| kinds.of(key) == *data);
+    if let Some(data) = touched.into_iter().find(is_empty) {
+        let problem = format!(
+            "has no row of {0} among {1} keys; give {0} a larger `share`, or raise `workload.keys`",
+            names[data], workload.keys
+        );
+        return wrong("workload.data", problem);
+    }
+    for (index, cluster) in scenario.clusters.iter().enumerate() {
+        served(index, &Design::of(cluster), &names, &every)?;
+    }
+    Ok(())
+}
+
+/// Whether a design has somebody who does the steps, and whom that can ask for all of them.
+fn served(cluster: usize, design: &Design, names: &[&str], every: &[Vec<Step>]) -> Checked {
+    let wrong =
+        |part: usize, problem: String| Err(ScenarioError::wrong(part_path(cluster, design, part), problem));
+    let parts = 0..design.parts.len();
+    let is_users = |part: &usize| matches!(design.parts[*part].content, Content::Users(_));
+    for users in parts.clone().filter(is_users) {
+        if design.service().is_some() {
+            let problem = "call a counting service, which takes views alone; leave `workload.requests` out";
+            return wrong(users, problem.to_string());
+        }
+        let several = || every.iter().filter(|steps| steps.len() > 1);
+        for first in first_services(design, users) {
+            if !matches!(design.parts[first].content, Content::Service(_)) && several().next().is_some() {
+                let problem = format!(
+                    "ask {} themselves, and their requests have several steps, which a service does; put one between them",
+                    design.parts[first].key
+                );
+                return wrong(users, problem);
+            }
+            for data in several().flatten().map(|step| names[step.data]) {
+                let is_kept = design.asked_for(first, data).next().is_some();
+                if !design.is_store(first) && !is_kept && design.published_to(first, data).is_none() {
+                    let problem = format!(
+                        "does requests that also need {data}, and has no wire for that: draw one, or name {data} on one"
+                    );
+                    return wrong(first, problem);
+                }
+            }
+        }
+    }
+    let conditional = every.iter().flatten().filter(|step| step.act == Act::WriteIfUnchanged);
+    for data in conditional.map(|step| names[step.data]) {
+        let store = design.record_of(data);
+        if let Some(ring) = store.filter(|store| matches!(design.parts[*store].content, Content::Ring(_))) {
+            let problem = "keeps the last write, whatever was there, and a request writes there only if nothing has changed; \
+                           give such data to a database";
+            return wrong(ring, problem.to_string());
+        }
+    }
+    let mut conditional = every.iter().flatten().filter(|step| step.act == Act::WriteIfUnchanged);
+    let behind = parts.clone().find(|part| {
+        matches!(design.parts[*part].content, Content::Cache(_)) && design.behind(*part).is_some()
+    });
+    match behind.filter(|_| conditional.any(|step| design.is_written_later(names[step.data]))) {
+        Some(cache) => {
+            let problem = "writes behind, and a request writes there only if nothing has changed, which nobody knows by then: leave \
+                           its wire to the store out";
+            wrong(cache, problem.to_string())
+        }
+        None => Ok(()),
+    }
+}
+
+/// Whom people reach first that does more than to pass requests on.
+fn first_services(design: &Design, users: usize) -> Vec<usize> {
+    let called = |part: usize| design.called_by(part).map(|wire| wire.to);
+    let direct = called(users).flat_map(|part| match design.parts[part].content {
+        Content::LoadBalancer(_) => called(part).collect(),
+        _ => vec![part],
+    });
+    direct.collect()
+}

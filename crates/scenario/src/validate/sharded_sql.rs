@@ -1,0 +1,108 @@
+//! A sharded SQL cluster.
+
+use super::Checked;
+use super::clusters::{machine, up_to_another};
+use crate::error::{ScenarioError, shortened};
+use crate::limits::{RANGE_END_CHARS_MAX, SHARDS_MAX};
+use crate::prices::PriceSheet;
+use crate::schema::{ReplicationMode, ShardRange, SqlSection};
+use faultline_setting::entries;
+use faultline_sql::shard_map::name_point;
+
+pub(super) fn check(path: &str, sql: &SqlSection, prices: &PriceSheet) -> Checked {
+    let at = |field: &str| format!("{path}.{field}");
+    if sql.hash_shards.is_none() {
+        shards(&at("shards"), &sql.shards)?;
+    }
+    replication(&at("replication"), sql)?;
+    if sql.has_tablets() && sql.query_proxies == 0 {
+        let problem = "needs a query proxy to choose the server; give `query_proxies` at least 1";
+        return Err(ScenarioError::wrong(at("tablets"), problem.to_string()));
+    }
+    if let Some(retries) = &sql.retries
+        && retries.backoff_ms > retries.backoff_ms_max
+    {
+        let (first, most) = (retries.backoff_ms, retries.backoff_ms_max);
+        let problem = format!("is {first}; it must not be greater than `backoff_ms_max`, which is {most}");
+        return Err(ScenarioError::wrong(at("retries.backoff_ms"), problem));
+    }
+    machine(&at("proxy_machine"), &sql.proxy_machine, prices)?;
+    machine(&at("mysql_machine"), &sql.mysql_machine, prices)
+}
+
+fn replication(field: &str, sql: &SqlSection) -> Checked {
+    let without_replicas = |mode: &str| {
+        let right = "give `replicas` 1 or more, or choose asynchronous";
+        Err(ScenarioError::wrong(field, format!("is {mode}, and there are no replicas to wait for; {right}")))
+    };
+    match sql.replication {
+        ReplicationMode::SemiSynchronous { .. } if sql.replicas == 0 => without_replicas("semi_synchronous"),
+        ReplicationMode::Synchronous if sql.replicas == 0 => without_replicas("synchronous"),
+        ReplicationMode::SemiSynchronous { replicas, .. } => {
+            up_to_another(&format!("{field}.semi_synchronous.replicas"), replicas, "replicas", sql.replicas)
+        }
+        ReplicationMode::Asynchronous | ReplicationMode::Synchronous => Ok(()),
+    }
+}
+
+/// Ranges of names that cover A to Z once, in order.
+fn shards(path: &str, shards: &[ShardRange]) -> Checked {
+    if let Some(problem) = entries(1, SHARDS_MAX as usize, "ranges").problem(shards.len()) {
+        return Err(ScenarioError::wrong(path, problem));
+    }
+    let mut next = name_point("A", 0);
+    for (index, shard) in shards.iter().enumerate() {
+        let (from_field, to_field) = (format!("{path}[{index}].from"), format!("{path}[{index}].to"));
+        let from = name_point(range_end(&from_field, &shard.from)?, 0);
+        let to = name_point(range_end(&to_field, &shard.to)?, u8::MAX);
+        if index == 0 && from != next {
+            let problem = format!("is {}; the first range must begin with A", shard.from);
+            return Err(ScenarioError::wrong(from_field, problem));
+        }
+        if from < next {
+            let before = &shards[index - 1].to;
+            let right = format!("the range before it ends with {before}; it must begin right after that");
+            let problem = format!("is {}, which another shard has already: {right}", shard.from);
+            return Err(ScenarioError::wrong(from_field, problem));
+        }
+        if from > next {
+            let before = &shards[index - 1].to;
+            let problem = format!(
+                "is {}, which leaves names between {before} and {} without a shard; it must begin right after {before}",
+                shard.from, shard.from
+            );
+            return Err(ScenarioError::wrong(from_field, problem));
+        }
+        if to < from {
+            let ShardRange { from, to } = shard;
+            let problem = format!("is {to}, before its from, {from}; it must be {from} or later");
+            return Err(ScenarioError::wrong(to_field, problem));
+        }
+        let is_last = index + 1 == shards.len();
+        let ends_with_z = shard.to == "Z";
+        if is_last && !ends_with_z {
+            let problem = format!(
+                "is {}, which leaves names after it without a shard; the last range must end with Z",
+                shard.to
+            );
+            return Err(ScenarioError::wrong(to_field, problem));
+        }
+        if !is_last && ends_with_z {
+            let problem = "comes after Z, where the ranges end; shards must cover A to Z once".to_string();
+            return Err(ScenarioError::wrong(format!("{path}[{}]", index + 1), problem));
+        }
+        next = to.saturating_add(1);
+    }
+    Ok(())
+}
+
+/// A capital letter and up to three more characters.
+pub(super) fn range_end<'a>(field: &str, text: &'a str) -> Result<&'a str, ScenarioError> {
+    let right = "it must be a capital letter, A to Z, and at most three more capital letters or digits";
+    let is_end = matches!(text.as_bytes(), [b'A'..=b'Z', rest @ ..]
+        if rest.len() < RANGE_END_CHARS_MAX && rest.iter().all(|byte| byte.is_ascii_uppercase() || byte.is_ascii_digit()));
+    if is_end {
+        return Ok(text);
+    }
+    Err(ScenarioError::wrong(field, format!("is \"{}\"; {right}", shortened(text))))
+}

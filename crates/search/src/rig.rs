@@ -1,0 +1,161 @@
+//! Does the runs of a search. Each thread or worker has a rig of its own.
+//!
+//! All schedules are alike until their first fault. So a rig runs the design once without faults, and every trial begins
+//! with a copy of that world from just before its first fault.
+
+use super::finding::Break;
+use super::lineage::Lineage;
+use super::remedies::{self, Weighed};
+use super::stage::{Stage, end_ms};
+use super::{Quest, QuestError, Schedule};
+use faultline_cluster::run::ClusterRun;
+use faultline_cluster::tap::Wanted;
+use faultline_engine::{SimDuration, SimTime};
+use faultline_quantity::Unit;
+use faultline_report::promises::Standing;
+use faultline_scenario::promise::Promise;
+use faultline_scenario::{Scenario, ScenarioError};
+use faultline_session::Session;
+use faultline_session::script::Script;
+use faultline_texts::text;
+use serde::{Deserialize, Serialize};
+
+/// Writes that a look at a run should see, and the shortest and longest look.
+const LOOK_WRITES: f64 = 20.0;
+const LOOK_MS: (f64, f64) = (300.0, 4_000.0);
+
+/// A piece of work whose result depends on the quest alone.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum Job {
+    Try {
+        faults: Schedule,
+        /// The moment from which the lineage is taken.
+        look_ms: Option<f64>,
+        /// Whether the run goes to its end even if the promise has held through the aftermath.
+        is_whole: bool,
+    },
+    /// Runs a breaking schedule from the start, as anybody would who opens it.
+    Show { faults: Schedule },
+    /// Tries the remedy with this number against a schedule.
+    Remedy { faults: Schedule, number: usize },
+}
+
+/// The result of a job.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum Done {
+    Tried(Tried),
+    Shown(Box<Break>),
+    Weighed(Box<Weighed>),
+}
+
+/// What came of one schedule.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Tried {
+    pub standing: Standing,
+    /// A rank among schedules of one search: the higher, the closer to breaking the promise.
+    pub closeness: f64,
+    /// What the rank rests on, as a clause.
+    pub strain: String,
+    /// The simulated time from the first fault to the end of the trial.
+    pub simulated_ms: f64,
+    pub lineage: Option<Lineage>,
+}
+
+pub struct Rig {
+    quest: Quest,
+    stage: Stage,
+    calm: Session,
+}
+
+impl Rig {
+    pub fn new(quest: &Quest) -> Result<Rig, QuestError> {
+        let stage = Stage::new(quest)?;
+        let calm = Session::open(stage.scenario.clone(), None, Vec::new(), None)?;
+        Ok(Rig { quest: quest.clone(), stage, calm })
+    }
+
+    /// Does a job that a search for the same quest has handed out.
+    pub fn work(&mut self, job: &Job) -> Done {
+        match job {
+            Job::Try { faults, look_ms, is_whole } => Done::Tried(self.trial(faults, *look_ms, *is_whole)),
+            Job::Show { faults } => Done::Shown(Box::new(Break::of(&self.stage, faults))),
+            Job::Remedy { faults, number } => {
+                Done::Weighed(Box::new(remedies::weigh(&self.quest, &self.stage, faults, *number)))
+            }
+        }
+    }
+
+    fn trial(&mut self, faults: &Schedule, look_ms: Option<f64>, is_whole: bool) -> Tried {
+        let Rig { stage, calm, .. } = self;
+        let begin = moment(faults.first().map_or(0.0, |first| first.at_ms));
+        calm.run_until(begin);
+        let mut state = calm.state_before(begin);
+        let script = Script::new(faults, &[]);
+        let lineage = look_ms.map(|look_ms| {
+            let workload = &stage.scenario.workload;
+            let writes_per_ms = workload.rate_per_s * (1.0 - workload.reads).max(0.001) / 1e3;
+            let until = moment(look_ms + (LOOK_WRITES / writes_per_ms).clamp(LOOK_MS.0, LOOK_MS.1));
+            state.run_until(moment(look_ms), &script);
+            state.clusters[0].begin_tap(Wanted::Everything);
+            state.run_until(until.min(calm.end()), &script);
+            let tap = state.clusters[0].end_tap().expect("it was begun");
+            Lineage::of(stage, &state.clusters[0], &tap, moment(look_ms))
+        });
+        let lifted_ms = faults.iter().map(end_ms).fold(0.0, f64::max);
+        let enough = stage.aftermath_ms.filter(|_| !is_whole).map_or(calm.end(), |ms| moment(lifted_ms + ms));
+        state.run_until(enough.clamp(state.now, calm.end()), &script);
+        let mut standing = Standing::of(stage.promise, &state.clusters[0], &script);
+        // Only the whole run counts: what seems lost can still turn up.
+        if standing.is_broken && state.now < calm.end() {
+            state.run_until(calm.end(), &script);
+            standing = Standing::of(stage.promise, &state.clusters[0], &script);
+        }
+        let (closeness, strain) = closeness(stage.promise, &standing, &state.clusters[0]);
+        Tried { standing, closeness, strain, simulated_ms: state.now.since(begin).as_ms_f64(), lineage }
+    }
+}
+
+/// Runs one design of a scenario with the scenario's own faults, and holds it against a promise.
+pub fn judge(scenario: &Scenario, cluster: usize, promise: &Promise) -> Result<Standing, ScenarioError> {
+    let mut scenario = scenario.clone();
+    scenario.checks.promises = vec![promise.to_string()];
+    let session = finished(scenario, cluster)?;
+    Ok(Standing::of(*promise, &session.clusters()[0], session.script()))
+}
+
+/// The whole run of one design.
+pub(super) fn finished(scenario: Scenario, cluster: usize) -> Result<Session, ScenarioError> {
+    let mut session = Session::open(scenario, None, Vec::new(), None)?;
+    session.without_checkpoints();
+    session.keep_only(cluster);
+    session.run_until(session.end());
+    Ok(session)
+}
+
+pub(super) fn moment(ms: f64) -> SimTime {
+    SimTime::ZERO + SimDuration::from_ms_f64(ms)
+}
+
+/// A promise with a limit is as close as its figure. The others are all or nothing, so signs of copies that disagree rank them.
+fn closeness(promise: Promise, standing: &Standing, run: &ClusterRun) -> (f64, String) {
+    match promise {
+        Promise::Answered { .. } => return (100.0 - standing.amount, standing.said.clone()),
+        // Above all signs.
+        _ if standing.amount > 0.0 => return (1_000.0 + standing.amount, standing.said.clone()),
+        _ => {}
+    }
+    let recorder = run.recorder();
+    type Say = fn(String) -> String;
+    let signs: [(u64, f64, Say); 4] = [
+        (recorder.errant_transactions, 4.0, |count| text!("search.strain.errant", count)),
+        (recorder.counts.stale_reads, 2.0, |count| text!("promise.found.stale", count)),
+        (recorder.counts.unknown, 0.5, |count| text!("search.strain.unknown", count)),
+        (recorder.counts.failed, 0.2, |count| text!("search.strain.failed", count)),
+    ];
+    let rank = signs.iter().map(|(count, weight, _)| weight * libm::log1p(*count as f64)).sum();
+    let gravest = signs
+        .iter()
+        .find(|(count, ..)| *count > 0)
+        .map(|(count, _, say)| say(Unit::Count.written(*count as f64)));
+    (rank, gravest.unwrap_or_else(|| text!("search.strain.none").to_string()))
+}

@@ -1,0 +1,29 @@
+//! Designs that are known to be breakable, or known to be good: `tests/search/`. The benchmark of the search reads them too.
+
+use faultline_scenario::parse::from_tree;
+use faultline_search::{Attack, Quest};
+use serde_json::{Value, json};
+
+pub const BREAKABLE: &str = include_str!("../../../../tests/search/breakable.json");
+
+/// A search for each design of a file. The scenario's title says what the design is.
+pub fn quests(file: &str, seed: u64) -> Vec<Quest> {
+    let designs: Vec<Value> = serde_json::from_str(file).expect("it is JSON");
+    let quest = |design: &Value| {
+        let tree = json!({
+            "version": 1, "name": "known", "title": design["title"], "seed": seed, "duration_ms": 20_000,
+            "workload": design["workload"], "clusters": [design["cluster"]],
+        });
+        let scenario = from_tree(&tree, None).unwrap_or_else(|error| panic!("{}: {error}", design["title"]));
+        let attack: Attack = serde_json::from_value(design["attack"].clone()).expect("it is an attack");
+        attack.on(scenario, 0)
+    };
+    designs.iter().map(quest).collect()
+}
+
+pub const GOOD: &str = include_str!("../../../../tests/search/good.json");
+
+pub fn known(title: &str) -> Quest {
+    let mut all = quests(BREAKABLE, 1).into_iter().chain(quests(GOOD, 1));
+    all.find(|quest| quest.scenario.title.starts_with(title)).expect(title)
+}

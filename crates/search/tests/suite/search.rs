@@ -1,0 +1,274 @@
+//! The search for faults: it breaks what is breakable, spares what is good, and what it says can be checked by a run.
+
+use crate::known_designs::{BREAKABLE, GOOD, known, quests};
+use faultline_scenario::Scenario;
+use faultline_scenario::fault_model::{FaultModel, Kind};
+use faultline_scenario::parse::parse;
+use faultline_scenario::promise::Promise;
+use faultline_search::remedies::remedies;
+use faultline_search::rig::{Done, Job, Rig};
+use faultline_search::stage::{Stage, end_ms};
+use faultline_search::{Quest, Search, find, judge, threads};
+use proptest::prelude::*;
+use proptest::strategy::ValueTree;
+use proptest::test_runner::{RngSeed, TestRunner};
+use serde_json::{Value, json};
+
+/// Whether the search breaks it. If so, the file of the answer breaks it too, and no fault of it can be left out.
+fn breaks_truly(quest: Quest) -> bool {
+    let (promise, about) = (quest.promise, format!("{}, seed {}", quest.scenario.title, quest.seed));
+    let Some(broken) = find(quest).expect("it can be searched").broken else { return false };
+    let scenario = parse(&json!(broken.scenario).to_string()).expect("the answer is a scenario");
+    let standing = judge(&scenario, 0, &promise).expect("it runs");
+    assert!(
+        standing.is_broken && standing.amount == broken.amount,
+        "{about}: {} is now {standing:?}",
+        broken.sentence
+    );
+    assert!(broken.is_smallest, "{about}: {} was not made smallest", broken.sentence);
+    for place in 0..scenario.faults.len() {
+        let mut fewer = scenario.clone();
+        fewer.faults.remove(place);
+        assert!(
+            !judge(&fewer, 0, &promise).expect("it runs").is_broken,
+            "{about}: fault {place} is not needed"
+        );
+    }
+    !broken.faults.is_empty()
+}
+
+#[test]
+fn every_breakable_design_is_broken_by_one_of_the_first_guesses() {
+    let all = quests(BREAKABLE, 1);
+    assert!(all.len() >= 12);
+    for quest in all {
+        let title = quest.scenario.title.clone();
+        assert!(breaks_truly(Quest { schedules: 10, ..quest }), "{title} held");
+    }
+}
+
+fn good_designs_hold(schedules: u32) {
+    for quest in quests(GOOD, 1) {
+        let title = quest.scenario.title.clone();
+        let mut search = Search::new(Quest { schedules, ..quest }).expect("it can be searched");
+        threads::finish(&mut search, std::thread::available_parallelism().map_or(1, usize::from), &mut ());
+        let finding = search.finding();
+        println!("{title}: {}", finding.sentence());
+        assert!(finding.has_held() && finding.schedules == schedules, "{title}: {}", finding.sentence());
+        assert!(
+            finding.closest.is_some() && finding.simulated_ms > 6_000.0 * f64::from(schedules),
+            "{title}"
+        );
+    }
+}
+
+#[test]
+fn good_designs_hold_against_guesses_changes_and_chance() {
+    good_designs_hold(48);
+}
+
+#[test]
+#[ignore = "cargo xtask test --long seeds"]
+fn good_designs_hold_against_ten_thousand_schedules() {
+    good_designs_hold(10_000);
+}
+
+fn any_model() -> impl Strategy<Value = FaultModel> {
+    let kinds = prop::sample::subsequence(Kind::ALL.to_vec(), 1..=9);
+    (kinds, 1..4_u32, 1..5_u32, prop::bool::weighted(0.2), 1..9_u32).prop_map(
+        |(kinds, at_a_time, in_all, zones, seconds)| FaultModel {
+            kinds,
+            at_a_time,
+            in_all,
+            zones,
+            longest_ms: f64::from(seconds) * 1e3,
+            ..FaultModel::default()
+        },
+    )
+}
+
+#[test]
+fn what_is_reported_reproduces_and_needs_every_fault() {
+    let mut runner = TestRunner::deterministic();
+    let cases = (0..12_usize, 1..1_000_u64, any_model(), any::<bool>());
+    let is_broken = |_: &u32| {
+        let (design, seed, faults, is_guided) = cases.new_tree(&mut runner).expect("a case").current();
+        breaks_truly(Quest {
+            faults,
+            is_guided,
+            schedules: 12,
+            ..quests(BREAKABLE, seed).swap_remove(design)
+        })
+    };
+    let found = (0..16).filter(is_broken).count();
+    assert!(found >= 4, "only {found} of 16 searches reported anything");
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 16, rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..ProptestConfig::default() })]
+
+    #[test]
+    fn every_schedule_keeps_to_the_model(seed in 1..1_000_u64, model in any_model()) {
+        let model = FaultModel { spare: vec!["db-mysql-1-2".to_string()], ..model };
+        let quest = Quest { faults: model.clone(), seed, schedules: 80, ..known("Synchronous replication with") };
+        let mut search = Search::new(quest.clone()).expect("it can be searched");
+        let (ticket, calm) = search.take().expect("a run without faults");
+        // Every schedule gets the result of that run, so that the search goes on and on.
+        let done = Rig::new(&quest).expect("it runs").work(&calm);
+        search.hear(ticket, done.clone());
+        let directory = search.stage().directory.clone();
+        let spared = directory.find("db-mysql-1-2").expect("a replica").0;
+        while let Some((ticket, Job::Try { faults, .. })) = search.take() {
+            prop_assert!((1..=model.in_all as usize).contains(&faults.len()));
+            for one in &faults {
+                let kind = Kind::of(&one.fault).expect("a kind of the models");
+                let beside = faults.iter().filter(|other| other.at_ms <= one.at_ms && end_ms(other) > one.at_ms);
+                prop_assert!(model.kinds.contains(&kind) && one.for_ms <= Some(model.longest_ms), "{one:?}");
+                prop_assert!(beside.count() <= model.at_a_time as usize, "{faults:?}");
+                prop_assert!(kind.has_sides() || !directory.acts_on(&one.fault).contains(&spared), "{one:?}");
+            }
+            search.hear(ticket, done.clone());
+        }
+        prop_assert_eq!(search.schedules(), 80);
+    }
+}
+
+#[test]
+fn the_answer_is_the_same_in_any_order_of_results_and_after_stops() {
+    for title in ["Semi-sync", "One server"] {
+        let quest = Quest { schedules: 40, ..known(title) };
+        let mut rig = Rig::new(&quest).expect("it runs");
+        let mut search = Search::new(Quest { schedules: 7, ..quest.clone() }).expect("it can be searched");
+        for more in [0, 33] {
+            search.allow_more(more);
+            while !search.is_over() {
+                // One job is lost with its worker, and the others come back in reverse.
+                search.take();
+                search.cancel();
+                let jobs: Vec<_> = (0..3).map_while(|_| search.take()).collect();
+                jobs.iter().rev().for_each(|(ticket, job)| search.hear(*ticket, rig.work(job)));
+            }
+        }
+        assert_eq!(search.finding(), find(quest).expect("it can be searched"), "{title}");
+    }
+}
+
+#[test]
+fn an_answer_that_was_not_made_smaller_says_so() {
+    let finding = find(Quest { shrinks: false, ..known("Semi-sync") }).expect("it can be searched");
+    assert!(finding.caveat().contains("not shown to be smallest"), "{}", finding.caveat());
+}
+
+#[test]
+fn a_promise_that_breaks_by_itself_needs_no_fault() {
+    let finding = find(Quest { promise: Promise::P99Below { ms: 1.0 }, ..known("One server") })
+        .expect("it can be searched");
+    assert!(
+        finding.sentence().starts_with("Without any fault") && finding.schedules == 0,
+        "{}",
+        finding.sentence()
+    );
+}
+
+#[test]
+fn a_remedy_that_only_dodges_the_schedule_is_told_from_one_that_holds() {
+    let quest = known("Semi-sync");
+    let faults = find(quest.clone()).expect("it can be searched").broken.expect("it breaks").faults;
+    let all = remedies(&Stage::new(&quest).expect("it is valid"), &faults);
+    let weighed = |label: &str| {
+        let number = all.iter().position(|remedy| remedy.label.contains(label)).expect(label);
+        match Rig::new(&quest).expect("it runs").work(&Job::Remedy { faults: faults.clone(), number }) {
+            Done::Weighed(weighed) => weighed,
+            other => panic!("{other:?}"),
+        }
+    };
+    let (same, replica, synchronous) =
+        (weighed("as it is"), weighed("One more replica"), weighed("all replicas"));
+    assert!(!same.holds && synchronous.holds_further, "{same:?}, {synchronous:?}");
+    assert!(
+        replica.holds && !replica.holds_further && replica.usd_per_month > same.usd_per_month + 100.0,
+        "{replica:?}"
+    );
+}
+
+#[test]
+fn every_remedy_changes_some_design_and_names_promises_that_exist() {
+    let mut all = quests(BREAKABLE, 1);
+    let careless = json!({"design": {
+        "parts": {
+            "people": {"users": {}}, "front": {"load_balancer": {}}, "app": {"service": {}}, "log": {"event_log": {"in_sync": {}}}, "work": {"workers": {}},
+            "db": {"database": {"query_proxies": 1, "shard_proxies": 1, "retries": {}, "binlog_sync": {"every_ms": 1000}}}, "ring": {"ring": {}},
+        },
+        "wires": [["people", "front"], ["front", "app"], ["app", "db"], ["app", "log"], ["work", "log"], ["work", "db"], ["work", "ring"]],
+    }});
+    let mut tree = json!(all[0].scenario);
+    tree["clusters"] = json!([careless]);
+    all.push(Quest { scenario: faultline_test_runs::scenario(&tree), ..all[0].clone() });
+    let stages = all
+        .iter()
+        .flat_map(|quest| Promise::ALL.map(|promise| Stage::new(&Quest { promise, ..quest.clone() })));
+    let offered: Vec<String> =
+        stages.flatten().flat_map(|stage| remedies(&stage, &Vec::new())).map(|remedy| remedy.label).collect();
+    let file: Vec<Value> =
+        serde_json::from_str(include_str!("../../../../static/remedies.json")).expect("it is JSON");
+    for remedy in file {
+        assert!(offered.iter().any(|label| remedy["label"] == **label), "never offered: {remedy}");
+        serde_json::from_value::<Vec<Promise>>(remedy["helps"].clone()).expect("names of promises");
+    }
+}
+
+#[test]
+fn promises_with_a_limit_measure_what_a_known_outage_did() {
+    let crash = |for_ms: Value| {
+        let faults =
+            json!([{"at_ms": 5000, "for_ms": for_ms, "do": {"crash": {"nodes": {"parts": ["db"]}}}}]);
+        Scenario { faults: serde_json::from_value(faults).expect("faults"), ..known("One server").scenario }
+    };
+    let amount = |scenario: Scenario, promise: &str| {
+        judge(&scenario, 0, &promise.parse().expect("a promise")).expect("it runs").amount
+    };
+    let answered = amount(crash(json!(5000)), "answered");
+    assert!((70.0..80.0).contains(&answered), "a quarter of the run is an outage, and {answered} % succeed");
+    let back_ms = amount(crash(json!(5000)), "back-within");
+    assert!(
+        (1.0..=1_200.0).contains(&back_ms),
+        "the last requests time out within a second, not {back_ms} ms"
+    );
+    assert!(amount(crash(Value::Null), "back-within") > 14_500.0, "a server that stays down is not back");
+}
+
+#[test]
+fn an_answer_that_a_cut_delays_is_no_second_primary() {
+    let quest = known("A lease, and");
+    let cut = json!([{"at_ms": 3000, "for_ms": 5000, "do": {"one_way_cut": {"from": {"nodes": ["db-mysql-1-1"]}, "to": {"all": true}}}}]);
+    let session = faultline_test_runs::run(Scenario {
+        faults: serde_json::from_value(cut).expect("faults"),
+        ..quest.scenario
+    });
+    let run = &session.clusters()[0];
+    assert!(run.recorder().counts.split_brain_writes > 0, "no answer came after the promotion");
+    assert_eq!(run.writes_of_deposed(), 0);
+}
+
+#[test]
+fn a_write_that_a_ring_loses_is_told_and_shown() {
+    let broken =
+        find(known("A ring that answers before")).expect("it can be searched").broken.expect("it breaks");
+    assert!(
+        broken.evidence.is_some()
+            && broken.story.iter().any(|(_, line)| line.contains("no node of the ring")),
+        "{:?}",
+        broken.story
+    );
+}
+
+#[test]
+fn a_crashed_service_is_offered_a_load_balancer_and_no_replica() {
+    let quest = Quest { promise: Promise::Answered { percent: 95.0 }, ..known("A write to two stores") };
+    let faults = find(quest.clone()).expect("it can be searched").broken.expect("it breaks").faults;
+    let labels: String = remedies(&Stage::new(&quest).expect("it is valid"), &faults)
+        .into_iter()
+        .map(|remedy| remedy.label)
+        .collect();
+    assert!(labels.contains("load balancer") && !labels.contains("replica"), "{labels}");
+}

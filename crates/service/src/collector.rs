@@ -1,0 +1,103 @@
+//! A collector: takes views from viewers, and writes them to the event log.
+//!
+//! Models a stateless service with a [producer](faultline_event_log::producer) in it. A viewer is answered when its batch is,
+//! and told where its view is: sub-count and offset.
+//!
+//! A partition is chosen by video and sub-count. Views of a video with more than a share of this collector's views
+//! are spread over its sub-counts, in turn; all others go to the first one.
+
+use super::hot_videos::HotVideos;
+use super::message::ServiceHost;
+use super::settings::ServiceSettings;
+use super::view::View;
+use faultline_engine::{Context, NodeId, SimDuration, SimTime, Stream};
+use faultline_event_log::message::{LogMessage, LogTimer};
+use faultline_event_log::producer::{Fate, Producer};
+use faultline_event_log::settings::Acks;
+use faultline_workload::operation::{Cause, Request, Response, Versioned};
+use std::rc::Rc;
+
+/// One collector.
+#[derive(Clone)]
+pub struct Collector {
+    settings: Rc<ServiceSettings>,
+    producer: Producer,
+    hot: HotVideos,
+    /// Views of hot videos so far.
+    turns: u32,
+}
+
+impl Collector {
+    /// The collector at this place of the settings' list.
+    pub fn new(settings: Rc<ServiceSettings>, index: usize) -> Collector {
+        let producer = Producer::new(Rc::clone(&settings.log), settings.ingest.producing, index);
+        Collector { settings, producer, hot: HotVideos::default(), turns: 0 }
+    }
+
+    /// Views that it has taken and not answered.
+    pub fn held_views(&self) -> usize {
+        self.producer.held()
+    }
+
+    pub fn on_start<P: ServiceHost>(&mut self, ctx: &mut Context<P>) {
+        self.producer.on_start(ctx);
+    }
+
+    pub fn on_request<P: ServiceHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
+        if self.producer.held() >= self.settings.ingest.buffer_views {
+            ctx.send(from, Response::failed(request.id, Cause::Overloaded));
+            return;
+        }
+        let mut view = View::of(&request);
+        view.sub_count = self.sub_count(&view, ctx.monotonic());
+        let event = view.event();
+        if self.settings.ingest.producing.acks == Acks::None {
+            ctx.send(from, written(&event, None));
+        }
+        let thing = u64::from(view.video) << 8 | u64::from(view.sub_count);
+        self.producer.write(self.producer.partition_of(thing), event, from, ctx);
+    }
+
+    fn sub_count(&mut self, view: &View, now: SimTime) -> u8 {
+        let sub_counts = self.settings.tables.sizes.sub_counts;
+        if sub_counts <= 1 {
+            return 0;
+        }
+        self.hot.note(view.video, self.settings.ingest.hot_share, now);
+        if !self.hot.is_hot(view.video) {
+            return 0;
+        }
+        self.turns = self.turns.wrapping_add(1);
+        (self.turns % sub_counts) as u8
+    }
+
+    pub fn on_message<P: ServiceHost>(&mut self, message: LogMessage, ctx: &mut Context<P>) {
+        if let LogMessage::Produced { ticket, outcome } = message {
+            self.producer.on_produced(ticket, outcome, &mut answer, ctx);
+        }
+    }
+
+    pub fn on_timer<P: ServiceHost>(&mut self, timer: LogTimer, ctx: &mut Context<P>) {
+        self.producer.on_timer(timer, &mut answer, ctx);
+    }
+
+    /// Core time of a view.
+    pub fn service_time(&self, stream: &mut Stream) -> SimDuration {
+        self.settings.ingest.service.sample(stream)
+    }
+}
+
+fn answer<P: ServiceHost>(event: &Request, viewer: NodeId, fate: Fate, ctx: &mut Context<P>) {
+    let response = match fate {
+        Fate::Written(offset) => written(event, Some(offset)),
+        Fate::NeverSent => Response::failed(event.id, Cause::TimedOut),
+        Fate::Unknown => Response::unknown(event.id, Cause::TimedOut),
+    };
+    ctx.send(viewer, response);
+}
+
+/// What a viewer is told: the sub-count that its view went to, and where it is in the log.
+fn written(event: &Request, offset: Option<u64>) -> Response {
+    let version = offset.map_or(0, |offset| offset + 1);
+    Response::ok(event.id, Versioned { value: event.value, version }, 0)
+}

@@ -1,0 +1,356 @@
+//! The bill of one cluster: what it costs, what it would need under more load, and what people have to do.
+//!
+//! The same words and numbers for the page, the table and the report's page: each shows the tables of [`tables`].
+
+use super::frame::{Bill, BillTable, CostBar, PriceLine};
+use super::run::Session;
+use faultline_cluster::run::ClusterRun;
+use faultline_engine::fault::Reach;
+use faultline_measure::cost::{Cost, CostKinds, RoleCost};
+use faultline_measure::effort::{Effort, Incident};
+use faultline_measure::forecast::Forecast;
+use faultline_measure::growth::Change;
+use faultline_measure::load::Hottest;
+use faultline_measure::written::{decimals, whole};
+use faultline_scenario::fault::FaultSpec;
+use faultline_scenario::prices::Provenance;
+use faultline_service::settings::Stored;
+use faultline_texts::text;
+
+/// The bill of a cluster, for the page.
+pub fn bill(session: &Session, cluster: u8) -> Option<Bill> {
+    let run = session.clusters().get(usize::from(cluster)).filter(|run| run.is_here())?;
+    Some(Bill {
+        cluster,
+        sentence: sentence(session, run),
+        bars: bars(session, session.clusters().iter().map(|run| by_role(session, run)).collect()),
+        tables: tables(session, run),
+        prices: prices(session, run),
+    })
+}
+
+/// What it costs, what ten times the load would cost, and what is full first.
+fn sentence(session: &Session, run: &ClusterRun) -> String {
+    let forecast = run.forecast(session.now());
+    let usd = run.summary(session.now()).cost.usd_per_hour * session.prices().hours_per_month;
+    let usd = whole(usd.round() as u64);
+    let Some(ten) = forecast.at.iter().find(|at| at.factor == 10.0) else {
+        return text!("bill.look.now", usd);
+    };
+    let more = whole(ten.usd_per_month.round() as u64);
+    let first = forecast.first.as_ref().and_then(|hottest| Some((hottest, hottest.saturates_at?)));
+    let look = match first {
+        Some((hottest, _)) if hottest.is_full => {
+            text!("bill.look.full", usd, more, node = hottest.node, resource = hottest.resource.words())
+        }
+        Some((hottest, _)) => {
+            text!("bill.look.first", usd, more, node = hottest.node, resource = hottest.resource.words())
+        }
+        None => text!("bill.look.more", usd, more),
+    };
+    ten.obstacles.iter().fold(look, |all, obstacle| format!("{all} {obstacle}"))
+}
+
+/// The settings to change for more load, and what that does not mend.
+fn advice(forecast: &Forecast) -> String {
+    let change = |Change { part, setting, from, to }: &Change| {
+        let what = match *setting {
+            "hash_shards" => text!("bill.change.shards"),
+            "query_proxies" => text!("bill.change.proxies"),
+            "brokers" => text!("bill.change.brokers"),
+            "partitions" => text!("bill.change.partitions"),
+            _ => text!("bill.change.nodes"),
+        };
+        text!("bill.change", part, to, what, from)
+    };
+    let ten = &forecast.at[0];
+    let steps =
+        forecast.sooner.iter().map(|step| (step.factor, &step.changes)).chain([(ten.factor, &ten.changes)]);
+    let mut said = Vec::new();
+    for (factor, changes) in steps.filter(|(_, changes)| !changes.is_empty()) {
+        let changes = changes.iter().map(change).collect::<Vec<_>>().join("; ");
+        said.push(if factor == 1.0 {
+            text!("bill.advice.now", changes)
+        } else {
+            text!("bill.advice", factor, changes)
+        });
+    }
+    if said.is_empty() {
+        said.push(text!("bill.advice.none", factor = ten.factor));
+    }
+    said.extend_from_slice(&ten.obstacles);
+    said.join(" ")
+}
+
+/// Dollars a month of each role that costs any.
+pub(super) fn by_role(session: &Session, run: &ClusterRun) -> Vec<(String, f64)> {
+    let hours = session.prices().hours_per_month;
+    let split = if run.is_here() { run.split(session.now()) } else { Vec::new() };
+    let paid = split.iter().filter(|role| role.usd_per_hour.total() > 0.0);
+    paid.map(|role| (role.role.to_string(), role.usd_per_hour.total() * hours)).collect()
+}
+
+/// The `costs` of all clusters on one scale.
+pub(super) fn bars(session: &Session, costs: Vec<Vec<(String, f64)>>) -> Vec<CostBar> {
+    let sum = |parts: &[(String, f64)]| parts.iter().map(|(_, usd)| usd).sum::<f64>();
+    let dearest = costs.iter().map(|parts| sum(parts)).fold(f64::MIN_POSITIVE, f64::max);
+    let bar = |(run, parts): (&ClusterRun, Vec<(String, f64)>)| CostBar {
+        name: run.name().to_string(),
+        usd: whole(sum(&parts).round() as u64),
+        parts: parts.into_iter().map(|(role, usd)| (role, (usd / dearest) as f32)).collect(),
+    };
+    session.clusters().iter().zip(costs).map(bar).collect()
+}
+
+/// What people have to do for a cluster, as far as its run shows.
+pub fn effort(session: &Session, run: &ClusterRun) -> Effort {
+    let mut incidents = run.incidents();
+    for begun in &session.state().begun {
+        let Some(fault) = session.script().fault(begun.number) else { continue };
+        let comes_back = fault.end.is_some();
+        let acts_on = match run.blueprint().directory.resolve(&fault.fault).reach() {
+            Reach::Nodes(nodes) => nodes.iter().count() as u32,
+            Reach::Groups(_) | Reach::Way { .. } => 0,
+        };
+        let once = acts_on.min(1);
+        let service = run.blueprint().service.as_ref();
+        let stores_views = service.is_some_and(|service| service.processing.stored == Stored::Both);
+        // What does not end by itself, somebody has to end.
+        let if_it_lasts = |incident| (!comes_back).then_some((incident, acts_on));
+        let work = match &fault.fault {
+            FaultSpec::Crash { disk_lost: true, .. } => Some((Incident::DiskLost, acts_on)),
+            FaultSpec::Crash { .. } | FaultSpec::Pause { .. } => if_it_lasts(Incident::MachineDown),
+            FaultSpec::SlowMachine { .. } | FaultSpec::SlowDisk { .. } => if_it_lasts(Incident::MachineSlow),
+            FaultSpec::ClockSkew { .. } => if_it_lasts(Incident::ClockWrong),
+            FaultSpec::Restart { .. } => Some((Incident::Restarted, acts_on)),
+            FaultSpec::Split { .. } | FaultSpec::Merge { .. } => Some((Incident::RangeMoved, once)),
+            FaultSpec::SchemaChange { .. } => Some((Incident::SchemaChanged, once)),
+            FaultSpec::Join { .. } | FaultSpec::Leave { .. } | FaultSpec::Replace { .. } => {
+                Some((Incident::RingChanged, once))
+            }
+            FaultSpec::Promote { .. } => Some((Incident::FailoverByHand, once)),
+            FaultSpec::CountingBug { .. } => Some((Incident::BugShipped, once)),
+            FaultSpec::Recount {} => stores_views.then_some((Incident::Recounted, once)),
+            FaultSpec::AddField { .. } => Some((Incident::FieldAdded, once)),
+            FaultSpec::ScaleWorkers { .. } | FaultSpec::Rebalance {} => {
+                Some((Incident::WorkersChanged, once))
+            }
+            // The network's and the users' part; restores, switchovers and rebuilds are counted where they are done.
+            FaultSpec::Partition { .. }
+            | FaultSpec::OneWayCut { .. }
+            | FaultSpec::Loss { .. }
+            | FaultSpec::Delay { .. }
+            | FaultSpec::Duplication { .. }
+            | FaultSpec::LoadSpike { .. }
+            | FaultSpec::HotKey { .. }
+            | FaultSpec::Poison { .. }
+            | FaultSpec::Rename { .. }
+            | FaultSpec::Switchover { .. }
+            | FaultSpec::Rebuild { .. }
+            | FaultSpec::LongTransaction { .. }
+            | FaultSpec::Restore { .. } => None,
+        };
+        if let Some((incident, times)) = work {
+            incidents.count(incident, times);
+        }
+    }
+    Effort::of(&run.parts(), &incidents, &session.scenario().effort)
+}
+
+/// What a cluster costs, needs and asks for, in words and numbers.
+pub fn tables(session: &Session, run: &ClusterRun) -> Vec<BillTable> {
+    let now = session.now();
+    let hours_per_month = session.prices().hours_per_month;
+    vec![
+        cost_table(session, &run.split(now), run.summary(now).cost),
+        forecast_table(&run.forecast(now), &run.split(now), hours_per_month),
+        effort_table(&effort(session, run)),
+    ]
+}
+
+fn cost_table(session: &Session, split: &[RoleCost], cost: Cost) -> BillTable {
+    let hours = session.prices().hours_per_month;
+    let mut sum = CostKinds::default();
+    split.iter().for_each(|role| sum.add(&role.usd_per_hour));
+    let kinds_of_cost = CostKinds::words();
+    // What nobody pays for has no column.
+    let kinds: Vec<usize> = (0..kinds_of_cost.len()).filter(|kind| sum.all()[*kind] > 0.0).collect();
+    let line = |role: &str, machines: u32, usd: &CostKinds| {
+        let mut cells =
+            vec![role.to_string(), if machines > 0 { machines.to_string() } else { String::new() }];
+        // On a narrow screen the first columns are seen.
+        cells.push(money(usd.total() * hours));
+        cells.extend(kinds.iter().map(|kind| money(usd.all()[*kind] * hours)));
+        cells
+    };
+    let mut head = words(&[text!("bill.usd_a_month"), text!("bill.machines"), text!("bill.together")]);
+    head.extend(kinds.iter().map(|kind| kinds_of_cost[*kind].to_string()));
+    let paid = split.iter().filter(|role| role.usd_per_hour.total() > 0.0);
+    let mut rows: Vec<Vec<String>> =
+        paid.map(|role| line(&role_words(role), role.machines, &role.usd_per_hour)).collect();
+    rows.push(line(text!("bill.together"), split.iter().map(|role| role.machines).sum(), &sum));
+    let hour = decimals(cost.usd_per_hour, 3);
+    let note = match cost.usd_per_million_operations {
+        Some(usd) => text!("bill.an_hour.and_million", hour, million = decimals(usd, 3)),
+        None => text!("bill.an_hour", hour),
+    };
+    let (title, date) = (&session.prices().title, &session.prices().date);
+    let assumes = match session.scenario().price_overrides.len() {
+        0 => text!("bill.prices", title, date),
+        own => text!("bill.prices.own", title, date, own),
+    };
+    BillTable { title: text!("bill.cost").to_string(), head, rows, note, assumes }
+}
+
+/// A role, and for how much of the time its machines are paid for if they are off now and then.
+fn role_words(cost: &RoleCost) -> String {
+    match cost.paid_share {
+        share if share < 1.0 => {
+            text!("bill.part_of_time", role = cost.role, share = decimals(share * 100.0, 1))
+        }
+        _ => cost.role.to_string(),
+    }
+}
+
+fn forecast_table(forecast: &Forecast, split: &[RoleCost], hours_per_month: f64) -> BillTable {
+    let mut head = words(&[text!("bill.machines"), text!("bill.now")]);
+    head.extend(forecast.at.iter().map(|at| text!("bill.load", factor = at.factor)));
+    head.push(text!("bill.busiest").to_string());
+    let mut rows: Vec<Vec<String>> = Vec::new();
+    for role in &forecast.roles {
+        let mut row = vec![role.role.to_string(), role.machines.to_string()];
+        row.extend(role.machines_at.iter().map(|machines| whole(*machines)));
+        row.push(busiest(&role.hottest));
+        rows.push(row);
+    }
+    let mut now = CostKinds::default();
+    split.iter().for_each(|role| now.add(&role.usd_per_hour));
+    let mut line = |label: &str, first: String, of: &dyn Fn(usize) -> String| {
+        let mut row = vec![label.to_string(), first];
+        row.extend((0..forecast.at.len()).map(of));
+        row.push(String::new());
+        rows.push(row);
+    };
+    line(text!("bill.operations"), decimals(forecast.operations_per_s, 0), &|at| {
+        decimals(forecast.at[at].operations_per_s, 0)
+    });
+    for (kind, words) in CostKinds::words().iter().enumerate() {
+        if now.all()[kind] > 0.0 {
+            line(
+                &text!("bill.usd_a_month.kind", kind = words),
+                money(now.all()[kind] * hours_per_month),
+                &|at| money(forecast.at[at].usd_per_hour.all()[kind] * hours_per_month),
+            );
+        }
+    }
+    line(text!("bill.usd_a_month"), money(now.total() * hours_per_month), &|at| {
+        money(forecast.at[at].usd_per_month)
+    });
+    let first = forecast.first.as_ref().and_then(|hottest| Some((hottest, hottest.saturates_at?)));
+    let first = first.map_or(String::new(), |(hottest, at)| {
+        let left = if at >= 10.0 { decimals(at, 0) } else { decimals(at, 1) };
+        let (node, resource) = (&hottest.node, hottest.resource.words());
+        let limit = match hottest.is_full {
+            true => text!("bill.saturated", node, resource),
+            false => text!("bill.saturates", node, resource, factor = left),
+        };
+        format!("{limit} {}", advice(forecast))
+    });
+    let assumes = forecast.assumptions.to_string();
+    BillTable { title: text!("bill.more_load").to_string(), head, rows, note: first, assumes }
+}
+
+fn busiest(hottest: &Hottest) -> String {
+    format!("{} {} %, {}", hottest.node, decimals(hottest.share * 100.0, 1), hottest.resource.words())
+}
+
+fn effort_table(effort: &Effort) -> BillTable {
+    let (processes, kinds) = (effort.processes, effort.parts.len());
+    let technologies = format!("{}: {}", effort.technologies.len(), effort.technologies.join(", "));
+    let mut rows = vec![
+        vec![text!("bill.parts").to_string(), text!("bill.parts.count", processes, kinds)],
+        vec![text!("bill.technologies").to_string(), technologies],
+    ];
+    for incident in &effort.incidents {
+        let (times, count) = (incident.times, incident.steps.len());
+        let steps = text!("bill.steps", times, count, steps = incident.steps.join("; "));
+        rows.push(vec![incident.words.clone(), steps]);
+    }
+    let mut row = |label: &str, value: String| rows.push(vec![label.to_string(), value]);
+    row(text!("bill.manual_steps"), effort.manual_steps.to_string());
+    row(text!("bill.development"), work(effort.development_hours, effort.development_usd));
+    let maintenance = work(effort.maintenance_hours_per_month, effort.maintenance_usd_per_month);
+    row(text!("bill.maintenance"), maintenance);
+    let weights = &effort.weights;
+    let assumes = text!(
+        "bill.weights",
+        usd = weights.usd_per_hour,
+        technology = weights.technology_hours,
+        part = weights.part_hours,
+        technology_monthly = weights.technology_hours_per_month,
+        process_monthly = weights.process_hours_per_month,
+        vendor = weights.vendor_run_share,
+        step = weights.step_hours,
+        times = weights.such_runs_per_month,
+    );
+    let note = String::new();
+    BillTable { title: text!("bill.people").to_string(), head: Vec::new(), rows, note, assumes }
+}
+
+fn work(hours: f64, usd: f64) -> String {
+    format!("{} h, {} USD", decimals(hours, 1), decimals(usd, 0))
+}
+
+/// USD: cents where they matter, and what is less than a cent as it is.
+fn money(usd: f64) -> String {
+    match usd {
+        _ if usd == 0.0 => "0".to_string(),
+        _ if usd < 0.01 => format!("{usd:.4}"),
+        _ if usd < 1_000.0 => decimals(usd, 2),
+        _ => decimals(usd, 0),
+    }
+}
+
+/// A price as one would type it.
+fn price_words(usd: f64) -> String {
+    let digits = format!("{usd:.5}");
+    digits.trim_end_matches('0').trim_end_matches('.').to_string()
+}
+
+fn words(words: &[&str]) -> Vec<String> {
+    words.iter().map(|word| word.to_string()).collect()
+}
+
+/// The prices that a cluster is billed by, each once.
+fn prices(session: &Session, run: &ClusterRun) -> Vec<PriceLine> {
+    let blueprint = run.blueprint();
+    let sheet = session.prices();
+    let own = &session.scenario().price_overrides;
+    let mut lines: Vec<PriceLine> = Vec::new();
+    let machines = blueprint.directory.seats.iter().filter_map(|seat| blueprint.machine(*seat));
+    let mut types: Vec<&str> = Vec::new();
+    for machine in machines {
+        if types.contains(&machine.machine_type.as_str()) {
+            continue;
+        }
+        types.push(&machine.machine_type);
+        for price in sheet.items_of(&machine.machine_type) {
+            if lines.iter().all(|line| line.item != price.item) {
+                let is_own = own.iter().any(|new| new.item == price.item);
+                lines.push(PriceLine {
+                    item: price.item.clone(),
+                    usd: price_words(price.usd),
+                    unit: price.unit.words().to_string(),
+                    origin: match price.read_or_recalled {
+                        _ if is_own => text!("bill.price.own"),
+                        Provenance::Read => text!("bill.price.read"),
+                        Provenance::Recalled => text!("bill.price.recalled"),
+                        Provenance::Computed => text!("bill.price.computed"),
+                    }
+                    .to_string(),
+                });
+            }
+        }
+    }
+    lines
+}

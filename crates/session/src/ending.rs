@@ -1,0 +1,163 @@
+//! What came of a run: a sentence and a few figures for each design, and one thing to try next.
+
+use super::frame::Figures;
+use faultline_measure::written::{decimals, whole};
+use faultline_texts::text;
+
+/// Of so many requests a design may leave one without an answer, and has answered them all the same.
+const ANSWERED_MIN: f64 = 0.999;
+
+/// What is said when a run is over.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Ending {
+    pub designs: Vec<Came>,
+    /// One thing to try next.
+    pub next: String,
+}
+
+/// What came of one design.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Came {
+    pub name: String,
+    pub is_good: bool,
+    pub sentence: String,
+    /// One for each of [`columns`].
+    pub cells: [String; 4],
+}
+
+/// What went wrong, the gravest last.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Wrong {
+    Nothing,
+    Old,
+    Failed,
+    Lost,
+}
+
+/// What stands above the cells.
+pub fn columns() -> [&'static str; 4] {
+    [text!("ending.answered"), text!("ending.lost"), text!("ending.old"), text!("ending.cost")]
+}
+
+/// Of designs with their names, kinds and figures at the end.
+pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>) -> Ending {
+    let (mut worst, mut worst_kind, mut counts, mut came) = (Wrong::Nothing, "", false, Vec::new());
+    let (mut cause, mut are_replaced) = ("", false);
+    let mut all = Vec::new();
+    for (name, kind, figures) in designs {
+        let wrong = wrong(figures);
+        all.push((name, kind, wrong));
+        if wrong > worst {
+            (worst, worst_kind, counts) = (wrong, kind, figures.service.is_some());
+            are_replaced = figures.overwritten_unseen * 2 > figures.lost_acknowledged_writes;
+            cause = figures.causes.iter().max_by_key(|(_, count)| *count).map_or("", |(cause, _)| cause);
+        }
+        came.push(Came {
+            name: name.to_string(),
+            is_good: wrong <= Wrong::Old,
+            sentence: sentence(figures, wrong),
+            cells: [
+                share(figures.ok, ended(figures)),
+                whole(lost(figures)),
+                whole(figures.stale_reads),
+                format!("${}", whole(figures.usd_per_month.round() as u64)),
+            ],
+        });
+    }
+    let next = match (worst, worst_kind == "gossip_ring") {
+        (Wrong::Nothing, _) => text!("ending.next.nothing"),
+        (Wrong::Old, false) => text!("ending.next.old"),
+        (Wrong::Old, true) => text!("ending.next.old-ring"),
+        (Wrong::Failed, false) => against(cause),
+        (Wrong::Failed, true) => text!("ending.next.failed"),
+        (Wrong::Lost, _) if counts => text!("ending.next.lost-views"),
+        (Wrong::Lost, false) if are_replaced => text!("ending.next.replaced"),
+        (Wrong::Lost, false) => text!("ending.next.lost"),
+        (Wrong::Lost, true) => text!("ending.next.lost-ring"),
+    };
+    // With the same traffic and the same faults.
+    let better = all.iter().find(|(_, kind, wrong)| *kind == worst_kind && *wrong < worst);
+    let next = match better {
+        Some((name, ..)) if worst == Wrong::Lost => text!("ending.next.compare", name),
+        Some((name, ..)) if worst == Wrong::Failed => text!("ending.next.compare-answers", name),
+        _ => next.to_string(),
+    };
+    Ending { designs: came, next }
+}
+
+/// What helps against what most requests failed by.
+fn against(cause: &str) -> &'static str {
+    let full = [
+        text!("said.cause.overloaded"),
+        text!("said.cause.too_many_connections"),
+        text!("said.cause.pool_timed_out"),
+        text!("said.cause.client_busy"),
+    ];
+    match cause {
+        cause if cause == text!("said.cause.timed_out") => text!("ending.next.timed-out"),
+        cause if cause == text!("said.cause.condition_failed") => text!("ending.next.too-late"),
+        cause if cause == text!("said.cause.no_primary") => text!("ending.next.no-primary"),
+        cause if full.contains(&cause) => text!("ending.next.full"),
+        _ => text!("ending.next.failed"),
+    }
+}
+
+fn ended(figures: &Figures) -> u64 {
+    figures.ok + figures.unanswered()
+}
+
+/// Writes that were confirmed and are gone, or views that were taken and should have been counted long ago.
+fn lost(figures: &Figures) -> u64 {
+    figures.service.map_or(figures.lost_acknowledged_writes, |service| service.views_overdue)
+}
+
+fn is_answered(figures: &Figures) -> bool {
+    figures.ok as f64 >= ANSWERED_MIN * ended(figures) as f64
+}
+
+fn wrong(figures: &Figures) -> Wrong {
+    match () {
+        () if lost(figures) > 0 => Wrong::Lost,
+        () if !is_answered(figures) => Wrong::Failed,
+        () if figures.stale_reads > 0 => Wrong::Old,
+        () => Wrong::Nothing,
+    }
+}
+
+fn sentence(figures: &Figures, wrong: Wrong) -> String {
+    let failed = figures.unanswered();
+    let share = share(failed, ended(figures));
+    match wrong {
+        Wrong::Lost => {
+            let lost = match figures.service {
+                Some(_) => text!("ending.lost-views", views = whole(lost(figures))),
+                None => text!("ending.lost-writes", writes = whole(lost(figures))),
+            };
+            let failed = if is_answered(figures) { String::new() } else { text!("ending.failed-too", share) };
+            format!("{lost}{failed}")
+        }
+        Wrong::Failed => text!("ending.failed", share),
+        Wrong::Old => {
+            format!("{}{}", good(failed), text!("ending.was-old", reads = whole(figures.stale_reads)))
+        }
+        Wrong::Nothing => good(failed),
+    }
+}
+
+fn good(failed: u64) -> String {
+    match failed {
+        0 => text!("ending.good").to_string(),
+        _ => text!("ending.nearly-good", failed = whole(failed)),
+    }
+}
+
+/// In per cent: all of them, or none, only where it is so.
+fn share(part: u64, whole: u64) -> String {
+    let share = part as f64 / whole.max(1) as f64 * 100.0;
+    let shown = match (part, whole - part) {
+        (0, _) => 0.0,
+        (_, 0) => 100.0,
+        _ => share.clamp(0.01, 99.99),
+    };
+    format!("{} %", decimals(shown, if shown == shown.round() { 0 } else { 2 }))
+}

@@ -1,0 +1,288 @@
+//! What the page has to know once of a run.
+
+use super::frame::{ClusterLayout, Layout, LinkLayout, LinkUse, NodeLayout, PartLayout};
+use super::run::Session;
+use faultline_board::Drawing;
+use faultline_cluster::blueprint::Blueprint;
+use faultline_cluster::run::ClusterRun;
+use faultline_engine::NodeId;
+use faultline_ring::token_ring::TokenRing;
+use faultline_scenario::design::{Content, Design, Part};
+use faultline_scenario::draft::Draft;
+use faultline_scenario::names::{Post, Seat};
+use faultline_scenario::schema::{FencingMode, GossipPeers, LevelName, ReadFrom, ReplicationMode};
+use faultline_sql::shard_map::ShardMap;
+use faultline_texts::text;
+
+/// Nodes of the largest ring in which a line is drawn between every two that know each other, if all do.
+const ALL_LINKED_MAX: u16 = 12;
+
+/// The layout of a session. Its parts and wires are those of the draft, if there is one.
+pub fn layout(session: &Session) -> Layout {
+    let scenario = session.scenario();
+    let runs = session.clusters().iter().zip(&scenario.clusters);
+    let mut clusters: Vec<ClusterLayout> =
+        runs.map(|(run, section)| cluster_layout(session, run, &Design::of(section))).collect();
+    for (cluster, design) in clusters.iter_mut().zip(scenario.draft.iter().flat_map(Draft::designs)) {
+        lay_out(cluster, &Drawing::new(design.clone()));
+    }
+    Layout {
+        scenario_name: scenario.name.clone(),
+        title: scenario.title.clone(),
+        question: scenario.question.clone(),
+        things_to_try: scenario.things_to_try.clone(),
+        seed: session.seed(),
+        end_ns: session.end().0,
+        zones: scenario.zones.clone(),
+        bucket_ns: session.bucket().0,
+        clusters,
+        price_sheet: format!("{}, {}", session.prices().title, session.prices().date),
+    }
+}
+
+/// Lays a cluster out as it is drawn: its parts have the nodes that they had in the run, and others have none.
+pub fn lay_out(cluster: &mut ClusterLayout, drawing: &Drawing) {
+    let parts = drawing.parts();
+    let place = |key: &str| parts.iter().position(|part| part.key == key).map(|place| place as u8);
+    let wires = drawing.wires().into_iter().filter_map(|(from, to)| Some((place(from)?, place(to)?)));
+    let nodes = |key: &str| cluster.parts.iter().find(|part| part.key == key).map(|part| part.nodes.clone());
+    let part = |part: &faultline_board::Part| PartLayout {
+        key: part.key.to_string(),
+        kind: part.kind.name().to_string(),
+        name: drawing.name(part.key),
+        nodes: nodes(part.key).unwrap_or_default(),
+        place: drawing.place(part.key),
+        is_open: drawing.is_open(part.key),
+    };
+    (cluster.parts, cluster.wires) = (parts.iter().map(part).collect(), wires.collect());
+}
+
+/// `design` is what runs, as it is drawn now.
+fn cluster_layout(session: &Session, run: &ClusterRun, design: &Design) -> ClusterLayout {
+    ClusterLayout {
+        name: run.name().to_string(),
+        kind: design.system().to_string(),
+        summary: summary(design),
+        nodes: run.world().node_ids().map(|node| node_layout(session, run, node)).collect(),
+        links: links(run.blueprint()),
+        parts: parts(run, design),
+        wires: design.wires.iter().map(|wire| (wire.from as u8, wire.to as u8)).collect(),
+    }
+}
+
+fn node_layout(session: &Session, run: &ClusterRun, node: NodeId) -> NodeLayout {
+    let blueprint = run.blueprint();
+    let seat = blueprint.directory.seats[node.index()];
+    let (shard, number) = seat.post.numbers();
+    let machine = blueprint.machine(seat);
+    let ring = blueprint.ring.as_ref().zip(match seat.post {
+        Post::RingNode(number) => Some(number as u16 - 1),
+        _ => None,
+    });
+    let arcs = ring.map_or_else(Vec::new, |(ring, own)| arcs(ring, own));
+    NodeLayout {
+        name: blueprint.directory.names[node.index()].clone(),
+        role: seat.role().to_string(),
+        label: label(blueprint.database, run.map(), seat),
+        zone: blueprint.directory.zones_of[node.index()],
+        shard: shard.map(|shard| (shard - 1) as u8),
+        ordinal: (number - 1) as u16,
+        machine_type: machine.map_or_else(String::new, |machine| machine.machine_type.clone()),
+        usd_per_hour: machine
+            .and_then(|machine| session.prices().usd_per_hour(&machine.machine_type))
+            .unwrap_or(0.0),
+        ownership: ring.map_or(0.0, |(ring, own)| ring.share(own) as f32),
+        arcs,
+    }
+}
+
+fn arcs(ring: &TokenRing, own: u16) -> Vec<(f32, f32)> {
+    let own_ranges = ring.ranges().filter(|(owner, _, _)| *owner == own);
+    own_ranges.map(|(_, end, length)| ((end - length) as f32, length as f32)).collect()
+}
+
+/// The arcs of every node while a token ring is in force.
+pub fn all_arcs(run: &ClusterRun, ring: &TokenRing) -> Vec<Vec<(f32, f32)>> {
+    let of = |seat: &Seat| match seat.post {
+        Post::RingNode(number) => arcs(ring, number as u16 - 1),
+        _ => Vec::new(),
+    };
+    run.blueprint().directory.seats.iter().map(of).collect()
+}
+
+/// What every node is called in the picture while a shard map is in force.
+pub fn labels(run: &ClusterRun, map: &ShardMap) -> Vec<String> {
+    let Blueprint { directory, database, .. } = run.blueprint();
+    directory.seats.iter().map(|seat| label(*database, Some(map), *seat)).collect()
+}
+
+/// `A–M` for a MySQL server, `spare` while its shard stands by; `3` for a ring node.
+fn label(database: Option<usize>, map: Option<&ShardMap>, seat: Seat) -> String {
+    let range = |shard: u32| {
+        // The map is that of one database; the shards of others are numbered.
+        if database != Some(usize::from(seat.part)) {
+            return shard.to_string();
+        }
+        let range = map.and_then(|map| map.label(shard as usize - 1));
+        range.unwrap_or_else(|| text!("said.state.spare").to_string())
+    };
+    match seat.post {
+        Post::Client(number) => format!("C{number}"),
+        Post::QueryProxy(number) => format!("Q{number}"),
+        Post::BackupStore => "BAK".to_string(),
+        Post::Config(1) => "CFG".to_string(),
+        Post::Config(number) => format!("CFG {number}"),
+        Post::ShardProxy { shard, .. } => format!("P {}", range(shard)),
+        Post::Mysql { shard, .. } => range(shard),
+        Post::RingNode(number) => format!("r{number}"),
+        Post::Collector(number) => format!("K{number}"),
+        Post::Broker(number) => format!("B{number}"),
+        Post::Worker(number) => format!("W{number}"),
+        Post::Reader(number) => format!("R{number}"),
+        Post::ObjectStore => "OBJ".to_string(),
+        Post::LoadBalancer(number) => format!("LB{number}"),
+        Post::Service(number) => format!("S{number}"),
+        Post::Cache(number) => format!("M{number}"),
+    }
+}
+
+/// The parts of a design, as the board draws them.
+fn parts(run: &ClusterRun, design: &Design) -> Vec<PartLayout> {
+    let (seats, board) = (&run.blueprint().directory.seats, design.board());
+    let of_part = |part: usize| {
+        let nodes = seats.iter().enumerate().filter(move |(_, seat)| usize::from(seat.part) == part);
+        nodes.map(|(node, _)| node as u16).collect()
+    };
+    let parts = design.parts.iter().enumerate().map(|(place, part)| PartLayout {
+        key: part.key.clone(),
+        kind: part.content.kind().to_string(),
+        name: part.name().to_string(),
+        nodes: of_part(place),
+        place: board.places.get(&part.key).map(|[x, y]| (*x as f32, *y as f32)),
+        is_open: board.open.contains(&part.key),
+    });
+    parts.collect()
+}
+
+/// What a cluster is, in a few words: of a drawn one, what its parts are.
+fn summary(design: &Design) -> String {
+    if design.system() == "design" {
+        let names: Vec<&str> = design.parts.iter().map(Part::name).collect();
+        return names.join(", ");
+    }
+    let mut parts = Vec::new();
+    match (design.ring(), design.sql()) {
+        (None, Some(sql)) => {
+            parts.push(text!(
+                "layout.shards",
+                shards = sql.shard_count(),
+                is_by_hash = sql.hash_shards.is_some()
+            ));
+            if sql.replicas == 0 {
+                parts.push(text!("layout.no_replicas").to_string());
+            } else {
+                parts.push(text!("layout.replicas", replicas = sql.replicas));
+                let mode = match sql.replication_in_effect() {
+                    ReplicationMode::Asynchronous => text!("layout.asynchronous"),
+                    ReplicationMode::SemiSynchronous { .. } => text!("layout.semi_synchronous"),
+                    ReplicationMode::Synchronous => text!("layout.synchronous"),
+                };
+                parts.push(mode.to_string());
+                match sql.failover.fencing {
+                    FencingMode::None => {}
+                    FencingMode::SemiSync => parts.push(text!("layout.no_time_out").to_string()),
+                    FencingMode::LeaseMs(_) => parts.push(text!("layout.lease").to_string()),
+                    FencingMode::ShutdownMs(_) => parts.push(text!("layout.shutdown").to_string()),
+                }
+                let reads = match sql.reads {
+                    ReadFrom::Primary => text!("layout.reads.primary"),
+                    ReadFrom::Replica => text!("layout.reads.replica"),
+                    ReadFrom::WithinLagMs(_) => text!("layout.reads.within_lag"),
+                    ReadFrom::ReadYourWritesWaitMs(_) => text!("layout.reads.own_writes"),
+                };
+                parts.push(reads.to_string());
+            }
+            if sql.cache.entries == 0 {
+                parts.push(text!("layout.no_cache").to_string());
+            }
+        }
+        (Some(ring), _) => {
+            let level = |letter: &str, name: Option<LevelName>, count: u32| match name {
+                Some(name) => format!("{letter} {}", name.in_words()),
+                None => format!("{letter} {count}"),
+            };
+            parts.push(text!("layout.nodes", nodes = ring.nodes));
+            parts.push(text!("layout.n", n = ring.n, per_region = ring.n_per_region));
+            parts.push(level("R", ring.read_level, ring.r));
+            parts.push(level("W", ring.write_level, ring.w));
+            if ring.sloppy_quorum {
+                parts.push(text!("layout.sloppy").to_string());
+            }
+            if ring.hinted_handoff.is_some() {
+                parts.push(text!("layout.hints").to_string());
+            }
+        }
+        (None, None) => {}
+    }
+    parts.join(", ")
+}
+
+fn links(blueprint: &Blueprint) -> Vec<LinkLayout> {
+    let seats = &blueprint.directory.seats;
+    let nodes = |wanted: fn(&Post) -> bool| {
+        seats.iter().enumerate().filter(move |(_, seat)| wanted(&seat.post)).map(|(at, _)| at as u16)
+    };
+    let of_part = |part: usize, wanted: fn(&Post) -> bool| {
+        nodes(wanted).filter(move |node| usize::from(seats[usize::from(*node)].part) == part)
+    };
+    let mut links = Vec::new();
+    let mut link = |from: u16, to: u16, use_for: LinkUse| links.push(LinkLayout { from, to, use_for });
+    let maps = blueprint.maps.iter().enumerate();
+    for (part, map) in maps.filter_map(|(part, map)| Some((part, map.as_ref()?))) {
+        for proxy in of_part(part, |post| matches!(post, Post::QueryProxy(_))) {
+            let shard_proxies = map.shards.iter().flat_map(|shard| &shard.proxies);
+            shard_proxies.for_each(|shard_proxy| link(proxy, shard_proxy.0, LinkUse::Query));
+        }
+        let has_tablets =
+            matches!(&blueprint.design.parts[part].content, Content::Database(sql) if sql.tablets);
+        for shard in &map.shards {
+            for (at, proxy) in shard.proxies.iter().enumerate() {
+                let servers = if has_tablets { &shard.nodes[at..=at] } else { &shard.nodes[..] };
+                servers.iter().for_each(|node| link(proxy.0, node.0, LinkUse::Query));
+            }
+            let replicas = shard.nodes.iter().filter(|node| **node != shard.primary);
+            replicas.for_each(|node| link(shard.primary.0, node.0, LinkUse::Replication));
+            for store in of_part(part, |post| matches!(post, Post::BackupStore)) {
+                shard.nodes.iter().for_each(|node| link(store, node.0, LinkUse::HealthCheck));
+            }
+            for config in of_part(part, |post| matches!(post, Post::Config(_))) {
+                shard.nodes.iter().for_each(|node| link(config, node.0, LinkUse::HealthCheck));
+            }
+        }
+    }
+    // One line from each to one of the next says the way; all of them would be a mesh.
+    let mut way = |from: fn(&Post) -> bool, to: fn(&Post) -> bool| {
+        let to: Vec<u16> = nodes(to).collect();
+        for (place, node) in nodes(from).enumerate().filter(|_| !to.is_empty()) {
+            link(node, to[place % to.len()], LinkUse::Query);
+        }
+    };
+    if blueprint.service.is_some() {
+        way(|post| matches!(post, Post::Client(_)), |post| matches!(post, Post::Collector(_)));
+        way(|post| matches!(post, Post::Collector(_)), |post| matches!(post, Post::Broker(_)));
+        way(|post| matches!(post, Post::Worker(_)), |post| matches!(post, Post::ObjectStore));
+        way(|post| matches!(post, Post::Reader(_)), |post| matches!(post, Post::QueryProxy(_)));
+        way(|post| matches!(post, Post::Client(_)), |post| matches!(post, Post::Reader(_)));
+    }
+    let ring: Vec<u16> = nodes(|post| matches!(post, Post::RingNode(_))).collect();
+    let knows_all = blueprint.design.ring().is_some_and(|ring| ring.gossip.peers == GossipPeers::Everybody);
+    let nodes = blueprint.neighbours.len() as u16;
+    let all: Vec<u16> = (0..if nodes <= ALL_LINKED_MAX { nodes } else { 0 }).collect();
+    for (at, neighbours) in blueprint.neighbours.iter().enumerate() {
+        let known = if knows_all { &all } else { neighbours };
+        for peer in known.iter().filter(|peer| usize::from(**peer) > at) {
+            link(ring[at], ring[usize::from(*peer)], LinkUse::Gossip);
+        }
+    }
+    links
+}

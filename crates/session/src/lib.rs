@@ -1,0 +1,45 @@
+//! Clusters in lockstep, commands, checkpoints, futures, frames.
+//!
+//! [`run`] is a session; its [`state`] at a moment goes through a [`script`] of
+//! faults, is kept in [`checkpoints`], and told by the [`narrator`] as a [`story`]. [`driver`]
+//! runs it for a page, which sees [`frame`]s (made by [`frames`], [`layout`], [`bill`] and
+//! [`inspector`]) and speaks the [`protocol`], in which later parts of it ask [`question`]s. [`link`] is a run as text,
+//! [`measured`] what came of one in a few figures, and [`ending`] in a few words;
+//! [`behaviour`] says which simulator it was made with; [`lookback`] goes through a stretch of it once more;
+//! [`sharing`] makes and opens links, [`redraw`] takes a changed design,
+//! [`replay`] recorded traffic; [`lanes`] spreads a run over several workers.
+
+pub mod active;
+pub mod behaviour;
+pub mod bill;
+mod causes;
+pub mod checkpoints;
+pub mod command;
+pub mod driver;
+pub mod ending;
+#[doc(hidden)]
+pub mod extras;
+pub mod frame;
+pub mod frames;
+mod front_words;
+pub mod inspector;
+pub mod lanes;
+pub mod layout;
+pub mod link;
+pub mod lookback;
+pub mod measured;
+pub mod narrator;
+pub mod packed;
+pub mod protocol;
+pub mod question;
+pub mod redraw;
+pub mod replay;
+pub mod run;
+pub mod script;
+mod service_words;
+pub mod sharing;
+mod sql_words;
+pub mod state;
+pub mod story;
+
+pub use run::Session;

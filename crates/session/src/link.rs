@@ -1,0 +1,172 @@
+//! Share links: a run as text, to stand behind the `#` of an address.
+//!
+//! Scenario, seed and commands are the whole reproduction of a run; a link
+//! holds them, and with them the trace hash that the run then had, so that
+//! whoever opens it can see that theirs is the same, as long as the simulator's [`behaviour`](super::behaviour) is. How
+//! they are packed, [`packed`](super::packed) says.
+//!
+//! Links come from strangers. Length, unpacked length, scenario and every
+//! command are checked before anything runs; no text makes this panic or grow without bound.
+
+use super::behaviour::{BEHAVIOUR, FIRST_BEHAVIOUR};
+use super::command::{COMMANDS_MAX, Command, LoggedCommand};
+pub use super::packed::{LINK_CHARS_MAX, UNPACKED_BYTES_MAX};
+use super::packed::{Unpacked, VERSION, pack_as_made, unpack};
+use faultline_engine::{SimDuration, SimTime};
+use faultline_scenario::document;
+use faultline_scenario::validate::validate_command;
+use faultline_scenario::{self as scenario, Scenario, ScenarioError};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use thiserror::Error;
+
+/// A run that can be opened again.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct ShareLink {
+    pub scenario: Scenario,
+    pub seed: u64,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub commands: Vec<LoggedCommand>,
+    /// Of the run at `at`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub trace_hash: Option<u64>,
+    /// Where the run stood.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub at: Option<SimTime>,
+}
+
+/// Why a link cannot be made or opened. Nothing was changed.
+#[derive(Clone, Debug, PartialEq, Error)]
+pub enum LinkError {
+    #[error(
+        "the run is too large for a link: {chars} characters, and at most {LINK_CHARS_MAX} are allowed; share it as a scenario file"
+    )]
+    RunTooLarge { chars: usize },
+    #[error("the link has {chars} characters; at most {LINK_CHARS_MAX} are allowed")]
+    TooLong { chars: usize },
+    #[error("this is no share link: it must begin with `{VERSION}.`")]
+    NotALink,
+    #[error(
+        "the link is of version {0}; this program reads version {VERSION}: open it with the program that made it, or a newer one"
+    )]
+    Version(String),
+    #[error("the link is damaged ({0}); copy it again, all of it")]
+    Damaged(&'static str),
+    #[error(
+        "the link unpacks to more than {UNPACKED_BYTES_MAX} bytes, which no run needs; it was not opened"
+    )]
+    UnpacksTooLarge,
+    #[error("the link holds no run: {0}")]
+    NotARun(String),
+    #[error("the link holds no interview: {0}")]
+    NotAWalk(String),
+    #[error("the link's scenario cannot be used: {0}")]
+    Scenario(#[from] ScenarioError),
+    #[error("the link holds {0} commands; at most {COMMANDS_MAX} are allowed")]
+    TooManyCommands(usize),
+    #[error("command {number} of the link {problem}")]
+    Command { number: usize, problem: String },
+    #[error("the link points to {at}, after the end of its run at {end}")]
+    After { at: SimTime, end: SimTime },
+}
+
+/// What stands in a link, beside its scenario.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Content {
+    seed: u64,
+    #[serde(default)]
+    commands: Vec<LoggedCommand>,
+    #[serde(default)]
+    trace_hash: Option<u64>,
+    #[serde(default)]
+    at: Option<SimTime>,
+}
+
+impl ShareLink {
+    /// The text of the link, without `#`.
+    pub fn encode(&self) -> Result<String, LinkError> {
+        self.encode_as_made(BEHAVIOUR)
+    }
+
+    /// The same, of a run that was made with this behaviour of the simulator.
+    pub fn encode_as_made(&self, behaviour: u16) -> Result<String, LinkError> {
+        pack_as_made(&serde_json::to_string(self).map_err(not_a_run)?, behaviour)
+    }
+
+    /// Opens a link, with or without its `#`. What it gives can be run as it is.
+    pub fn decode(link: &str) -> Result<ShareLink, LinkError> {
+        ShareLink::decode_as_made(link).map(|(run, _)| run)
+    }
+
+    /// The same, with the behaviour of the simulator that the link was made with.
+    pub fn decode_as_made(link: &str) -> Result<(ShareLink, u16), LinkError> {
+        let Unpacked { json, behaviour } = unpack(link)?;
+        Ok((ShareLink::from_tree(document::parse_tree(&json).map_err(not_a_run)?)?, behaviour))
+    }
+
+    /// Reads a run that was saved as a file: what a link holds, and the behaviour that it was made with. It can be run as it is.
+    pub fn from_json(json: &str) -> Result<(ShareLink, u16), LinkError> {
+        let mut tree = document::parse_tree(json).map_err(not_a_run)?;
+        let behaviour = match tree.as_object_mut().and_then(|fields| fields.remove("behaviour")) {
+            None => FIRST_BEHAVIOUR,
+            Some(number) => document::read(&number).map_err(not_a_run)?,
+        };
+        Ok((ShareLink::from_tree(tree)?, behaviour))
+    }
+
+    fn from_tree(mut tree: Value) -> Result<ShareLink, LinkError> {
+        // The scenario has a version of its own, and is read by its own rules.
+        let scenario = tree.as_object_mut().and_then(|fields| fields.remove("scenario"));
+        let scenario = scenario.ok_or_else(|| LinkError::NotARun("the scenario is missing".to_string()))?;
+        let content: Content = document::read(&tree).map_err(not_a_run)?;
+        let link = ShareLink {
+            scenario: scenario::parse::from_tree(&scenario, None)?,
+            seed: content.seed,
+            commands: content.commands,
+            trace_hash: content.trace_hash,
+            at: content.at,
+        };
+        link.validate()?;
+        Ok(link)
+    }
+
+    /// Whether it can be run: commands in order, within the run, and of faults that are there.
+    pub fn validate(&self) -> Result<(), LinkError> {
+        let end = SimTime::ZERO + SimDuration::from_ms_f64(self.scenario.duration_ms);
+        if let Some(at) = self.at.filter(|at| *at > end) {
+            return Err(LinkError::After { at, end });
+        }
+        if self.commands.len() > COMMANDS_MAX {
+            return Err(LinkError::TooManyCommands(self.commands.len()));
+        }
+        let mut before = SimTime::ZERO;
+        let mut faults = self.scenario.faults.len();
+        for (index, logged) in self.commands.iter().enumerate() {
+            let wrong = |problem| LinkError::Command { number: index + 1, problem };
+            if logged.at > end {
+                return Err(wrong(format!("acts at {}, after the end of the run at {end}", logged.at)));
+            }
+            if logged.at < before {
+                return Err(wrong(format!("acts at {}, before the one ahead of it at {before}", logged.at)));
+            }
+            before = logged.at;
+            match &logged.command {
+                Command::Begin { fault, for_ms } => {
+                    validate_command(&self.scenario, fault, *for_ms)
+                        .map_err(|error| wrong(format!("cannot be used: {error}")))?;
+                    faults += 1;
+                }
+                Command::Lift { fault } if (*fault as usize) < faults => {}
+                Command::Lift { fault } => {
+                    return Err(wrong(format!("lifts fault {fault}, but there are only {faults} by then")));
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+fn not_a_run(error: impl std::fmt::Display) -> LinkError {
+    LinkError::NotARun(error.to_string())
+}

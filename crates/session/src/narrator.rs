@@ -1,0 +1,466 @@
+//! Turns what happened into plain sentences.
+//!
+//! Captions, the screen reader's text and the transcript are these sentences.
+//! Names of nodes stand between `**`. A shard is called by the range that it had then.
+//!
+//! **To let something be told.** `crates/cluster/src/watcher.rs` reports it as `Notable`, this file has its sentence. What
+//! can happen often gets a `Topic` (`crates/session/src/story.rs`): then it is one line, which changes until something else
+//! breaks. Test: `crates/report/tests/suite/story.rs`.
+
+use super::frame::Severity;
+use super::service_words::tell as tell_service;
+use super::story::{Told, Topic};
+use super::{causes, front_words, sql_words};
+use faultline_check::staleness::Stale;
+use faultline_cluster::run::ClusterRun;
+use faultline_cluster::watcher::{Findings, Notable};
+use faultline_engine::{NodeId, SimDuration, SimTime};
+use faultline_measure::recorder::Finding;
+use faultline_measure::written::whole;
+use faultline_ring::event::RingEvent;
+use faultline_ring::place::{Move, MoveEnd};
+use faultline_scenario::schema::RingSection;
+use faultline_sql::event::SqlEvent;
+use faultline_sql::shard_map::KeyRange;
+use faultline_texts::{filled, text};
+use faultline_workload::client_event::Completed;
+use faultline_workload::operation::ServedBy;
+
+/// Nodes that one sentence names.
+const NAMED_MAX: usize = 4;
+
+/// What the narrator remembers of one cluster, so as not to repeat itself.
+#[derive(Clone, Debug)]
+pub struct Narrator {
+    /// By node: how many believe it dead.
+    believed_dead_by: Vec<u16>,
+    /// By shard: its range as far as is told.
+    ranges: Vec<Option<KeyRange>>,
+    /// Those that were told to be primaries last.
+    primaries: Vec<NodeId>,
+    /// Those that were told to count as dead, and not to answer again.
+    silent: Vec<NodeId>,
+    /// By kind: how many findings are told.
+    found: [u64; Findings::KINDS],
+    /// What happened again and again since something last broke or was mended.
+    tallies: Vec<Tally>,
+}
+
+/// What is told in one line.
+#[derive(Clone, Debug)]
+struct Tally {
+    topic: Topic,
+    count: u64,
+    nodes: Vec<NodeId>,
+    /// The first of its kind, in words.
+    first: String,
+    /// Whether a promise was broken.
+    is_promised: bool,
+}
+
+/// What is to be said, and whether it goes into a line that is there.
+type Sentence = (Option<Topic>, Severity, String);
+
+impl Narrator {
+    pub fn new(run: &ClusterRun) -> Narrator {
+        let maps = run.blueprint().maps.iter().flatten();
+        Narrator {
+            believed_dead_by: vec![0; run.world().node_count()],
+            ranges: ranges(run),
+            silent: Vec::new(),
+            primaries: maps.flat_map(|map| &map.shards).map(|shard| shard.primary).collect(),
+            found: [0; Findings::KINDS],
+            tallies: Vec::new(),
+        }
+    }
+
+    /// All that happened until now is told.
+    pub fn has_told_all(&mut self, run: &ClusterRun) {
+        self.ranges = ranges(run);
+    }
+
+    /// Something broke or is mended.
+    pub fn begin_episode(&mut self) {
+        self.tallies.clear();
+    }
+
+    /// The sentence for something that happened in a cluster; none if it is not worth one.
+    pub fn tell(&mut self, cluster: u8, run: &ClusterRun, at: SimTime, notable: &Notable) -> Option<Told> {
+        let (topic, severity, text) = self.say(run, notable)?;
+        // What goes its way needs no reason.
+        let evidence = (severity != Severity::Plain).then(|| causes::of(run, notable)).flatten();
+        Some(Told { at, cluster: Some(cluster), topic, severity, text, evidence })
+    }
+
+    fn say(&mut self, run: &ClusterRun, notable: &Notable) -> Option<Sentence> {
+        let (severity, text) = match notable {
+            Notable::Sql(event) => {
+                if !self.is_news(event) {
+                    return None;
+                }
+                let was_primary = self.was_primary(run, event);
+                let told = sql_words::tell(run, &self.ranges, event, was_primary)?;
+                if let SqlEvent::RangeMoved { source, target, range, .. } = *event {
+                    self.range_moved(usize::from(source), usize::from(target), range);
+                }
+                told
+            }
+            Notable::PromotionLost { lost: 0, .. } => (Severity::Good, text!("said.none_lost").to_string()),
+            Notable::PromotionLost { shard, lost } => {
+                let shard = shard_name(run, &self.ranges, *shard);
+                (Severity::Violation, text!("said.promotion_lost", lost = whole(*lost), shard))
+            }
+            Notable::Restored { shard, restore } => (
+                Severity::Warning,
+                text!(
+                    "said.restored",
+                    shard = shard_name(run, &self.ranges, *shard),
+                    point = format_args!("{:.1}", restore.point.as_ms_f64() / 1e3),
+                    time = format_args!("{:.1}", restore.time.as_ms_f64() / 1e3),
+                ),
+            ),
+            Notable::OperationOver { .. } | Notable::Violated(_) => return None,
+            Notable::Ring(event) => return self.tell_ring(run, event),
+            Notable::Service(event) => tell_service(run, event)?,
+            Notable::Front(event) => front_words::tell(run, event)?,
+            Notable::Overlay { parts, part_of } => tell_overlay(run, *parts, part_of),
+            Notable::UpdatesLost { lost, acknowledged } => {
+                let text = text!("said.updates_lost", lost, acknowledged);
+                return Some((Some(Topic::UpdatesLost), Severity::Violation, text));
+            }
+            Notable::Full { node } => (Severity::Warning, text!("said.full", node = name(run, *node))),
+            Notable::Crowded { node, by } => {
+                (Severity::Warning, text!("said.crowded", node = name(run, *node), by = name(run, *by)))
+            }
+            Notable::WaitsAlone { node } => {
+                (Severity::Warning, text!("said.waits_alone", node = name(run, *node)))
+            }
+            Notable::Unattended { node, copies: 0 } => {
+                (Severity::Warning, text!("said.unattended.alone", node = name(run, *node)))
+            }
+            Notable::Unattended { node, .. } => {
+                (Severity::Warning, text!("said.unattended", node = name(run, *node)))
+            }
+            Notable::StillAsked { node, by } => {
+                (Severity::Warning, text!("said.still_asked", node = name(run, *node), by = name(run, *by)))
+            }
+            Notable::Gone { lost, is_of_ring } => {
+                let lost = self.count(Topic::WritesGone, *lost);
+                return Some((
+                    Some(Topic::WritesGone),
+                    Severity::Violation,
+                    text!("said.gone", lost, is_of_ring),
+                ));
+            }
+            Notable::Failing { outage, errors, cause } => {
+                let text = text!(
+                    "said.failing",
+                    errors = whole(*errors),
+                    cause = faultline_measure::cause::describe(*cause)
+                );
+                return Some((Some(Topic::Failing(*outage)), Severity::Warning, text));
+            }
+            Notable::Succeeding { errors, after } => {
+                (Severity::Good, text!("said.succeeding", errors = whole(*errors), after = duration(*after)))
+            }
+            Notable::Found { what, operation, finding, so_far } => {
+                let tally = self.tally(topic_of(*what));
+                if tally.first.is_empty() {
+                    tally.first = first_of_its_kind(run, operation, finding);
+                }
+                tally.is_promised |= *what != Findings::StaleReads || is_fresh_by_design(run, operation);
+                return self.tell_findings(*what, *so_far);
+            }
+            Notable::FoundMore { what, so_far } => return self.tell_findings(*what, *so_far),
+        };
+        Some((None, severity, text))
+    }
+
+    fn range_moved(&mut self, source: usize, target: usize, range: KeyRange) {
+        let moved = range.moved(self.ranges[source], self.ranges[target]);
+        (self.ranges[source], self.ranges[target]) = moved;
+    }
+
+    /// That a node answers again is told only if it was told to be silent.
+    fn is_news(&mut self, event: &SqlEvent) -> bool {
+        match *event {
+            SqlEvent::MissedHealthCheck { node, missed, threshold, .. } if missed >= threshold => {
+                self.silent.push(node);
+                true
+            }
+            SqlEvent::HealthCheckAnswered { node } => {
+                let was = self.silent.contains(&node);
+                self.silent.retain(|other| *other != node);
+                was
+            }
+            _ => true,
+        }
+    }
+
+    /// Whether somebody becomes primary who was it before; from now on it is.
+    fn was_primary(&mut self, run: &ClusterRun, event: &SqlEvent) -> bool {
+        let SqlEvent::Promoted { node, .. } = *event else { return false };
+        let was = self.primaries.contains(&node);
+        let shards = run.blueprint().maps.iter().flatten().flat_map(|map| &map.shards);
+        if let Some(own) = shards.into_iter().find(|shard| shard.nodes.contains(&node)) {
+            self.primaries.retain(|other| !own.nodes.contains(other));
+        }
+        self.primaries.push(node);
+        was
+    }
+
+    fn tally(&mut self, topic: Topic) -> &mut Tally {
+        let at = self.tallies.iter().position(|tally| tally.topic == topic).unwrap_or_else(|| {
+            self.tallies.push(Tally {
+                topic,
+                count: 0,
+                nodes: Vec::new(),
+                first: String::new(),
+                is_promised: false,
+            });
+            self.tallies.len() - 1
+        });
+        &mut self.tallies[at]
+    }
+
+    /// So many more; how many there are in all.
+    fn count(&mut self, topic: Topic, more: u64) -> u64 {
+        let tally = self.tally(topic);
+        tally.count += more;
+        tally.count
+    }
+
+    /// One more node to which the same happened: their names, and whether it is one. None if it was named.
+    fn name_too(&mut self, run: &ClusterRun, topic: Topic, node: NodeId) -> Option<(String, bool)> {
+        let nodes = &mut self.tally(topic).nodes;
+        if nodes.contains(&node) {
+            return None;
+        }
+        nodes.push(node);
+        let named: Vec<String> =
+            nodes.iter().take(NAMED_MAX).map(|node| format!("**{}**", name(run, *node))).collect();
+        let (one, more) = (nodes.len() == 1, nodes.len() - named.len());
+        let names = named.join(", ");
+        Some((if more > 0 { text!("said.and_more", names, more) } else { names }, one))
+    }
+
+    /// How many of a kind there are by now; nothing as long as nobody has seen one since something last broke or was mended.
+    fn tell_findings(&mut self, what: Findings, so_far: u64) -> Option<Sentence> {
+        let topic = topic_of(what);
+        let more = so_far - self.found[what as usize];
+        let tally = self.tally(topic);
+        if tally.first.is_empty() {
+            return None;
+        }
+        tally.count += more;
+        let severity = if tally.is_promised { Severity::Violation } else { Severity::Warning };
+        let (count, first) = (whole(tally.count), &tally.first);
+        let text = match what {
+            Findings::StaleReads => text!("said.stale_reads", count, first),
+            Findings::LateWrites => text!("said.late_writes", count, first),
+            Findings::OvertakenWrites => text!("said.overtaken_writes", count, first),
+        };
+        self.found[what as usize] = so_far;
+        Some((Some(topic), severity, text))
+    }
+
+    fn tell_ring(&mut self, run: &ClusterRun, event: &RingEvent) -> Option<Sentence> {
+        use Severity::{Good, Plain, Warning};
+        let (topic, severity, text) = match event {
+            RingEvent::Convicted { peer, .. } => {
+                self.believed_dead_by[peer.index()] += 1;
+                let is_up = run.could_answer(*peer);
+                let topic = if is_up { Topic::Unheard } else { Topic::Dead };
+                let (names, one) = self.name_too(run, topic, *peer)?;
+                match is_up {
+                    true => (topic, Warning, text!("said.unheard", names, one)),
+                    false => (topic, Warning, text!("said.found_dead", names, one)),
+                }
+            }
+            RingEvent::Trusted { peer, .. } => {
+                let believers = &mut self.believed_dead_by[peer.index()];
+                *believers = believers.saturating_sub(1);
+                if *believers > 0 {
+                    return None;
+                }
+                let (names, _) = self.name_too(run, Topic::Alive, *peer)?;
+                (Topic::Alive, Good, text!("said.trusted_by_all", names))
+            }
+            RingEvent::MoveBegins { .. }
+            | RingEvent::Received { .. }
+            | RingEvent::HandsOver { .. }
+            | RingEvent::MoveOver { .. } => {
+                let (severity, text) = tell_move(run, event);
+                return Some((None, severity, text));
+            }
+            RingEvent::HandedOff { peer, .. } => {
+                let (names, one) = self.name_too(run, Topic::HandedOff, *peer)?;
+                (Topic::HandedOff, Plain, text!("said.handed_off", names, one))
+            }
+            RingEvent::TreesDiffered { leaves, .. } => {
+                let leaves = self.count(Topic::Trees, u64::from(*leaves));
+                (Topic::Trees, Plain, text!("said.trees_differ", leaves))
+            }
+            RingEvent::Purged { tombstones, .. } => {
+                let tombstones = self.count(Topic::Tombstones, u64::from(*tombstones));
+                (Topic::Tombstones, Plain, text!("said.purged", tombstones))
+            }
+            RingEvent::WritesStall { node } => {
+                let (names, one) = self.name_too(run, Topic::Stall, *node)?;
+                (Topic::Stall, Warning, text!("said.writes_stall", names, one))
+            }
+            RingEvent::WritesGoOn { writes, .. } => {
+                let writes = self.count(Topic::GoesOn, u64::from(*writes));
+                (Topic::GoesOn, Plain, text!("said.writes_go_on", writes))
+            }
+            RingEvent::Suspected { peer, .. } => {
+                let (names, one) = self.name_too(run, Topic::Suspected, *peer)?;
+                (Topic::Suspected, Plain, text!("said.suspected", names, one))
+            }
+            RingEvent::Refuted { node } => {
+                let (names, one) = self.name_too(run, Topic::Refuted, *node)?;
+                (Topic::Refuted, Plain, text!("said.refuted", names, one))
+            }
+            RingEvent::RepairEnded { node, is_complete: true } => {
+                let (names, _) = self.name_too(run, Topic::RepairComplete, *node)?;
+                (Topic::RepairComplete, Plain, text!("said.repair_complete", names))
+            }
+            RingEvent::RepairEnded { node, is_complete: false } => {
+                let (names, _) = self.name_too(run, Topic::RepairIncomplete, *node)?;
+                (Topic::RepairIncomplete, Warning, text!("said.repair_incomplete", names))
+            }
+            RingEvent::RepairOverdue { node } => {
+                let (names, _) = self.name_too(run, Topic::RepairOverdue, *node)?;
+                (Topic::RepairOverdue, Warning, text!("said.repair_overdue", names))
+            }
+            RingEvent::PauseNoticed { node } => {
+                let (names, one) = self.name_too(run, Topic::PauseNoticed, *node)?;
+                (Topic::PauseNoticed, Plain, text!("said.pause_noticed", names, one))
+            }
+            RingEvent::HintsExpired { hints, .. } => {
+                let hints = self.count(Topic::HintsExpired, u64::from(*hints));
+                (Topic::HintsExpired, Plain, text!("said.hints_expired", hints))
+            }
+            RingEvent::Repaired { .. } | RingEvent::DigestsDiffered { .. } => return None,
+        };
+        Some((Some(topic), severity, text))
+    }
+
+    /// A node crashed: what it believed is forgotten.
+    pub fn forget_beliefs_of(&mut self, dead_in_its_view: impl Iterator<Item = NodeId>) {
+        for peer in dead_in_its_view {
+            let believers = &mut self.believed_dead_by[peer.index()];
+            *believers = believers.saturating_sub(1);
+        }
+    }
+}
+
+fn topic_of(what: Findings) -> Topic {
+    match what {
+        Findings::StaleReads => Topic::StaleReads,
+        Findings::LateWrites => Topic::LateWrites,
+        Findings::OvertakenWrites => Topic::OvertakenWrites,
+    }
+}
+
+/// Whether whoever answered had promised that nothing old comes from there. Caches, copies, logs and quorums that need not meet
+/// have not.
+fn is_fresh_by_design(run: &ClusterRun, read: &Completed) -> bool {
+    let quorums_overlap =
+        |ring: &RingSection| !ring.n_per_region && ring.quorums_overlap(1) && !ring.sloppy_quorum;
+    match read.served_by {
+        _ if run.recorder().is_behind(read.key) => false,
+        ServedBy::Cache | ServedBy::Replica => false,
+        ServedBy::Primary => true,
+        ServedBy::Nodes => run.blueprint().design.record_ring().is_some_and(quorums_overlap),
+    }
+}
+
+fn first_of_its_kind(run: &ClusterRun, operation: &Completed, finding: &Finding) -> String {
+    let client = operation.id.client() + 1;
+    let key = run.blueprint().traffic.keys.name(operation.key);
+    match finding {
+        Finding::StaleRead(Stale { age, missed_own, .. }) => text!(
+            "said.stale_read",
+            client,
+            key,
+            node = name(run, operation.endpoint),
+            from_cache = operation.served_by == ServedBy::Cache,
+            from_replica = operation.served_by == ServedBy::Replica,
+            is_later = operation.served_by != ServedBy::Cache && run.recorder().is_behind(operation.key),
+            missed_own,
+            age = duration(*age),
+        ),
+        Finding::LostWrite => text!("said.write_of", client, key),
+    }
+}
+
+/// As people say it.
+fn duration(time: SimDuration) -> String {
+    let ms = time.as_ms_f64();
+    match ms {
+        ms if ms < 10.0 => format!("{ms:.1} ms"),
+        ms if ms < 1_000.0 => format!("{ms:.0} ms"),
+        ms => format!("{:.1} s", ms / 1e3),
+    }
+}
+
+/// A node that joins, leaves or takes another one's place.
+fn tell_move(run: &ClusterRun, event: &RingEvent) -> (Severity, String) {
+    let (node, text) = match *event {
+        RingEvent::Received { node, rows } => {
+            return (Severity::Plain, text!("said.received", node = name(run, node), rows));
+        }
+        RingEvent::MoveBegins { node, what: Move::Join } => (node, text!("said.joins")),
+        RingEvent::MoveBegins { node, what: Move::Leave } => (node, text!("said.leaves")),
+        RingEvent::MoveBegins { node, what: Move::Replace } => (node, text!("said.replaces")),
+        RingEvent::HandsOver { node } => (node, text!("said.hands_over")),
+        RingEvent::MoveOver { node, what, end } => {
+            let text = match (end, what) {
+                (MoveEnd::Done, Move::Leave) => text!("said.has_left"),
+                (MoveEnd::Done, _) => text!("said.is_part_of_ring"),
+                (MoveEnd::GivenUp, _) => text!("said.ring_change_given_up"),
+                (MoveEnd::Refused, Move::Join) => text!("said.does_not_join"),
+                (MoveEnd::Refused, Move::Leave) => text!("said.does_not_leave"),
+                (MoveEnd::Refused, Move::Replace) => text!("said.replaces_nobody"),
+            };
+            (node, text)
+        }
+        _ => return (Severity::Plain, String::new()),
+    };
+    (Severity::Plain, filled(text, "node", &[&name(run, node)]))
+}
+
+fn tell_overlay(run: &ClusterRun, parts: u16, part_of: &[Option<u16>]) -> (Severity, String) {
+    if parts == 1 {
+        return (Severity::Good, text!("said.overlay_whole").to_string());
+    }
+    let size = |part: u16| part_of.iter().filter(|own| **own == Some(part)).count();
+    let smallest = (0..parts).min_by_key(|part| size(*part)).unwrap_or(0);
+    let members = part_of.iter().enumerate().filter(|(_, part)| **part == Some(smallest));
+    let names: Vec<String> =
+        members.take(NAMED_MAX).map(|(node, _)| format!("**{}**", name(run, NodeId(node as u16)))).collect();
+    let are_more = size(smallest) > NAMED_MAX;
+    (Severity::Warning, text!("said.overlay_in_parts", parts, nodes = names.join(", "), are_more))
+}
+
+pub(super) fn name(run: &ClusterRun, node: NodeId) -> &str {
+    run.world().body(node).name()
+}
+
+/// What stands behind the word shard: its range, or its number while it stands by.
+pub(super) fn shard_name(run: &ClusterRun, ranges: &[Option<KeyRange>], shard: u8) -> String {
+    match ranges.get(usize::from(shard)).copied().flatten() {
+        Some(range) => format!("**{}**", range_name(run, range)),
+        None => (u16::from(shard) + 1).to_string(),
+    }
+}
+
+pub(super) fn range_name(run: &ClusterRun, range: KeyRange) -> String {
+    let map = run.blueprint().map.as_ref().expect("only SQL clusters have ranges");
+    range.label(map.sharding)
+}
+
+fn ranges(run: &ClusterRun) -> Vec<Option<KeyRange>> {
+    run.map().map_or_else(Vec::new, |map| map.shards.iter().map(|entry| entry.range).collect())
+}

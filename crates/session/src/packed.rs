@@ -1,0 +1,116 @@
+//! Text packed so that it can stand behind the `#` of an address.
+//!
+//! ```text
+//! 1.  base64url( deflate(JSON)  behaviour  checksum )
+//! ^   ^                         ^          ^ four bytes: deflate has none of its own, and a
+//! |   |                         |            damaged link must not open as another run
+//! |   without padding           two bytes, low one first; none in links of release 1
+//! version of the link
+//! ```
+//!
+//! The behaviour of the simulator ([`behaviour`](super::behaviour)) stands outside of the JSON, in which the first programs
+//! refuse every field that they do not know. These stop reading where the deflated text ends, and open such a link too.
+//!
+//! Links come from strangers: length and unpacked length are bounded, and no text makes this panic.
+
+use super::behaviour::{BEHAVIOUR, FIRST_BEHAVIOUR};
+use super::link::LinkError;
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use faultline_engine::random::bytes_hash;
+use miniz_oxide::deflate::compress_to_vec;
+use miniz_oxide::inflate::TINFLStatus;
+use miniz_oxide::inflate::core::inflate_flags::TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
+use miniz_oxide::inflate::core::{DecompressorOxide, decompress};
+
+/// Longest link, in characters.
+pub const LINK_CHARS_MAX: usize = 64 << 10;
+/// Most bytes that a link may unpack to.
+pub const UNPACKED_BYTES_MAX: usize = 1 << 20;
+
+pub(super) const VERSION: &str = "1";
+const COMPRESSION_LEVEL: u8 = 9;
+const CHECKSUM_BYTES: usize = 4;
+
+/// What a link holds.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Unpacked {
+    pub json: String,
+    /// Of the simulator that the link was made with.
+    pub behaviour: u16,
+}
+
+/// The text of a link, without `#`.
+pub fn pack(json: &str) -> Result<String, LinkError> {
+    pack_as_made(json, BEHAVIOUR)
+}
+
+/// The same, of what was made with this behaviour of the simulator.
+pub(super) fn pack_as_made(json: &str, behaviour: u16) -> Result<String, LinkError> {
+    let mut bytes = compress_to_vec(json.as_bytes(), COMPRESSION_LEVEL);
+    bytes.extend(behaviour.to_le_bytes());
+    bytes.extend(checksum(&bytes));
+    let link = format!("{VERSION}.{}", URL_SAFE_NO_PAD.encode(bytes));
+    if link.len() > LINK_CHARS_MAX || json.len() > UNPACKED_BYTES_MAX {
+        return Err(LinkError::RunTooLarge { chars: link.len() });
+    }
+    Ok(link)
+}
+
+/// What was packed, of a link with or without its `#`.
+pub fn unpack(link: &str) -> Result<Unpacked, LinkError> {
+    if link.len() > LINK_CHARS_MAX {
+        return Err(LinkError::TooLong { chars: link.len() });
+    }
+    let (link, _) = without_moment(link.trim().trim_start_matches('#'));
+    let (version, text) = link.split_once('.').ok_or(LinkError::NotALink)?;
+    if version != VERSION {
+        // A short number is a version that is yet to come; anything else was never a link.
+        let is_version =
+            (1..=4).contains(&version.len()) && version.bytes().all(|byte| byte.is_ascii_digit());
+        return Err(if is_version { LinkError::Version(version.to_string()) } else { LinkError::NotALink });
+    }
+    let bytes = URL_SAFE_NO_PAD
+        .decode(text)
+        .map_err(|_| LinkError::Damaged("it has a character that no link has, or lacks some"))?;
+    let packed_bytes =
+        bytes.len().checked_sub(CHECKSUM_BYTES).ok_or(LinkError::Damaged("it is too short"))?;
+    let (packed, expected) = bytes.split_at(packed_bytes);
+    if checksum(packed) != expected {
+        return Err(LinkError::Damaged("its checksum does not match"));
+    }
+    let (text, rest) = inflate(packed)?;
+    let behaviour = match rest {
+        [] => FIRST_BEHAVIOUR,
+        [low, high] => u16::from_le_bytes([*low, *high]),
+        _ => return Err(LinkError::Damaged("it goes on after its end")),
+    };
+    let json = String::from_utf8(text).map_err(|_| LinkError::Damaged("it does not unpack to text"))?;
+    Ok(Unpacked { json, behaviour })
+}
+
+/// What is deflated in these bytes, and the bytes after it.
+fn inflate(packed: &[u8]) -> Result<(Vec<u8>, &[u8]), LinkError> {
+    let mut text = vec![0; UNPACKED_BYTES_MAX];
+    let flags = TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
+    let (status, read, written) =
+        decompress(&mut Box::<DecompressorOxide>::default(), packed, &mut text, 0, flags);
+    match status {
+        TINFLStatus::Done => {
+            text.truncate(written);
+            Ok((text, &packed[read..]))
+        }
+        TINFLStatus::HasMoreOutput => Err(LinkError::UnpacksTooLarge),
+        _ => Err(LinkError::Damaged("it cannot be unpacked")),
+    }
+}
+
+fn checksum(packed: &[u8]) -> [u8; CHECKSUM_BYTES] {
+    let hash = bytes_hash(packed);
+    ((hash ^ (hash >> 32)) as u32).to_le_bytes()
+}
+
+/// A link may end in `@16000`: the page then opens it paused at that millisecond.
+pub fn without_moment(link: &str) -> (&str, Option<u32>) {
+    link.split_once('@').and_then(|(run, ms)| Some((run, Some(ms.parse().ok()?)))).unwrap_or((link, None))
+}

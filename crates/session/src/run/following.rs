@@ -1,0 +1,150 @@
+//! A session that follows another one: the same futures and the same moment, with only some clusters simulated.
+
+use super::{CHECKPOINTS_PER_RUN, Future, Session};
+use crate::checkpoints::Checkpoints;
+use crate::command::LoggedCommand;
+use crate::protocol::as_json;
+use crate::script::Script;
+use crate::state::State;
+use faultline_engine::{SimDuration, SimTime};
+use serde::{Deserialize, Serialize};
+
+/// All that makes a future.
+#[derive(Clone, Serialize, Deserialize)]
+pub struct FutureLog {
+    parent: Option<u32>,
+    forked_at: SimTime,
+    #[serde(with = "as_json")]
+    commands: Vec<LoggedCommand>,
+}
+
+/// Where a session stands.
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub struct Place {
+    future: usize,
+    pub now: SimTime,
+    heads_for: SimTime,
+    acts_done: usize,
+    /// Equal for two places of which one continues the other.
+    leaps: u64,
+    /// The cluster whose next event, alone, leads here.
+    pub by_event_of: Option<usize>,
+}
+
+/// What came of asking for one event.
+pub enum Stepped {
+    /// The clock stands at the next event of this cluster.
+    To(usize),
+    /// An act of the script came first, and may have brought other events.
+    Acted,
+    Ended,
+}
+
+impl Session {
+    pub(crate) fn place(&self) -> Place {
+        let State { now, acts_done, .. } = self.state;
+        Place {
+            future: self.current,
+            now,
+            heads_for: self.heads_for,
+            acts_done,
+            leaps: self.leaps,
+            by_event_of: None,
+        }
+    }
+
+    pub(crate) fn future_logs(&self) -> Vec<FutureLog> {
+        let log = |future: &Future| FutureLog {
+            parent: future.parent,
+            forked_at: future.forked_at,
+            commands: future.commands.clone(),
+        };
+        self.futures.iter().map(log).collect()
+    }
+
+    /// Comes to the present moment once more, with only the clusters simulated whose place in `own` is true.
+    pub(crate) fn simulate_only(&mut self, own: &[bool]) {
+        let place = self.place();
+        self.rewind(SimTime::ZERO);
+        for (at, run) in self.state.clusters.iter_mut().enumerate() {
+            run.elsewhere = (own.get(at) != Some(&true)).then_some(0);
+        }
+        let first = Checkpoints::new(self.state.clone());
+        self.futures.iter_mut().for_each(|future| future.checkpoints = first.clone());
+        self.checkpoint_every = SimDuration((self.end.0 / CHECKPOINTS_PER_RUN).max(1));
+        if !own.contains(&true) {
+            self.without_checkpoints();
+        }
+        self.go_to(&Place { leaps: self.leaps, ..place });
+    }
+
+    /// Adds the futures and commands that it lacks. Neither is ever taken back, so that its checkpoints stay true.
+    pub(crate) fn take_futures(&mut self, logs: Vec<FutureLog>) {
+        for (at, FutureLog { parent, forked_at, commands }) in logs.into_iter().enumerate() {
+            let script = Script::new(&self.scenario.faults, &commands);
+            if let Some(known) = self.futures.get_mut(at) {
+                (known.commands, known.script) = (commands, script);
+            } else {
+                let checkpoints = self.futures[parent.unwrap_or(0) as usize].checkpoints.until(forked_at);
+                self.futures.push(Future {
+                    id: at as u32,
+                    parent,
+                    forked_at,
+                    commands,
+                    frontier: forked_at,
+                    script,
+                    checkpoints,
+                });
+            }
+        }
+    }
+
+    pub(crate) fn go_to(&mut self, place: &Place) {
+        self.enter(place.future);
+        if self.leaps != place.leaps {
+            self.rewind(place.now);
+            self.leaps = place.leaps;
+        }
+        self.head_for(place.heads_for);
+        match place.by_event_of {
+            Some(cluster) if self.state.clusters[cluster].is_here() => {
+                self.step();
+            }
+            Some(_) => self.state.now = place.now,
+            None => self.run_until(place.now),
+        }
+        if self.state.acts_done < place.acts_done {
+            self.state.run_until(place.now, &self.futures[self.current].script);
+        }
+    }
+
+    /// As [`step`](Self::step), where the event that is `due` is of a cluster that is simulated elsewhere.
+    pub(crate) fn step_elsewhere(&mut self, due: Option<(SimTime, usize)>) -> Stepped {
+        let due = due.filter(|(time, _)| *time <= self.end);
+        let future = &mut self.futures[self.current];
+        let act = future.script.act_after(self.state.acts_done).filter(|(at, _)| *at <= self.end);
+        let stepped = match (act, due) {
+            (Some((at, _)), _) if due.is_none_or(|(time, _)| time > at) => {
+                self.state.run_until(at, &future.script);
+                Stepped::Acted
+            }
+            (_, Some((time, cluster))) => {
+                self.state.now = self.state.now.max(time);
+                Stepped::To(cluster)
+            }
+            _ => {
+                self.state.run_until(self.end, &future.script);
+                Stepped::Ended
+            }
+        };
+        future.frontier = future.frontier.max(self.state.now);
+        stepped
+    }
+
+    /// Takes the trace hashes of clusters that are all simulated elsewhere.
+    pub(crate) fn hear(&mut self, trace_hashes: &[u64]) {
+        for (run, hash) in self.state.clusters.iter_mut().zip(trace_hashes) {
+            run.elsewhere = Some(*hash);
+        }
+    }
+}

@@ -1,0 +1,146 @@
+//! What the nodes of a sharded database report, in words.
+
+use super::frame::Severity;
+use super::narrator::{name, range_name, shard_name};
+use faultline_cluster::run::ClusterRun;
+use faultline_sql::event::SqlEvent;
+use faultline_sql::shard_map::KeyRange;
+use faultline_texts::text;
+
+/// The sentence for an event; none if it is not worth one. Whether a primary was so before, the caller knows.
+pub(super) fn tell(
+    run: &ClusterRun,
+    ranges: &[Option<KeyRange>],
+    event: &SqlEvent,
+    was_primary: bool,
+) -> Option<(Severity, String)> {
+    use Severity::{Good, Plain, Warning};
+    let node_name = |node| name(run, node);
+    let shard_name = |shard| shard_name(run, ranges, shard);
+    Some(match *event {
+        // The picture shows each of them.
+        SqlEvent::MissedHealthCheck { missed, threshold, .. } if missed < threshold => return None,
+        SqlEvent::MissedHealthCheck { node, missed, .. } => {
+            (Warning, text!("said.counts_as_dead", node = node_name(node), missed))
+        }
+        SqlEvent::HealthCheckAnswered { node } => {
+            (Plain, text!("said.answers_health_checks", node = node_name(node)))
+        }
+        // It is told when it is done.
+        SqlEvent::Promoting { .. } => return None,
+        SqlEvent::NobodyToPromote { shard } => {
+            (Warning, text!("said.nobody_to_promote", shard = shard_name(shard)))
+        }
+        SqlEvent::Promoted { shard, node, .. } if was_primary => {
+            (Good, text!("said.serves_again", node = node_name(node), shard = shard_name(shard)))
+        }
+        SqlEvent::Promoted { shard, node, .. } => {
+            (Good, text!("said.promoted", node = node_name(node), shard = shard_name(shard)))
+        }
+        SqlEvent::SteppedDown { node, .. } => (Plain, text!("said.stepped_down", node = node_name(node))),
+        SqlEvent::SnapshotBegins { node, errant, .. } if errant > 0 => {
+            (Warning, text!("said.drops_errant", node = node_name(node), errant))
+        }
+        SqlEvent::SnapshotBegins { node, .. } => (Plain, text!("said.takes_copy", node = node_name(node))),
+        // Counted when the copy begins, and listed in the report.
+        SqlEvent::Errant { .. } => return None,
+        SqlEvent::SnapshotEnds { node, .. } => (Plain, text!("said.has_copy", node = node_name(node))),
+        SqlEvent::Leads { term: 1, .. } => return None,
+        SqlEvent::Leads { node, term } => (Plain, text!("said.leads", node = node_name(node), term)),
+        SqlEvent::LeadsNoMore { node } => (Warning, text!("said.leads_no_more", node = node_name(node))),
+        SqlEvent::LeaseRanOut { shard, node } => {
+            (Warning, text!("said.lease_ran_out", node = node_name(node), shard = shard_name(shard)))
+        }
+        SqlEvent::SwitchedOff { node, .. } => (Warning, text!("said.switched_off", node = node_name(node))),
+        SqlEvent::FailoverBlocked { shard } => {
+            (Warning, text!("said.failover_blocked", shard = shard_name(shard)))
+        }
+        SqlEvent::SwitchoverBegins { node } => {
+            (Plain, text!("said.switchover_begins", node = node_name(node)))
+        }
+        SqlEvent::SwitchoverRefused { shard } => {
+            (Warning, text!("said.switchover_refused", shard = shard_name(shard)))
+        }
+        SqlEvent::SwitchoverGivenUp { shard } => {
+            (Warning, text!("said.switchover_given_up", shard = shard_name(shard)))
+        }
+        SqlEvent::FailoverUnsafe { shard } => {
+            (Warning, text!("said.failover_unsafe", shard = shard_name(shard)))
+        }
+        SqlEvent::Stalled { node } => (Warning, text!("said.stalled", node = node_name(node))),
+        SqlEvent::AltersInstantly { node } => (Plain, text!("said.alters_instantly", node = node_name(node))),
+        SqlEvent::AwaitsLock { node } => (Warning, text!("said.awaits_lock", node = node_name(node))),
+        SqlEvent::StopsWaiting { node } => (Plain, text!("said.stops_waiting", node = node_name(node))),
+        SqlEvent::Diverged { node, errant } => {
+            (Warning, text!("said.diverged", node = node_name(node), errant))
+        }
+        SqlEvent::Degraded { node, .. } => (Warning, text!("said.degraded", node = node_name(node))),
+        SqlEvent::Restored { node, .. } => (Plain, text!("said.waits_again", node = node_name(node))),
+        SqlEvent::Recovered { node, transactions, .. } => {
+            (Plain, text!("said.recovered", node = node_name(node), transactions))
+        }
+        SqlEvent::BreakerOpened { shard, node } => {
+            (Warning, text!("said.breaker_opens", node = node_name(node), shard = shard_name(shard)))
+        }
+        SqlEvent::BreakerClosed { shard, node } => {
+            (Plain, text!("said.breaker_closes", node = node_name(node), shard = shard_name(shard)))
+        }
+        SqlEvent::MoveBegins { source, target } => {
+            (Plain, text!("said.move_begins", source = shard_name(source), target = shard_name(target)))
+        }
+        SqlEvent::MoveFreezes { source, target } => {
+            (Plain, text!("said.move_freezes", source = shard_name(source), target = shard_name(target)))
+        }
+        SqlEvent::MoveThaws { source, .. } => (Warning, text!("said.move_thaws", shard = shard_name(source))),
+        SqlEvent::RangeMoved { source, target, range, pause } => (
+            Plain,
+            text!(
+                "said.range_moved",
+                range = range_name(run, range),
+                source = shard_name(source),
+                target = shard_name(target),
+                pause = format_args!("{:.0}", pause.as_ms_f64()),
+            ),
+        ),
+        SqlEvent::MoveRefused { source } => (Warning, text!("said.move_refused", shard = shard_name(source))),
+        SqlEvent::MoveAborted { source, .. } => {
+            (Warning, text!("said.move_given_up", shard = shard_name(source)))
+        }
+        SqlEvent::SchemaChangeBegins { shard, node, online: false, rows } => {
+            (Warning, text!("said.locks_table", node = node_name(node), shard = shard_name(shard), rows))
+        }
+        SqlEvent::SchemaChangeBegins { shard, node, online: true, rows } => {
+            (Plain, text!("said.copies_table", node = node_name(node), shard = shard_name(shard), rows))
+        }
+        SqlEvent::SchemaChanged { shard, locked, .. } => {
+            let locked = format!("{:.0}", locked.as_ms_f64());
+            (Plain, text!("said.schema_changed", shard = shard_name(shard), locked))
+        }
+        SqlEvent::CutOverPostponed { shard, .. } => {
+            (Warning, text!("said.cut_over_postponed", shard = shard_name(shard)))
+        }
+        SqlEvent::SchemaChangeGivenUp { shard, .. } => {
+            (Warning, text!("said.schema_change_given_up", shard = shard_name(shard)))
+        }
+        SqlEvent::RestoreBegins { shard, node } => {
+            (Warning, text!("said.restore_begins", node = node_name(node), shard = shard_name(shard)))
+        }
+        SqlEvent::PointReached { node, transactions, .. } => {
+            (Plain, text!("said.point_reached", node = node_name(node), transactions))
+        }
+        // Told with its figures.
+        SqlEvent::ShardRestored { .. } => return None,
+        SqlEvent::NothingToRestore { shard } => {
+            (Warning, text!("said.nothing_to_restore", shard = shard_name(shard)))
+        }
+        SqlEvent::NoSuchShard { shard } => {
+            (Warning, text!("said.no_such_shard", shard = u16::from(shard) + 1))
+        }
+        SqlEvent::BufferingBegan { shard, node } => {
+            (Plain, text!("said.keeps_writes", node = node_name(node), shard = shard_name(shard)))
+        }
+        SqlEvent::BufferingEnded { shard, node, kept } => {
+            (Plain, text!("said.lets_writes_go", node = node_name(node), shard = shard_name(shard), kept))
+        }
+    })
+}

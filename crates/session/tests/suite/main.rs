@@ -1,0 +1,19 @@
+//! The tests of this crate, in one binary.
+
+mod board;
+mod caught;
+mod drawn_designs;
+mod drawn_sql;
+mod failure_detection;
+mod gossip;
+mod links;
+mod published;
+mod requests;
+mod ring_changes;
+mod sample_links;
+mod session;
+mod small_ring;
+mod sql_safety;
+mod swarm;
+mod systems;
+mod write_behind;

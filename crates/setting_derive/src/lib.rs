@@ -1,0 +1,332 @@
+//! `#[derive(Settings)]`: what is written at a field of a scenario, once, becomes its default, its check
+//! and its description.
+//!
+//! ```ignore
+//! /// An attempt without an answer after this counts as failed.
+//! #[setting(default = 300.0, range = TIMEOUT_MS, unit = "ms", label = "Attempt time-out")]
+//! pub attempt_timeout_ms: f64,
+//! ```
+//!
+//! Three names mean something here; `crates/setting/src/lib.rs` says what they are for.
+//!
+//! - `default = …`: the value of a field that is left out; without it, that of the field's type.
+//!   `required` in its place: there is none, and then the type has none either.
+//! - `range = …`: what the value must keep to. `1..=16` is short for `between(1, 16)`.
+//!
+//! Every other name is a method of `setting::Words`, called with what is given to it: `unit = "ms"` is
+//! `.unit("ms")`. Words are compiled natively only, so that no download carries them.
+//!
+//! A kind with a number, such as `LeaseMs(f64)`, is described at the kind, as if it were a field of that name.
+
+use proc_macro::TokenStream;
+use proc_macro2::TokenStream as Tokens;
+use quote::{format_ident, quote, quote_spanned};
+use syn::parse::{Parse, ParseStream};
+use syn::punctuated::Punctuated;
+use syn::spanned::Spanned;
+use syn::{
+    Attribute, Data, DeriveInput, Expr, ExprRange, Fields, Ident, Lit, LitStr, Meta, RangeLimits, Result,
+    Token, Type, Variant, parenthesized, parse_macro_input,
+};
+
+#[proc_macro_derive(Settings, attributes(setting))]
+pub fn settings(input: TokenStream) -> TokenStream {
+    let input = parse_macro_input!(input as DeriveInput);
+    let made = match &input.data {
+        Data::Struct(section) => of_section(&input.ident, &section.fields),
+        Data::Enum(kinds) => of_kinds(&input, kinds.variants.iter()),
+        Data::Union(_) => Err(syn::Error::new(input.span(), "a union has no settings")),
+    };
+    made.unwrap_or_else(syn::Error::into_compile_error).into()
+}
+
+/// One thing said of a setting: `unit = "ms"`, `system("MySQL", 4)`, `apart`.
+struct Said {
+    name: Ident,
+    values: Vec<Expr>,
+}
+
+impl Parse for Said {
+    fn parse(input: ParseStream) -> Result<Said> {
+        let name = input.parse()?;
+        let values = if input.peek(Token![=]) {
+            input.parse::<Token![=]>()?;
+            vec![input.parse()?]
+        } else if input.peek(syn::token::Paren) {
+            let values;
+            parenthesized!(values in input);
+            Punctuated::<Expr, Token![,]>::parse_terminated(&values)?.into_iter().collect()
+        } else {
+            Vec::new()
+        };
+        Ok(Said { name, values })
+    }
+}
+
+/// A field, or a kind with its number, as it is described.
+struct Setting {
+    /// In a scenario file.
+    name: String,
+    ty: Type,
+    is_required: bool,
+    default: Option<Expr>,
+    range: Option<Expr>,
+    /// A chain of calls that gives `Words`.
+    words: Tokens,
+}
+
+impl Setting {
+    fn new(name: &Ident, ty: &Type, attributes: &[Attribute]) -> Result<Setting> {
+        let mut setting = Setting {
+            name: renamed(attributes)?.unwrap_or_else(|| name.to_string()),
+            ty: ty.clone(),
+            is_required: false,
+            default: None,
+            range: None,
+            words: Tokens::new(),
+        };
+        let help = docs(attributes);
+        let mut words = quote!(::faultline_setting::Words::new(#help));
+        for attribute in attributes.iter().filter(|attribute| attribute.path().is_ident("setting")) {
+            let all = attribute.parse_args_with(Punctuated::<Said, Token![,]>::parse_terminated)?;
+            for Said { name, values } in all {
+                match (name.to_string().as_str(), values.as_slice()) {
+                    ("required", []) => setting.is_required = true,
+                    ("default", [value]) => setting.default = Some(value.clone()),
+                    ("range", [value]) => setting.range = Some(value.clone()),
+                    _ => words = quote!(#words.#name(#(#values),*)),
+                }
+            }
+        }
+        setting.words = words;
+        Ok(setting)
+    }
+
+    /// The value of a field that is left out.
+    fn default(&self) -> Tokens {
+        match &self.default {
+            Some(Expr::Lit(text)) if matches!(text.lit, Lit::Str(_)) => quote!(#text.to_string()),
+            Some(value) => quote!(#value),
+            None => quote!(::core::default::Default::default()),
+        }
+    }
+
+    fn range(&self) -> Option<Tokens> {
+        let range = match self.range.as_ref()? {
+            Expr::Range(ExprRange {
+                start: Some(least),
+                end: Some(most),
+                limits: RangeLimits::Closed(_),
+                ..
+            }) => {
+                quote!(::faultline_setting::between(#least as f64, #most as f64))
+            }
+            other => quote!(#other),
+        };
+        Some(range)
+    }
+
+    /// Shows the value, which is a reference, to a `check`.
+    fn check(&self, value: &Tokens) -> Tokens {
+        let name = &self.name;
+        let span = self.ty.span();
+        match self.range() {
+            Some(range) => {
+                quote_spanned!(span=> ::faultline_setting::Ranged::check(#value, #name, const { &#range }, check);)
+            }
+            None => quote_spanned!(span=> check.part(#name, #value);),
+        }
+    }
+
+    /// What it is, for `Type`.
+    fn described(&self) -> Tokens {
+        let Setting { name, ty, words, .. } = self;
+        let (of, range) = match self.range() {
+            Some(range) => (
+                quote!(<#ty as ::faultline_setting::Ranged>::described),
+                quote!(Some(::faultline_setting::Limits::from(#range))),
+            ),
+            None => (quote!(<#ty as ::faultline_setting::Settings>::described), quote!(None)),
+        };
+        let default = if self.is_required {
+            quote!(None)
+        } else {
+            let default = self.default();
+            quote!(Some({
+                let value: #ty = #default;
+                ::faultline_setting::written(&value)
+            }))
+        };
+        quote!(::faultline_setting::Field { name: #name, of: #of, range: #range, default: #default, words: #words })
+    }
+}
+
+fn of_section(section: &Ident, fields: &Fields) -> Result<Tokens> {
+    let mut settings = Vec::new();
+    for field in fields {
+        let name = field.ident.as_ref().ok_or_else(|| syn::Error::new(field.span(), "it needs a name"))?;
+        settings.push((name, Setting::new(name, &field.ty, &field.attrs)?));
+    }
+    let checks = settings.iter().map(|(field, setting)| setting.check(&quote!(&self.#field)));
+    let described = settings.iter().map(|(_, setting)| setting.described());
+    let defaults = if settings.iter().any(|(_, setting)| setting.is_required) {
+        defaults_by_name(section, settings.iter().map(|(_, setting)| setting))
+    } else {
+        let values = settings.iter().map(|(field, setting)| {
+            let value = setting.default();
+            quote!(#field: #value)
+        });
+        quote! {
+            impl ::core::default::Default for #section {
+                fn default() -> Self {
+                    #section { #(#values),* }
+                }
+            }
+        }
+    };
+    let name = section.to_string();
+    Ok(quote! {
+        #defaults
+
+        impl ::faultline_setting::Settings for #section {
+            fn check(&self, check: &mut ::faultline_setting::Check) {
+                #(#checks)*
+            }
+
+            #[cfg(not(target_arch = "wasm32"))]
+            fn described() -> ::faultline_setting::Type {
+                ::faultline_setting::Type::section(#name, vec![#(#described),*])
+            }
+        }
+    })
+}
+
+/// Where a type as a whole has no default: `#[serde(default = "WorkloadSection::default_reads")]` names one.
+fn defaults_by_name<'a>(of: &Ident, settings: impl Iterator<Item = &'a Setting>) -> Tokens {
+    let functions = settings.filter(|setting| setting.default.is_some()).map(|setting| {
+        let function = format_ident!("default_{}", setting.name);
+        let (ty, value) = (&setting.ty, setting.default());
+        quote! {
+            fn #function() -> #ty {
+                #value
+            }
+        }
+    });
+    quote!(impl #of { #(#functions)* })
+}
+
+fn of_kinds<'a>(input: &DeriveInput, variants: impl Iterator<Item = &'a Variant>) -> Result<Tokens> {
+    let kinds = &input.ident;
+    let (mut checks, mut described, mut of_fields) = (Vec::new(), Vec::new(), Vec::new());
+    let mut has_ranges = false;
+    for variant in variants {
+        let kind = &variant.ident;
+        let name = Ident::new(&snake_case(&kind.to_string()), kind.span());
+        let text = name.to_string();
+        let (check, words, content) = match &variant.fields {
+            Fields::Unit => {
+                let Setting { words, .. } = Setting::new(&name, &syn::parse_quote!(()), &variant.attrs)?;
+                (quote!(#kinds::#kind => {}), words, quote!(::faultline_setting::Content::None))
+            }
+            Fields::Named(fields) if fields.named.is_empty() => {
+                let Setting { words, .. } = Setting::new(&name, &syn::parse_quote!(()), &variant.attrs)?;
+                (quote!(#kinds::#kind {} => {}), words, quote!(::faultline_setting::Content::None))
+            }
+            Fields::Unnamed(fields) => {
+                has_ranges = true;
+                let field =
+                    fields.unnamed.first().ok_or_else(|| syn::Error::new(kind.span(), "it is empty"))?;
+                let own = Setting::new(&name, &field.ty, &variant.attrs)?;
+                let (check, described) = (own.check(&quote!(content)), own.described());
+                let content = quote!(::faultline_setting::Content::One(Box::new(#described)));
+                (quote!(#kinds::#kind(content) => { #check }), own.words, content)
+            }
+            Fields::Named(fields) => {
+                has_ranges = true;
+                let Setting { words, .. } = Setting::new(&name, &syn::parse_quote!(()), &variant.attrs)?;
+                let names = fields.named.iter().filter_map(|field| field.ident.as_ref());
+                let names: Vec<&Ident> = names.collect();
+                let settings = fields.named.iter().zip(&names).map(|(field, name)| {
+                    let setting = Setting::new(name, &field.ty, &field.attrs)?;
+                    Ok(Setting { is_required: setting.default.is_none(), ..setting })
+                });
+                let settings = settings.collect::<Result<Vec<Setting>>>()?;
+                let checks = settings.iter().zip(&names).map(|(setting, name)| setting.check(&quote!(#name)));
+                let check = quote!(#kinds::#kind { #(#names),* } => {
+                    let before = check.enter(#text);
+                    #(#checks)*
+                    check.leave(before);
+                });
+                let described = settings.iter().map(Setting::described);
+                let content = quote!(::faultline_setting::Content::Fields(vec![#(#described),*]));
+                of_fields.extend(settings);
+                (check, words, content)
+            }
+        };
+        checks.push(check);
+        described.push(quote!(::faultline_setting::Kind { name: #text, words: #words, content: #content }));
+    }
+    let defaults = defaults_by_name(kinds, of_fields.iter());
+    let name = kinds.to_string();
+    let check = has_ranges.then(|| quote!(match self { #(#checks)* }));
+    Ok(quote! {
+        #defaults
+
+        impl ::faultline_setting::Settings for #kinds {
+            const HAS_RANGES: bool = #has_ranges;
+
+            #[allow(unused_variables)]
+            fn check(&self, check: &mut ::faultline_setting::Check) {
+                #check
+            }
+
+            #[cfg(not(target_arch = "wasm32"))]
+            fn described() -> ::faultline_setting::Type {
+                ::faultline_setting::Type::kinds(#name, vec![#(#described),*])
+            }
+        }
+    })
+}
+
+/// The doc comment, as one line.
+fn docs(attributes: &[Attribute]) -> String {
+    let lines = attributes.iter().filter_map(|attribute| match &attribute.meta {
+        Meta::NameValue(doc) if doc.path.is_ident("doc") => match &doc.value {
+            Expr::Lit(text) => match &text.lit {
+                Lit::Str(text) => Some(text.value().trim().to_string()),
+                _ => None,
+            },
+            _ => None,
+        },
+        _ => None,
+    });
+    lines.collect::<Vec<String>>().join(" ")
+}
+
+/// The name that serde gives a field.
+fn renamed(attributes: &[Attribute]) -> Result<Option<String>> {
+    let mut name = None;
+    for attribute in attributes.iter().filter(|attribute| attribute.path().is_ident("serde")) {
+        attribute.parse_nested_meta(|meta| {
+            if meta.path.is_ident("rename") {
+                name = Some(meta.value()?.parse::<LitStr>()?.value());
+            } else if meta.input.peek(Token![=]) {
+                meta.value()?.parse::<Expr>()?;
+            }
+            Ok(())
+        })?;
+    }
+    Ok(name)
+}
+
+/// As serde's `rename_all = "snake_case"` writes a kind.
+fn snake_case(name: &str) -> String {
+    let mut text = String::new();
+    for (at, character) in name.char_indices() {
+        if character.is_ascii_uppercase() && at > 0 {
+            text.push('_');
+        }
+        text.push(character.to_ascii_lowercase());
+    }
+    text
+}

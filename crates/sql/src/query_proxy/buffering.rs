@@ -1,0 +1,108 @@
+//! What a query proxy does with queries whose shard has no primary: keeps them, lets them go, gives them up.
+
+use super::QueryProxy;
+use crate::event::{Part, SqlEvent, SqlHost, SqlTimer};
+use faultline_engine::{Context, SimDuration, Ticket};
+use faultline_workload::operation::{Cause, Outcome};
+
+/// How often the buffers are looked at while something waits in them.
+const BUFFER_LOOK_EVERY: SimDuration = SimDuration::from_ms(10);
+
+impl QueryProxy {
+    /// Keeps a query until its shard has a primary; false if it can't be kept.
+    pub(super) fn keep<P: SqlHost>(&mut self, part: Part, is_write: bool, ctx: &mut Context<P>) -> bool {
+        let Some(settings) = self.settings.buffering else {
+            return false;
+        };
+        let now = ctx.monotonic();
+        let shard = usize::from(part.shard);
+        let is_meant = if settings.planned_only { self.map.shards[shard].switches_over } else { is_write };
+        if !is_meant || !self.buffers[shard].accepts(now, &settings) {
+            return false;
+        }
+        if self.buffered() >= settings.size as usize {
+            // The oldest of all makes room.
+            let fullest = (0..self.buffers.len())
+                .filter(|shard| !self.buffers[*shard].is_empty())
+                .min_by_key(|shard| self.buffers[*shard].oldest());
+            if let Some(query) = fullest.and_then(|shard| self.buffers[shard].give_up_oldest()) {
+                self.give_up(query, ctx);
+            }
+        }
+        if let Some(query) = self.queries.get_mut(part.query)
+            && let Some(drained) = query.drains.take()
+        {
+            self.buffers[usize::from(drained)].went();
+        }
+        if self.buffers[shard].keep(now, part.query) {
+            ctx.output(SqlEvent::BufferingBegan { shard: part.shard as u8, node: ctx.id() });
+        }
+        if !self.buffer_timer_set {
+            self.buffer_timer_set = true;
+            ctx.set_timer(BUFFER_LOOK_EVERY, SqlTimer::Buffer);
+        }
+        true
+    }
+
+    pub(super) fn give_up<P: SqlHost>(&mut self, query: Ticket, ctx: &mut Context<P>) {
+        if let Some(round) = self.queries.get_mut(query).map(|query| query.round) {
+            let part = Part::first(query, 0, 0, round);
+            self.part_failed(part, Outcome::Failed(Cause::BufferGivenUp), ctx);
+        }
+    }
+
+    /// Looks for what has waited too long.
+    pub(super) fn look_at_buffers<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+        let Some(settings) = self.settings.buffering else {
+            return;
+        };
+        let now = ctx.monotonic();
+        for shard in 0..self.buffers.len() {
+            while let Some(query) = self.buffers[shard].expired(now, &settings) {
+                self.give_up(query, ctx);
+            }
+            if self.buffers[shard].is_overdue(now, &settings) {
+                self.end_buffering(shard, ctx);
+            } else if settings.planned_only {
+                // A read of several shards may have moved to another buffer, and left its turn here.
+                self.let_go(shard, ctx);
+            }
+        }
+        self.buffer_timer_set = self.buffers.iter().any(|buffer| buffer.is_on() || !buffer.is_empty());
+        if self.buffer_timer_set {
+            ctx.set_timer(BUFFER_LOOK_EVERY, SqlTimer::Buffer);
+        }
+    }
+
+    pub(super) fn end_buffering<P: SqlHost>(&mut self, shard: usize, ctx: &mut Context<P>) {
+        let kept = self.buffers[shard].len() as u32;
+        self.buffers[shard].end(ctx.monotonic());
+        ctx.output(SqlEvent::BufferingEnded { shard: shard as u8, node: ctx.id(), kept });
+        self.let_go(shard, ctx);
+    }
+
+    pub(super) fn let_go<P: SqlHost>(&mut self, shard: usize, ctx: &mut Context<P>) {
+        let Some(settings) = self.settings.buffering else {
+            return;
+        };
+        while let Some(ticket) = self.buffers[shard].next_to_go(settings.drain) {
+            match self.queries.get_mut(ticket).filter(|query| query.drains.is_none()) {
+                Some(query) => {
+                    query.drains = Some(shard as u16);
+                    let round = query.round;
+                    let part = Part::first(ticket, shard as u16, 0, round);
+                    self.retry(part, ctx);
+                }
+                // It ran out of time meanwhile, or the buffer of another shard has let it go.
+                None => self.buffers[shard].went(),
+            }
+        }
+    }
+
+    pub(super) fn drained<P: SqlHost>(&mut self, drains: Option<u16>, ctx: &mut Context<P>) {
+        if let Some(shard) = drains {
+            self.buffers[usize::from(shard)].went();
+            self.let_go(usize::from(shard), ctx);
+        }
+    }
+}

@@ -1,0 +1,59 @@
+//! Whom a query proxy asks: which shards, and which of a shard's proxies, tablets or servers.
+
+use super::QueryProxy;
+use crate::shard_map::Sharding;
+use faultline_engine::{NodeId, SimTime};
+use faultline_workload::operation::Request;
+
+impl QueryProxy {
+    /// The shards that can have rows of a scan's range.
+    pub(super) fn scanned(&self, request: &Request) -> Vec<u16> {
+        let shards = self.map.serving_shards();
+        match self.settings.sharding {
+            Sharding::ByHash => shards.map(|shard| shard as u16).collect(),
+            Sharding::ByName => {
+                let keys = &self.settings.keys;
+                let (first, last) = (keys.name_point(request.key), keys.name_point(request.end));
+                let touched = shards.filter(|shard| {
+                    self.map.shards[*shard].range.is_some_and(|range| range.from <= last && first <= range.to)
+                });
+                touched.map(|shard| shard as u16).collect()
+            }
+        }
+    }
+
+    /// The node that gets a query. A proxy of the whole shard chooses the server itself.
+    pub(super) fn pick(&mut self, shard: usize, for_primary: bool, now: SimTime) -> NodeId {
+        let entry = &self.map.shards[shard];
+        if !entry.proxies.is_empty() && !self.settings.tablets {
+            return self.pick_proxy(shard, now);
+        }
+        let nodes = if self.settings.tablets { &entry.proxies } else { &entry.nodes };
+        let primary = nodes[entry.nodes.iter().position(|node| *node == entry.primary).unwrap_or(0)];
+        if for_primary {
+            return primary;
+        }
+        // Writes between reads must not always skip the same replica.
+        self.next_proxy = self.next_proxy.wrapping_add(1);
+        let replicas = || nodes.iter().copied().filter(|node| *node != primary);
+        let first = self.next_proxy % replicas().count().max(1);
+        let mut in_turn = replicas().skip(first).chain(replicas().take(first));
+        in_turn.find(|replica| !self.is_avoided(*replica, now)).unwrap_or(primary)
+    }
+
+    /// One of a shard's proxies in turn, unless it has just not answered.
+    fn pick_proxy(&mut self, shard: usize, now: SimTime) -> NodeId {
+        let proxies = &self.map.shards[shard].proxies;
+        if proxies.len() == 1 {
+            return proxies[0];
+        }
+        self.next_proxy = self.next_proxy.wrapping_add(1);
+        let proxy = proxies[self.next_proxy % proxies.len()];
+        if self.is_avoided(proxy, now) { proxies[(self.next_proxy + 1) % proxies.len()] } else { proxy }
+    }
+
+    /// Whether it did not answer a moment ago.
+    fn is_avoided(&self, node: NodeId, now: SimTime) -> bool {
+        self.avoided.is_some_and(|(avoided, until)| avoided == node && now < until)
+    }
+}

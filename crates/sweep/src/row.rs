@@ -1,0 +1,145 @@
+//! The table of a sweep: a row for each run, in CSV (RFC 4180), as pandas and spreadsheets read it.
+//!
+//! ```text
+//! run, what varies …, seed, trace_hash, events, simulated_ms, error, <cluster>.<figure> …
+//! ```
+//!
+//! - `run` counts the whole sweep's runs from 1, in whatever slice it stands.
+//! - What varies stands under its path, as it was given.
+//! - `error` says why a combination was not run; all that follows is empty then, as the hash is.
+//! - Every cluster has every figure of its report (`faultline run --json`), by its path there, in
+//!   alphabetical order: `Gossip ring.latency_ms.read.p99`. What there was none of is empty. A list (causes
+//!   of failure, who owns what) is one cell of JSON. Which columns there are follows from the plan alone,
+//!   never from what came of the runs.
+//!
+//! A row is one line: line breaks within cells are spaces.
+//!
+//! **To add a figure to sweeps.** Nothing: a figure of `crates/report/src/run_report.rs` has a column in each row. Only an
+//! optional group of figures has to be named in `ClusterReport::with_every_figure`. Test:
+//! `every_figure_of_every_report_has_a_column` in `crates/sweep/tests/suite/sweep.rs`.
+
+use super::plan::Plan;
+use faultline_report::csv::line;
+use faultline_report::run_report::{ClusterReport, RunReport};
+use faultline_session::Session;
+use serde_json::Value;
+
+/// Makes the rows of one sweep.
+pub struct Table<'a> {
+    plan: &'a Plan,
+    /// Of each cluster.
+    figures: Vec<String>,
+}
+
+impl<'a> Table<'a> {
+    pub fn of(plan: &'a Plan) -> Table<'a> {
+        let report = ClusterReport::with_every_figure(plan.probe_delays());
+        let figures = figures(&report).into_iter().map(|(name, _)| name);
+        // Which cluster it is stands before them.
+        let figures = figures.filter(|figure| figure != "name").collect();
+        Table { plan, figures }
+    }
+
+    /// The names of the columns, as a line.
+    pub fn header(&self) -> String {
+        line(&self.columns())
+    }
+
+    fn columns(&self) -> Vec<String> {
+        let mut cells = vec!["run".to_string()];
+        cells.extend(self.plan.varied().iter().map(|varied| varied.name.clone()));
+        cells.extend(["seed", "trace_hash", "events", "simulated_ms", "error"].map(String::from));
+        for cluster in self.plan.cluster_names() {
+            cells.extend(self.figures.iter().map(|figure| format!("{cluster}.{figure}")));
+        }
+        cells
+    }
+
+    /// Runs a run, counted from 0, to its end; its row, as a line.
+    pub fn row(&self, run: u64) -> String {
+        line(&self.values(run).iter().map(cell).collect::<Vec<_>>())
+    }
+
+    /// The same row as a JSON object, by the names of the columns. An empty cell is null.
+    pub fn object(&self, run: u64) -> Value {
+        self.columns().into_iter().zip(self.values(run)).collect()
+    }
+
+    fn values(&self, run: u64) -> Vec<Value> {
+        let mut cells = vec![Value::from(run + 1)];
+        cells.extend(self.plan.values(run).into_iter().cloned());
+        cells.push(self.plan.seed(run).into());
+        let clusters = self.plan.cluster_names().count();
+        let opened = self
+            .plan
+            .scenario_of(run)
+            .and_then(|scenario| Session::open(scenario, Some(self.plan.seed(run)), Vec::new(), None));
+        match opened {
+            Err(error) => {
+                cells.extend([Value::Null, Value::Null, Value::Null, error.to_string().into()]);
+                cells.resize(cells.len() + clusters * self.figures.len(), Value::Null);
+            }
+            Ok(mut session) => {
+                session.without_checkpoints();
+                session.run_until(session.end());
+                let report = RunReport::of(&session, None, None);
+                cells.push(report.trace_hash.clone().into());
+                cells.push(report.events.into());
+                // A whole time is written without a decimal point.
+                let ms = report.simulated_ms;
+                cells.push(if ms.fract() == 0.0 { (ms as u64).into() } else { ms.into() });
+                cells.push(Value::Null);
+                for cluster in &report.clusters {
+                    cells.extend(self.cells_of(cluster));
+                }
+            }
+        }
+        cells
+    }
+
+    fn cells_of(&self, cluster: &ClusterReport) -> Vec<Value> {
+        let mut cells = vec![Value::Null; self.figures.len()];
+        for (name, value) in figures(cluster).into_iter().filter(|(name, _)| name != "name") {
+            match self.figures.binary_search(&name) {
+                Ok(place) => cells[place] = value,
+                // A null stands for a whole group of figures.
+                Err(_) if value.is_null() => {}
+                Err(_) => panic!("the figure {name} of a report has no column"),
+            }
+        }
+        cells
+    }
+}
+
+/// Every figure of a report by its path, in order.
+fn figures(report: &ClusterReport) -> Vec<(String, Value)> {
+    let mut tree = serde_json::to_value(report).expect("a report is JSON");
+    // What a cluster is made of is no figure, and is called as somebody chose.
+    if let Some(fields) = tree.as_object_mut() {
+        fields.remove("parts");
+    }
+    let mut figures = Vec::new();
+    flatten(String::new(), tree, &mut figures);
+    figures.sort_by(|one, other| one.0.cmp(&other.0));
+    figures
+}
+
+fn flatten(path: String, value: Value, figures: &mut Vec<(String, Value)>) {
+    match value {
+        Value::Object(fields) => {
+            for (name, value) in fields {
+                let path = if path.is_empty() { name } else { format!("{path}.{name}") };
+                flatten(path, value, figures);
+            }
+        }
+        value => figures.push((path, value)),
+    }
+}
+
+fn cell(value: &Value) -> String {
+    match value {
+        Value::Null => String::new(),
+        Value::String(text) => text.clone(),
+        other => other.to_string(),
+    }
+}

@@ -1,0 +1,4 @@
+//! What the tests of several crates are built from, at the level of the engine. Only tests depend on this crate.
+
+pub mod seeds;
+pub mod small_world;

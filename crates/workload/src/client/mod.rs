@@ -1,0 +1,479 @@
+//! A client process: sends operations, waits, gives up.
+//!
+//! It picks one of the cluster's endpoints at random for each operation and
+//! avoids, for a while, one that did not answer in time. It does not retry: an
+//! operation that timed out may have happened, and its outcome stays unknown.
+//! Where the cluster cannot count, it counts itself: it reads a row, makes of it what
+//! it wants, and writes that back ([`Updates`]). If it is asked to, it reads what it wrote at some delays after the
+//! acknowledgement ([`probe`](super::probe)). A request of several [`steps`](super::steps) goes to a service whole, and is one
+//! request to whoever counts, but an operation for each row to whoever judges.
+//!
+//! [`ending`] says how operations end, [`following`] finds out how long a counting service takes.
+//!
+//! Simplified: it has a machine without limits, and no connection set-up.
+
+mod ending;
+mod following;
+
+pub use following::{Follow, followed};
+
+use super::client_event::{ClientControl, ClientEvent, Completed};
+use super::client_settings::{ClientSettings, Updates};
+use super::generator::Generator;
+use super::operation::{
+    Cause, Got, KeyId, OperationId, OperationKind, Outcome, Put, Request, Response, Versioned,
+};
+use super::probe::{Probe, Prober};
+use super::route::{Route, Topology};
+use super::steps::Steps;
+use faultline_engine::{Context, NodeId, PendingTable, Process, SimDuration, SimTime, Ticket};
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+/// Writes on a condition that one operation tries at most.
+const TRIES_MAX: u8 = 16;
+
+/// Writes of its own that a client remembers, to be able to ask for them.
+const SESSION_WRITES_MAX: usize = 64;
+
+/// What a client sets timers for.
+#[derive(Clone, Copy, Debug)]
+pub enum ClientTimer {
+    /// The next operation is due, unless the load has changed since.
+    Arrival { generation: u32 },
+    /// The oldest operation may have run out of time.
+    TimeOut,
+    /// A read that follows a write is due; one that comes too late, after a pause, says nothing.
+    Probe { key: KeyId, probe: Probe, due: SimTime },
+    /// A write that is followed is read again.
+    Follow(Follow),
+}
+
+/// A process that can contain clients.
+pub trait ClientHost:
+    Process<Message: From<Request> + From<Put> + From<Steps>, Timer: From<ClientTimer>, Output: From<ClientEvent>>
+{
+}
+impl<P> ClientHost for P where
+    P: Process<
+            Message: From<Request> + From<Put> + From<Steps>,
+            Timer: From<ClientTimer>,
+            Output: From<ClientEvent>,
+        >
+{
+}
+
+#[derive(Clone)]
+struct Waiting {
+    request: Request,
+    /// All of them, if there are several; `request` is the first.
+    steps: Option<Steps>,
+    invoked: SimTime,
+    endpoint: u16,
+    probe: Option<Probe>,
+    follow: Option<Follow>,
+    /// It is to write, and reads what is there first.
+    is_reading: bool,
+    /// Writes so far.
+    tries: u8,
+}
+
+/// One client process.
+#[derive(Clone)]
+pub struct Client {
+    settings: Rc<ClientSettings>,
+    generator: Generator,
+    route: Route,
+    pending: PendingTable<Waiting>,
+    /// The ticket of an operation is found by its number: tickets are dense in time.
+    tickets: VecDeque<Ticket>,
+    first_ticket: u64,
+    /// Keys and versions of the latest acknowledged writes, if reads say so; the oldest first.
+    session: VecDeque<(KeyId, u64)>,
+    prober: Option<Prober>,
+    /// Reads that follow a write and are not due yet.
+    probes_due: usize,
+    /// Writes that are followed.
+    followed: usize,
+    poison_shares: Vec<f64>,
+    next_number: u64,
+    load_factors: Vec<f64>,
+    hot_shares: Vec<f64>,
+    /// Generated traffic: work left before the next arrival, as of `work_as_of`.
+    work_left: f64,
+    work_as_of: SimTime,
+    arrival_generation: u32,
+}
+
+impl Client {
+    pub fn new(
+        settings: Rc<ClientSettings>,
+        generator: Generator,
+        seed: u64,
+        (name, region): (&str, u8),
+    ) -> Client {
+        Client {
+            pending: PendingTable::new(settings.timeout, settings.in_flight_max),
+            tickets: VecDeque::new(),
+            first_ticket: 1,
+            session: VecDeque::new(),
+            route: Route::new(Rc::clone(&settings.way), seed, (name, region)),
+            prober: settings.probes.clone().map(|probes| Prober::new(probes, seed, name)),
+            probes_due: 0,
+            followed: 0,
+            poison_shares: Vec::new(),
+            settings,
+            generator,
+            next_number: 1,
+            load_factors: Vec::new(),
+            hot_shares: Vec::new(),
+            work_left: 0.0,
+            work_as_of: SimTime::ZERO,
+            arrival_generation: 0,
+        }
+    }
+
+    /// Operations under way.
+    pub fn in_flight(&self) -> usize {
+        self.pending.len()
+    }
+
+    /// The operations under way, as they would end if the run ended now.
+    pub fn open_operations(&self) -> impl Iterator<Item = Completed> + '_ {
+        self.pending.iter().flat_map(|waiting| self.unanswered(waiting, Outcome::Unknown(Cause::RunEnded)))
+    }
+
+    pub fn load_factor(&self) -> f64 {
+        self.load_factors.iter().product()
+    }
+
+    pub fn on_start<P: ClientHost>(&mut self, ctx: &mut Context<P>) {
+        if let Some(gap) = self.generator.next_gap() {
+            self.work_left = gap;
+            self.work_as_of = ctx.monotonic();
+        }
+        self.arm_arrival(ctx);
+    }
+
+    pub fn on_timer<P: ClientHost>(&mut self, timer: ClientTimer, ctx: &mut Context<P>) {
+        match timer {
+            ClientTimer::Arrival { generation } if generation == self.arrival_generation => {
+                self.invoke(ctx);
+                if let Some(gap) = self.generator.next_gap() {
+                    self.work_left = gap;
+                    self.work_as_of = ctx.monotonic();
+                }
+                self.arm_arrival(ctx);
+            }
+            ClientTimer::Arrival { .. } => {}
+            ClientTimer::TimeOut => self.time_out(ctx),
+            ClientTimer::Probe { key, probe, due } => {
+                self.probes_due -= 1;
+                if due == ctx.monotonic() {
+                    let read = Request::point(self.next_id(), OperationKind::Read, key, 0);
+                    self.start(read, None, (Some(probe), None), ctx);
+                }
+            }
+            ClientTimer::Follow(follow) => {
+                let read = Request::point(self.next_id(), OperationKind::Read, follow.key, 0);
+                self.start(Request { after: follow.place, ..read }, None, (None, Some(follow)), ctx);
+            }
+        }
+    }
+
+    pub fn on_response<P: ClientHost>(&mut self, response: Response, ctx: &mut Context<P>) {
+        self.take(response, None, ctx);
+    }
+
+    /// The cluster has changed.
+    pub fn on_topology(&mut self, topology: Rc<Topology>) {
+        self.route.learn(topology);
+    }
+
+    /// A person has pointed callers to another primary.
+    pub fn on_arranged(&mut self, primary: NodeId, servers: (NodeId, NodeId)) {
+        self.route.arrange(primary, servers);
+    }
+
+    pub fn on_got<P: ClientHost>(&mut self, got: &Got, ctx: &mut Context<P>) {
+        self.take(got.response, Some(got), ctx);
+    }
+
+    fn take<P: ClientHost>(&mut self, mut response: Response, got: Option<&Got>, ctx: &mut Context<P>) {
+        let Some(ticket) = self.ticket_of(response.id) else {
+            return;
+        };
+        // Late: it was given up on before.
+        let Some(waiting) = self.pending.get_mut(ticket) else {
+            return;
+        };
+        let has_changed = response.outcome == Outcome::Failed(Cause::ConditionFailed);
+        if waiting.is_reading && response.outcome.is_ok() || has_changed && waiting.tries < TRIES_MAX {
+            self.write_back(ticket, response.result.value, got, ctx);
+            return;
+        }
+        if let (true, Some(cause)) = (waiting.is_reading, response.outcome.cause()) {
+            // It has not begun to write.
+            response.outcome = Outcome::Failed(cause);
+        }
+        let Some(waiting) = self.pending.remove(ticket) else {
+            return;
+        };
+        self.route.answered(waiting.endpoint);
+        if waiting.steps.is_some() {
+            // Whoever stands before the service gave up on it.
+            self.tell_unanswered(&waiting, response.outcome, ctx);
+            self.forget_old_tickets();
+            return;
+        }
+        if let Some(got) = got {
+            for value in got.values.iter().filter(|value| **value != response.result.value) {
+                ctx.output(ClientEvent::Saw { id: response.id, value: *value });
+            }
+        }
+        if self.settings.sends_session && response.outcome.is_ok() && waiting.request.is_write() {
+            self.remember_write(waiting.request.key, response.result.version);
+        }
+        if response.outcome.is_ok() {
+            match (&mut self.prober, &waiting.probe) {
+                (Some(prober), Some(probe)) => prober.learn(probe, probe.is_stale(&response.result)),
+                (Some(_), None) if waiting.request.is_write() => {
+                    self.follow(waiting.request.key, response.result, ctx);
+                }
+                _ => {}
+            }
+        }
+        match waiting.follow {
+            Some(follow) => self.looked_for(follow, &response, ctx),
+            None if response.outcome.is_ok() => self.follow_if_asked(&waiting, &response.result, ctx),
+            None => {}
+        }
+        let done = Completed {
+            result: response.result,
+            served_by: response.served_by,
+            shard: response.shard,
+            ..self.ended(&waiting, response.outcome)
+        };
+        ctx.output(ClientEvent::Completed(done));
+        self.forget_old_tickets();
+    }
+
+    fn ticket_of(&self, id: OperationId) -> Option<Ticket> {
+        let place = id.number().checked_sub(self.first_ticket)?;
+        self.tickets.get(place as usize).copied()
+    }
+
+    /// Writes what it makes of what it has read.
+    fn write_back<P: ClientHost>(
+        &mut self,
+        ticket: Ticket,
+        seen: u64,
+        got: Option<&Got>,
+        ctx: &mut Context<P>,
+    ) {
+        let Some(waiting) = self.pending.get_mut(ticket) else {
+            return;
+        };
+        waiting.is_reading = false;
+        waiting.tries += 1;
+        let mut request = waiting.request;
+        let to = self.route.node(waiting.endpoint);
+        let only = [seen];
+        let values: &[u64] = got.map_or(&only, |got| if got.values.is_empty() { &only } else { &got.values });
+        for (place, value) in values.iter().enumerate() {
+            let is_first = place == 0;
+            ctx.output(ClientEvent::Basis { id: request.id, key: request.key, value: *value, is_first });
+        }
+        match got {
+            Some(got) => ctx.send(to, Put { request, context: Rc::clone(&got.context) }),
+            None => {
+                if self.settings.updates == Updates::CompareAndSet {
+                    request.after = seen;
+                }
+                self.route.send(waiting.endpoint, request, ctx);
+            }
+        }
+    }
+
+    pub fn on_control<P: ClientHost>(&mut self, control: ClientControl, ctx: &mut Context<P>) {
+        match control {
+            ClientControl::HotShareBegins(share) => self.hot_shares.push(share),
+            ClientControl::HotShareEnds(share) => remove_one(&mut self.hot_shares, share),
+            ClientControl::PoisonBegins(share) => self.poison_shares.push(share),
+            ClientControl::PoisonEnds(share) => remove_one(&mut self.poison_shares, share),
+            ClientControl::LoadFactorBegins(factor) => {
+                self.settle_work(ctx.monotonic());
+                self.load_factors.push(factor);
+                self.arm_arrival(ctx);
+            }
+            ClientControl::LoadFactorEnds(factor) => {
+                self.settle_work(ctx.monotonic());
+                remove_one(&mut self.load_factors, factor);
+                self.arm_arrival(ctx);
+            }
+        }
+    }
+
+    /// Takes off the work that was done since it was last looked at.
+    fn settle_work(&mut self, now: SimTime) {
+        let gap = self.generator.mean_gap().0 as f64;
+        if gap > 0.0 {
+            let done = now.since(self.work_as_of).0 as f64 * self.load_factor() / gap;
+            self.work_left = (self.work_left - done).max(0.0);
+        }
+        self.work_as_of = now;
+    }
+
+    fn arm_arrival<P: ClientHost>(&mut self, ctx: &mut Context<P>) {
+        self.arrival_generation = self.arrival_generation.wrapping_add(1);
+        let timer = ClientTimer::Arrival { generation: self.arrival_generation };
+        if let Some(due) = self.generator.next_recorded() {
+            ctx.set_timer_at(due, timer);
+            return;
+        }
+        let factor = self.load_factor();
+        let mean_gap = self.generator.mean_gap();
+        if factor > 0.0 && mean_gap > SimDuration::ZERO {
+            let wait = SimDuration((self.work_left * mean_gap.0 as f64 / factor + 0.5) as u64);
+            ctx.set_timer_at(self.work_as_of + wait, timer);
+        }
+    }
+
+    /// Lets the reads that follow a write come.
+    fn follow<P: ClientHost>(&mut self, key: KeyId, written: Versioned, ctx: &mut Context<P>) {
+        let Some(prober) = &mut self.prober else {
+            return;
+        };
+        if self.probes_due + prober.per_write() <= self.settings.in_flight_max {
+            self.probes_due += prober.per_write();
+            prober.draw(written, |probe| {
+                let due = ctx.monotonic() + probe.after;
+                ctx.set_timer_at(due, ClientTimer::Probe { key, probe, due });
+            });
+        }
+    }
+
+    fn next_id(&self) -> OperationId {
+        OperationId::new(self.generator.client(), self.next_number)
+    }
+
+    fn invoke<P: ClientHost>(&mut self, ctx: &mut Context<P>) {
+        let hot_share = self.hot_shares.iter().copied().fold(0.0, f64::max);
+        if let Some(steps) = self.generator.next_steps(self.next_id(), hot_share) {
+            let has_one = steps.0.len() == 1;
+            self.start(steps.0[0], (!has_one).then_some(steps), (None, None), ctx);
+        } else if let Some(mut request) = self.generator.next_arrival(self.next_id(), hot_share) {
+            if self.settings.service.is_some() && request.is_write() {
+                request.after = ctx.monotonic().0;
+                let poison = self.poison_shares.iter().copied().fold(0.0, f64::max);
+                if poison > 0.0 && ctx.random().chance(poison) {
+                    request.rows = MALFORMED_ROWS;
+                }
+            }
+            self.start(request, None, (None, None), ctx);
+        }
+    }
+
+    /// Begins an operation that has the next number, or several.
+    fn start<P: ClientHost>(
+        &mut self,
+        mut request: Request,
+        steps: Option<Steps>,
+        (probe, follow): (Option<Probe>, Option<Follow>),
+        ctx: &mut Context<P>,
+    ) {
+        let numbers = steps.as_ref().map_or(1, |steps| steps.0.len());
+        self.next_number += numbers as u64;
+        if self.settings.sends_session && request.kind == OperationKind::Read {
+            let own = self.session.iter().rev().find(|(key, _)| *key == request.key);
+            request.after = own.map_or(0, |(_, version)| *version);
+        }
+        ctx.output(ClientEvent::Invoked { id: request.id, kind: request.kind, key: request.key });
+        let endpoint = match self.settings.service {
+            None => self.route.pick(request.key, request.is_write(), ctx.monotonic()),
+            Some(service) => self.pick_of_service(service.writers, request.is_write(), ctx.monotonic()),
+        };
+        let is_reading = match self.settings.updates {
+            Updates::Direct => false,
+            Updates::ReadFirst | Updates::CompareAndSet => request.kind.counts(),
+            Updates::WithContext => request.is_write(),
+        };
+        let invoked = ctx.monotonic();
+        let waiting =
+            Waiting { request, steps: steps.clone(), invoked, endpoint, probe, follow, is_reading, tries: 0 };
+        match self.pending.insert(ctx.monotonic(), waiting) {
+            Ok(ticket) => {
+                self.tickets.extend(std::iter::repeat_n(ticket, numbers));
+                if is_reading {
+                    request = Request::point(request.id, OperationKind::Read, request.key, 0);
+                }
+                match steps {
+                    Some(steps) => ctx.send(self.route.node(endpoint), steps),
+                    None => self.route.send(endpoint, request, ctx),
+                }
+                if let Some(at) = self.pending.arm() {
+                    ctx.set_timer_at(at, ClientTimer::TimeOut);
+                }
+            }
+            Err(waiting) => {
+                self.tickets.extend(std::iter::repeat_n(Ticket::default(), numbers));
+                let busy = Outcome::Failed(Cause::ClientBusy);
+                if let Some(follow) = waiting.follow {
+                    self.look_again(follow, ctx);
+                }
+                ctx.output(ClientEvent::Completed(self.ended(&waiting, busy)));
+            }
+        }
+    }
+
+    fn time_out<P: ClientHost>(&mut self, ctx: &mut Context<P>) {
+        self.pending.timer_fired();
+        while let Some(waiting) = self.pending.pop_expired(ctx.monotonic()) {
+            self.route.avoid(waiting.endpoint, ctx.monotonic());
+            if let Some(follow) = waiting.follow {
+                self.look_again(follow, ctx);
+            }
+            let outcome =
+                if waiting.is_reading { Outcome::Failed(Cause::TimedOut) } else { Outcome::TIMED_OUT };
+            self.tell_unanswered(&waiting, outcome, ctx);
+        }
+        self.forget_old_tickets();
+        if let Some(at) = self.pending.arm() {
+            ctx.set_timer_at(at, ClientTimer::TimeOut);
+        }
+    }
+
+    /// One of those that take writes, or of the others; if it is avoided, the next that is not.
+    fn pick_of_service(&mut self, writers: u16, is_write: bool, now: SimTime) -> u16 {
+        let all = self.route.endpoints().len() as u16;
+        let (first, count) = if is_write { (0, writers) } else { (writers, all - writers) };
+        self.route.pick_of(first, count, now)
+    }
+
+    /// Drops tickets at the front whose operations are finished.
+    fn forget_old_tickets(&mut self) {
+        while let Some(ticket) = self.tickets.front() {
+            if self.pending.get_mut(*ticket).is_some() {
+                return;
+            }
+            self.tickets.pop_front();
+            self.first_ticket += 1;
+        }
+    }
+
+    fn remember_write(&mut self, key: KeyId, version: u64) {
+        if self.session.len() == SESSION_WRITES_MAX {
+            self.session.pop_front();
+        }
+        self.session.push_back((key, version));
+    }
+}
+
+/// Rows of a request that makes no sense to whoever is to count it.
+pub const MALFORMED_ROWS: u16 = 0;
+
+fn remove_one(values: &mut Vec<f64>, value: f64) {
+    if let Some(at) = values.iter().position(|other| *other == value) {
+        values.remove(at);
+    }
+}

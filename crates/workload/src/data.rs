@@ -1,0 +1,64 @@
+//! Kinds of data: photos, accounts, payments.
+//!
+//! Every row is of one kind, by a hash of its number. So the most popular rows are of all kinds, and clients ask for the
+//! same rows at the same moments whether or not rows have kinds.
+
+use super::operation::KeyId;
+use faultline_engine::random::mix;
+
+/// Which kind of data each row is of.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Kinds {
+    /// Where each kind ends among all hashes; the last one has the rest.
+    ends: Vec<u32>,
+}
+
+/// Keeps kinds apart from the letters that keys begin with, which come from their numbers too.
+const SALT: u64 = 0xDA7A << 32;
+const HASHES: f64 = 4_294_967_296.0;
+
+impl Kinds {
+    /// By the parts of the rows that they have. Without any, all rows are of one kind.
+    pub fn new(shares: &[f64]) -> Kinds {
+        let all: f64 = shares.iter().sum();
+        let mut sum = 0.0;
+        let end = |share: &f64| {
+            sum += share;
+            (sum / all * HASHES) as u32
+        };
+        Kinds { ends: shares.iter().take(shares.len().saturating_sub(1)).map(end).collect() }
+    }
+
+    /// The number of a row's kind.
+    pub fn of(&self, key: KeyId) -> usize {
+        if self.ends.is_empty() {
+            return 0;
+        }
+        let hash = (mix(u64::from(key) ^ SALT) >> 32) as u32;
+        self.ends.partition_point(|end| *end <= hash)
+    }
+}
+
+/// Some kinds of data: those that go along a wire.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct Carried(u32);
+
+impl Carried {
+    /// By their numbers.
+    pub fn of(kinds: impl Iterator<Item = usize>) -> Carried {
+        Carried(kinds.fold(0, |all, kind| all | 1 << kind))
+    }
+
+    pub fn has(self, kind: usize) -> bool {
+        self.0 & 1 << kind != 0
+    }
+
+    /// Those that are not among others.
+    pub fn without(self, others: Carried) -> Carried {
+        Carried(self.0 & !others.0)
+    }
+
+    pub fn is_empty(self) -> bool {
+        self.0 == 0
+    }
+}

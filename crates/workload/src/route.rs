@@ -1,0 +1,204 @@
+//! Whom a caller asks.
+//!
+//! It draws one of those that can answer, and avoids for a while one that did not answer in time. A caller that knows
+//! where each key is asks there: drivers of Cassandra and of sharded databases do. Who has a key can change while a
+//! caller runs; then it is told.
+
+use super::operation::{KeyId, Request};
+use faultline_engine::{Context, NodeId, Process, Purpose, SimDuration, SimTime, Stream};
+use std::rc::Rc;
+
+/// How long an endpoint that did not answer is avoided.
+pub const AVOID_FOR: SimDuration = SimDuration::from_ms(1_000);
+
+/// From one part of a cluster to another.
+#[derive(Clone, Debug)]
+pub struct Way {
+    /// Where operations can be sent.
+    pub endpoints: Vec<NodeId>,
+    /// Which of them are asked, and for what, until the cluster says something else.
+    pub topology: Rc<Topology>,
+    /// The region of each endpoint, if callers ask in their own region only.
+    pub regions: Option<Vec<u8>>,
+    /// Whether an endpoint that was avoided gets one request at a time until it answers again, as a browser that tries the next
+    /// address of a name does. Else it gets as many as all others, once it is not avoided any more.
+    pub tries_one_first: bool,
+    /// Whether callers give each write a time stamp from their own clock, as Cassandra's drivers do.
+    pub stamps_writes: bool,
+}
+
+/// Which endpoints callers ask. A cluster that has changed tells them, as Cassandra's nodes push changes of the
+/// topology to drivers.
+#[derive(Clone, Debug, Default)]
+pub struct Topology {
+    /// Changes before this one: of two, the one with more counts.
+    pub number: u64,
+    /// Places of the endpoints that are asked, ascending. None where only owners can answer.
+    pub asked: Vec<u16>,
+    /// Where each key is, if callers know it and ask there.
+    pub owners: Option<Owners>,
+    /// Where each key is read, if that is elsewhere.
+    pub readers: Option<Owners>,
+}
+
+impl Topology {
+    /// All of so many endpoints are asked for everything.
+    pub fn any_of(endpoints: usize) -> Topology {
+        Topology { asked: (0..endpoints as u16).collect(), ..Topology::default() }
+    }
+}
+
+/// The endpoints that have each key, equally many of them.
+#[derive(Clone, Debug)]
+pub struct Owners {
+    endpoints: Rc<Vec<u16>>,
+    per_key: usize,
+}
+
+impl Owners {
+    /// `endpoints` are key by key, `per_key` of each.
+    pub fn new(endpoints: Vec<u16>, per_key: usize) -> Owners {
+        Owners { endpoints: Rc::new(endpoints), per_key }
+    }
+
+    /// The same endpoints have every key.
+    pub fn of_all(endpoints: Vec<u16>) -> Owners {
+        Owners { per_key: endpoints.len(), endpoints: Rc::new(endpoints) }
+    }
+
+    /// Places of the endpoints that have a key; none if it is no key of theirs.
+    pub fn of(&self, key: KeyId) -> &[u16] {
+        if self.endpoints.len() == self.per_key {
+            return &self.endpoints;
+        }
+        let first = key as usize * self.per_key;
+        self.endpoints.get(first..first + self.per_key).unwrap_or_default()
+    }
+}
+
+/// A way as one caller knows it.
+#[derive(Clone)]
+pub struct Route {
+    way: Rc<Way>,
+    topology: Rc<Topology>,
+    /// The caller's own region.
+    region: u8,
+    avoid_until: Vec<SimTime>,
+    stream: Stream,
+    /// The time stamp of the caller's last write.
+    stamp_us: u64,
+}
+
+impl Route {
+    /// The route of a caller, which draws by its name.
+    pub fn new(way: Rc<Way>, seed: u64, (name, region): (&str, u8)) -> Route {
+        Route {
+            topology: Rc::clone(&way.topology),
+            region,
+            avoid_until: vec![SimTime::ZERO; way.endpoints.len()],
+            stream: Stream::named(seed, Purpose::Endpoint, name),
+            stamp_us: 0,
+            way,
+        }
+    }
+
+    /// The node at an endpoint.
+    pub fn node(&self, endpoint: u16) -> NodeId {
+        self.way.endpoints[usize::from(endpoint)]
+    }
+
+    pub fn endpoints(&self) -> &[NodeId] {
+        &self.way.endpoints
+    }
+
+    /// Sends a request. If callers stamp writes, each stamp is later than the last, even if the clock went back.
+    pub fn send<P: Process<Message: From<Request>>>(
+        &mut self,
+        endpoint: u16,
+        mut request: Request,
+        ctx: &mut Context<P>,
+    ) {
+        if self.way.stamps_writes && request.is_write() {
+            self.stamp_us = (ctx.local_time() / 1_000).max(self.stamp_us + 1);
+            request.after = self.stamp_us;
+        }
+        ctx.send(self.node(endpoint), request);
+    }
+
+    /// The cluster has changed.
+    pub fn learn(&mut self, topology: Rc<Topology>) {
+        if topology.number > self.topology.number {
+            self.topology = topology;
+        }
+    }
+
+    /// A person has pointed callers to another server of a shard, whose servers have numbers from the first to the last.
+    pub fn arrange(&mut self, to: NodeId, (first, last): (NodeId, NodeId)) {
+        let endpoints = &self.way.endpoints;
+        let (Some(new), Some(owners)) =
+            (endpoints.iter().position(|node| *node == to), &self.topology.owners)
+        else {
+            return;
+        };
+        let is_of_shard = |place: &u16| (first..=last).contains(&endpoints[usize::from(*place)]);
+        let moved = |place: &u16| if is_of_shard(place) { new as u16 } else { *place };
+        let owners = Owners {
+            endpoints: Rc::new(owners.endpoints.iter().map(moved).collect()),
+            per_key: owners.per_key,
+        };
+        self.topology = Rc::new(Topology { owners: Some(owners), ..Topology::clone(&self.topology) });
+    }
+
+    /// An endpoint answered. One that is tried with one request at a time is as good as the others then.
+    pub fn answered(&mut self, endpoint: u16) {
+        if self.way.tries_one_first {
+            self.avoid_until[usize::from(endpoint)] = SimTime::ZERO;
+        }
+    }
+
+    /// An endpoint did not answer in time.
+    pub fn avoid(&mut self, endpoint: u16, now: SimTime) {
+        self.avoid_until[usize::from(endpoint)] = now + AVOID_FOR;
+    }
+
+    /// Whether it sends anything there.
+    fn may_ask(&self, endpoint: usize) -> bool {
+        self.way.regions.as_ref().is_none_or(|regions| regions[endpoint] == self.region)
+    }
+
+    /// One at random, of the key's own if it knows them; if it is avoided, the next that is not.
+    pub fn pick(&mut self, key: KeyId, is_write: bool, now: SimTime) -> u16 {
+        let topology = Rc::clone(&self.topology);
+        let readers = topology.readers.as_ref().filter(|_| !is_write);
+        let own = readers.or(topology.owners.as_ref()).map(|owners| owners.of(key)).unwrap_or_default();
+        if !own.is_empty() {
+            let first = self.stream.below(own.len() as u32) as usize;
+            let mut turned = (0..own.len()).map(|step| own[(first + step) % own.len()]);
+            let is_usable = |at: usize| self.avoid_until[at] <= now && self.may_ask(at);
+            if let Some(endpoint) = turned.find(|at| is_usable(usize::from(*at))) {
+                return endpoint;
+            }
+            if topology.asked.is_empty() {
+                return own[first];
+            }
+        }
+        let (asked, count) = (&topology.asked, topology.asked.len());
+        let first = self.stream.below(count as u32) as usize;
+        let turned = (0..count).map(|step| asked[(first + step) % count]);
+        let turned = turned.filter(|at| self.may_ask(usize::from(*at)));
+        let usable = turned.clone().find(|at| self.avoid_until[usize::from(*at)] <= now);
+        let endpoint = usable.or(turned.clone().next()).unwrap_or(asked[first]);
+        let avoided_until = self.avoid_until[usize::from(endpoint)];
+        if self.way.tries_one_first && avoided_until > SimTime::ZERO && avoided_until <= now {
+            self.avoid(endpoint, now);
+        }
+        endpoint
+    }
+
+    /// One of `count` endpoints from `first` on; if it is avoided, the next that is not.
+    pub fn pick_of(&mut self, first: u16, count: u16, now: SimTime) -> u16 {
+        let drawn = self.stream.below(u32::from(count)) as u16;
+        let mut turned = (0..count).map(|step| first + (drawn + step) % count);
+        turned.find(|at| self.avoid_until[usize::from(*at)] <= now).unwrap_or(first + drawn)
+    }
+}

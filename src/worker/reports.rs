@@ -1,0 +1,146 @@
+//! Answers that stand above sessions, so that a driver knows none of them: reports, searches, verdicts and grades.
+//!
+//! No run needs this code to play. It is a later part of the site's WebAssembly, loaded when the page first asks.
+
+use super::post;
+use faultline::challenge::attempt::{Attempt, design_in};
+use faultline::challenge::file::Challenge;
+use faultline::on_call::night;
+use faultline::report::for_page;
+use faultline::report::outcome::outcome;
+use faultline::report::questions;
+use faultline::scenario::parse::read_file;
+use faultline::scenario::{self, ScenarioError};
+use faultline::search::rig::Rig;
+use faultline::search::shrink::{self, Shrink};
+use faultline::session::driver::Driver;
+use faultline::session::link::ShareLink;
+use faultline::session::protocol::{FromWorker, ToWorker};
+use faultline::session::question::{Answer, Question};
+use faultline::ui::in_later_part;
+use std::cell::RefCell;
+use wasm_bindgen::JsCast;
+use wasm_split_helpers::SplitLoaderError;
+
+/// Answers a message that [is for reports](is_for_reports).
+pub type Reports = fn(&Driver, &ToWorker) -> Reply;
+
+/// What comes of such a message.
+pub enum Reply {
+    /// None if the answer is posted later.
+    Now(Option<FromWorker>),
+    Begun(Search),
+}
+
+/// Takes one more run each time; the answer, and whether it was the last one.
+pub type Search = Box<dyn FnMut() -> (Vec<u8>, bool)>;
+
+type Teach = fn(&[u8]) -> Result<Vec<u8>, String>;
+
+in_later_part! {
+    reports,
+    pub fn load() -> Result<Reports, SplitLoaderError> {
+        Ok(reply)
+    }
+}
+
+in_later_part! {
+    grading,
+    fn load_grading() -> Result<Teach, SplitLoaderError> {
+        Ok(faultline::learn::grades::job::work)
+    }
+}
+
+pub fn is_for_reports(message: &ToWorker) -> bool {
+    matches!(message, ToWorker::Report { .. } | ToWorker::Standing | ToWorker::File { .. } | ToWorker::Ask(_))
+}
+
+fn reply(driver: &Driver, message: &ToWorker) -> Reply {
+    match message {
+        ToWorker::Ask(question) => {
+            ask(driver, question).unwrap_or_else(|why| Reply::Now(Some(FromWorker::Refused(why))))
+        }
+        ToWorker::Report { scenario, seed } => {
+            Reply::Now(Some(match scenario::parse(scenario).and_then(|scenario| outcome(scenario, *seed)) {
+                Ok(outcome) => FromWorker::Reported(outcome),
+                Err(error) => FromWorker::Refused(error.to_string()),
+            }))
+        }
+        _ => Reply::Now(for_page::answer(driver, message)),
+    }
+}
+
+fn ask(driver: &Driver, question: &[u8]) -> Result<Reply, String> {
+    let question: Question = postcard::from_bytes(question).map_err(|error| error.to_string())?;
+    let answer = match question {
+        Question::Look(sight) => {
+            let session = driver.session().ok_or("no run is open: open a scenario first")?;
+            Answer::Seen(questions::look(session, &sight)?)
+        }
+        Question::CheckHistory { file_name, text, model, initial, failed_cas_compared } => {
+            questions::check(&text, model.as_deref(), &initial, failed_cas_compared)
+                .map_err(|error| format!("{file_name}: {error}"))?
+        }
+        Question::Teach(job) => {
+            wasm_bindgen_futures::spawn_local(teach(job));
+            return Ok(Reply::Now(None));
+        }
+        Question::Work { quest, job } => Answer::Worked(work(quest, &job)?),
+        Question::Shrink { link, cluster, broken } => {
+            let run = ShareLink::decode(&link).map_err(|error| error.to_string())?;
+            let wanted = (usize::from(cluster), broken);
+            let mut search = Shrink::new(&run.scenario, run.seed, &run.commands, wanted, shrink::RUNS)
+                .ok_or("the run of the link does not break that promise")?;
+            return Ok(Reply::Begun(Box::new(move || {
+                let told = search.tell();
+                let is_over = told.link.is_some();
+                (Answer::Shrinking(told).to_bytes(), is_over)
+            })));
+        }
+        Question::OnCall { incident, seed } => {
+            let answers = night::answers(&incident, seed).map_err(|error| error.to_string())?;
+            return Ok(Reply::Begun(Box::new(answers)));
+        }
+        Question::Attempt { challenge, design } => {
+            let said = |error: ScenarioError| error.to_string();
+            let challenge = Challenge::parse(&challenge).map_err(said)?;
+            let mut attempt = Attempt::new(challenge, &design_in(&design).map_err(said)?).map_err(said)?;
+            return Ok(Reply::Begun(Box::new(move || {
+                let verdict = match attempt.run_next() {
+                    Ok(None) => None,
+                    Ok(Some(verdict)) => {
+                        Some(serde_json::to_string(&verdict).map_err(|error| error.to_string()))
+                    }
+                    Err(error) => Some(Err(error.to_string())),
+                };
+                let is_over = verdict.is_some();
+                (Answer::Attempted { runs: attempt.runs() as u32, verdict }.to_bytes(), is_over)
+            })));
+        }
+    };
+    Ok(Reply::Now(Some(FromWorker::Told(answer.to_bytes()))))
+}
+
+async fn teach(job: Vec<u8>) {
+    let work =
+        load_grading().await.map_err(|_| "Grading could not be loaded. Is there a connection?".to_string());
+    let answer = work.and_then(|work| work(&job)).map_or_else(FromWorker::Refused, FromWorker::Told);
+    post(&js_sys::global().unchecked_into(), &answer);
+}
+
+/// Does a job of a search. The rig stays for the next job of the same quest.
+fn work(quest: String, job: &str) -> Result<String, String> {
+    thread_local! {
+        static RIG: RefCell<Option<(String, Rig)>> = const { RefCell::new(None) };
+    }
+    let said = |error: ScenarioError| error.to_string();
+    let mut rig = match RIG.take() {
+        Some((known, rig)) if known == quest => rig,
+        _ => {
+            Rig::new(&read_file(&quest, |_| Vec::new()).map_err(said)?).map_err(|error| error.to_string())?
+        }
+    };
+    let done = rig.work(&read_file(job, |_| Vec::new()).map_err(said)?);
+    RIG.set(Some((quest, rig)));
+    serde_json::to_string(&done).map_err(|error| error.to_string())
+}

@@ -1,0 +1,209 @@
+//! `faultline mcp` as an assistant meets it: the built program, spoken to over its standard input and output.
+
+use crate::command_line::{Scratch, json_of, refused, small};
+use faultline::scenario::presets;
+use faultline::session::link::ShareLink;
+use serde_json::{Value, json};
+use std::io::{BufRead, BufReader, Read, Write};
+use std::process::{Child, Command, Stdio};
+use std::sync::mpsc::{Receiver, channel};
+use std::thread;
+use std::time::Duration;
+
+const PATIENCE: Duration = Duration::from_secs(120);
+
+pub struct Assistant {
+    server: Child,
+    lines: Receiver<String>,
+    last_id: u64,
+}
+
+impl Assistant {
+    pub fn new(options: &[&str]) -> Assistant {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_faultline"));
+        command.arg("mcp").args(options).current_dir(std::env::temp_dir());
+        let mut server = command
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped())
+            .spawn()
+            .expect("it starts");
+        let (output, (tell, lines)) = (BufReader::new(server.stdout.take().expect("it is piped")), channel());
+        thread::spawn(move || output.lines().map_while(Result::ok).try_for_each(|line| tell.send(line)));
+        let mut assistant = Assistant { server, lines, last_id: 0 };
+        let hello = json!({"protocolVersion": "2025-06-18", "capabilities": {}, "clientInfo": {"name": "test", "version": "1"}});
+        assert_eq!(assistant.ask("initialize", hello)["result"]["serverInfo"]["name"], "faultline");
+        assistant.send(json!({"method": "notifications/initialized"}));
+        assistant
+    }
+
+    fn send(&mut self, mut message: Value) {
+        message["jsonrpc"] = "2.0".into();
+        writeln!(self.server.stdin.as_ref().expect("it is piped"), "{message}").expect("it listens");
+    }
+
+    fn begin(&mut self, method: &str, params: Value) -> u64 {
+        self.last_id += 1;
+        self.send(json!({"id": self.last_id, "method": method, "params": params}));
+        self.last_id
+    }
+
+    pub fn ask(&mut self, method: &str, params: Value) -> Value {
+        let id = self.begin(method, params);
+        let answer: Value =
+            serde_json::from_str(&self.lines.recv_timeout(PATIENCE).expect("it answers")).expect("JSON");
+        assert_eq!(answer["id"], id, "{answer}");
+        answer
+    }
+
+    fn text(&mut self, tool: &str, arguments: Value) -> Result<String, String> {
+        let answer = self.ask("tools/call", json!({"name": tool, "arguments": arguments}));
+        let text = answer["result"]["content"][0]["text"].as_str().expect("a text").to_string();
+        assert!(text.len() < 9_000, "{tool} answers with {} bytes", text.len());
+        if answer["result"]["isError"] == true { Err(text) } else { Ok(text) }
+    }
+
+    fn call(&mut self, tool: &str, arguments: Value) -> Value {
+        serde_json::from_str(&self.text(tool, arguments).expect("no error")).expect("JSON")
+    }
+}
+
+impl Drop for Assistant {
+    fn drop(&mut self) {
+        let _ = self.server.kill();
+        let _ = self.server.wait();
+    }
+}
+
+fn endless() -> Value {
+    json!({"duration_ms": 14_400_000, "workload": {"rate_per_s": 5000, "keys": 100}, "clusters": [{"gossip_ring": {}}]})
+}
+
+#[test]
+fn the_example_of_the_guide_is_run_broken_and_explained() {
+    let mut assistant = Assistant::new(&["--time-limit", "100"]);
+    let guide = assistant.text("describe_format", json!({})).expect("a guide");
+    let example = guide.split("```").nth(1).expect("an example").trim_start_matches("json");
+    let made =
+        assistant.call("make_design", json!({"scenario": example, "set": {"workload.rate_per_s": 20}}));
+    assert!(made["nodes"]["Today"].to_string().contains("db-mysql-1-2"), "{made}");
+    let link = made["link"].as_str().expect("a link");
+    assert!(link.starts_with("http://127.0.0.1:8080/#1.") && link.len() < 600, "{link}");
+
+    let run =
+        assistant.call("run_scenario", json!({"scenario": made["id"], "more": ["ledger"], "seed": null}));
+    let scratch = Scratch::new("assistant");
+    let file =
+        scratch.file("shop.json", assistant.call("read_scenario", json!({"scenario": link})).to_string());
+    for same in [link, &file] {
+        let report = json_of(&["run", same, "--json"]);
+        assert_eq!(run["trace_hash"], report["trace_hash"]);
+        assert_eq!(run["designs"][0]["ledger"], report["clusters"][0]["ledger"]);
+    }
+
+    let found = assistant.call("find_break", json!({"scenario": made["id"]}));
+    assert_eq!(found["verdict"], "broken", "{found}");
+    let replay = assistant.call("run_scenario", json!({"scenario": found["link"]}));
+    assert!(replay["designs"][0]["lost_acknowledged_writes"].as_u64() > Some(0), "{replay}");
+    let why = assistant.call("explain", json!({"scenario": found["id"]}));
+    assert!(why["explained"]["steps"].to_string().contains("db-mysql-1-1"), "{why}");
+
+    let set = json!({"clusters[0].design.parts.db.database": {}});
+    let alone = assistant.call("make_design", json!({"scenario": made["id"], "set": set}));
+    assert_eq!(
+        assistant.call("find_break", json!({"scenario": alone["id"], "schedules": 3}))["verdict"],
+        "held"
+    );
+}
+
+#[test]
+fn a_short_link_holds_the_very_same_scenario() {
+    let mut assistant = Assistant::new(&["--base-url", "https://example.org/lab/"]);
+    for name in ["store-later", "split-brain", "count-views"] {
+        let answer = assistant.call("get_link", json!({"scenario": name, "at_ms": 500}));
+        let link = answer["link"].as_str().and_then(|link| link.strip_prefix("https://example.org/lab/#"));
+        let run = ShareLink::decode(link.expect("it leads to the page")).expect("it opens");
+        assert_eq!(Ok(run.scenario), presets::find(name).expect("it is there").scenario());
+        assert_eq!(run.at.map(|at| at.0), Some(500_000_000));
+        assert!(link.is_some_and(|link| link.ends_with("@500")), "the page needs it to go to that moment");
+    }
+    refused(&["mcp", "--base-url", "example.org"], &["such as https://"]);
+}
+
+#[test]
+fn the_format_is_learnt_in_small_pieces() {
+    let mut assistant = Assistant::new(&[]);
+    let tools = assistant.ask("tools/list", json!({})).to_string();
+    assert!(tools.len() < 9_000 && !tools.contains("$ref"), "{tools}");
+    let models =
+        faultline::scenario::fault_model::FaultModel::ready_made().map(|(name, ..)| name.to_string());
+    for name in faultline::scenario::promise::Promise::ALL.iter().map(ToString::to_string).chain(models) {
+        assert!(tools.contains(&name), "find_break does not offer {name}");
+    }
+    for (topic, told) in [
+        ("database", "- replicas: integer 0..5 = 0."),
+        ("replication", "{semi_synchronous: {"),
+        ("faults", "{crash: {disk_lost?: boolean, nodes: Selector}}"),
+        ("workload", "rate_per_s"),
+        ("wires", "write_behind"),
+        ("Kafka", "differs"),
+    ] {
+        let text = assistant.text("describe_format", json!({"topic": topic})).expect("a topic");
+        assert!(text.contains(told), "{topic}: {text}");
+    }
+    let listed = assistant.text("list_scenarios", json!({"about": "Cache"})).expect("a list");
+    assert!(listed.contains("with-a-cache") && !listed.contains("one-server"), "{listed}");
+}
+
+#[test]
+fn errors_say_how_to_mend_the_call() {
+    let mut assistant = Assistant::new(&[]);
+    for (tool, arguments, advice) in [
+        ("describe_format", json!({"topic": "databse"}), "did you mean `database`?"),
+        ("run_scenario", json!({"scenario": "one-server", "sead": 1}), "did you mean `seed`?"),
+        ("run_scenario", json!({"scenario": "shop.json"}), "read no files"),
+        ("run_scenario", json!({"scenario": "shop@00000000"}), "pass the link"),
+        ("run_scenario", json!({"scenario": small(), "more": ["costs"]}), "did you mean `cost`?"),
+        ("make_design", json!({"scenario": "one-server", "set": {"workload.reads": 90}}), "from 0 to 1"),
+        ("make_design", json!({"scenario": {"parts": {}}}), "a design alone"),
+        ("find_break", json!({"scenario": small()}), "say by `cluster`"),
+        ("find_break", json!({"scenario": "one-server", "promise": "fast"}), "p99-below"),
+        ("explain", json!({"scenario": small(), "from_ms": 9000}), "below 2000"),
+        ("get_link", json!({"scenario": small(), "at_ms": 9000}), "after the end"),
+    ] {
+        let message = assistant.text(tool, arguments).expect_err("it is refused");
+        assert!(message.contains(advice), "{tool}: {message}");
+    }
+    assert_eq!(assistant.ask("tools/call", json!({"name": "run"}))["error"]["code"], -32602);
+}
+
+#[test]
+fn work_ends_at_the_time_limit() {
+    let mut assistant = Assistant::new(&["--time-limit", "1"]);
+    let message = assistant.text("run_scenario", json!({"scenario": endless()})).expect_err("it is too long");
+    assert!(message.contains("time limit of 1 s"), "{message}");
+    let design =
+        json!({"parts": {"people": {"users": {}}, "db": {"database": {}}}, "wires": [["people", "db"]]});
+    let scenario =
+        json!({"workload": {"rate_per_s": 10, "keys": 10, "reads": 0.5}, "clusters": [{"design": design}]});
+    let found = assistant.call("find_break", json!({"scenario": scenario, "schedules": 100_000}));
+    assert!(found["verdict"] == "unknown" && found["stopped_early"].is_string(), "{found}");
+}
+
+#[test]
+fn cancelled_calls_make_room_and_no_work_outlives_the_server() {
+    let mut assistant = Assistant::new(&["--time-limit", "300"]);
+    let call = json!({"name": "run_scenario", "arguments": {"scenario": endless()}});
+    // These take all turns, and the last one is never cancelled.
+    let ids = [(); 4].map(|()| assistant.begin("tools/call", call.clone()));
+    assistant.ask("ping", json!({}));
+    for id in &ids[..3] {
+        assistant.send(json!({"method": "notifications/cancelled", "params": {"requestId": id}}));
+    }
+    assistant.text("list_scenarios", json!({})).expect("it gets a turn");
+    // All processes of the server share its standard error, which closes when the last one has ended.
+    let (mut log, (tell, closed)) = (assistant.server.stderr.take().expect("it is piped"), channel());
+    drop(assistant);
+    thread::spawn(move || tell.send(log.read_to_end(&mut Vec::new()).is_ok()));
+    assert_eq!(closed.recv_timeout(PATIENCE), Ok(true), "a run goes on");
+}

@@ -1,0 +1,40 @@
+//! The tests that need the program, or the whole checkout, in one binary.
+
+mod assistants;
+mod brought;
+mod challenges;
+mod checkout;
+mod command_line;
+mod cut_ledger;
+mod drafts;
+mod grades;
+mod hand_ins;
+mod histories;
+mod interface;
+mod labelled_histories;
+mod layers;
+mod lessons;
+mod on_call;
+mod portability;
+mod released;
+mod right_size;
+mod scripting;
+mod search_commands;
+mod shrink;
+mod space_time;
+mod sweep;
+mod systems;
+mod texts;
+mod token_ring;
+mod whole_numbers;
+
+#[path = "../../crates/search/tests/suite/known_designs.rs"]
+pub mod known_designs;
+#[path = "../../crates/learn/tests/suite/sample_class.rs"]
+pub mod sample_class;
+#[path = "../../crates/learn/tests/suite/sample_hand_ins.rs"]
+pub mod sample_hand_ins;
+#[path = "../../crates/sweep/tests/suite/sample_knobs.rs"]
+pub mod sample_knobs;
+#[path = "../../crates/session/tests/suite/sample_links.rs"]
+pub mod sample_links;

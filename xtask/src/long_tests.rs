@@ -1,0 +1,121 @@
+//! `cargo xtask test --long`: all that is too slow for every change, in parts that can be run alone.
+
+use std::path::PathBuf;
+
+use anyhow::Result;
+
+use crate::compile::{Compiling, For};
+use crate::quick_tests::{CHECKED, native_tests};
+use crate::steps::Steps;
+use crate::{browser_tests, browsers, installing, process, site, trunk};
+
+/// How the names of ignored tests begin that play every bundled file of a kind.
+const ALL_CONTENT: &str = "all_content_";
+
+/// A part of the long tests.
+#[derive(Debug)]
+pub struct Part {
+    pub name: &'static str,
+    pub about: &'static str,
+    pub needs_browser: bool,
+    run: fn() -> Result<()>,
+}
+
+impl PartialEq for Part {
+    fn eq(&self, other: &Part) -> bool {
+        self.name == other.name
+    }
+}
+
+/// The first two divide the ignored native tests between them, so that none is left out.
+pub static PARTS: [Part; 8] = [
+    Part {
+        name: "content",
+        about: "every lesson, challenge, incident, interview and scenario is played",
+        needs_browser: false,
+        run: || process::run(native_tests().args(["--", "--ignored", ALL_CONTENT])),
+    },
+    Part {
+        name: "seeds",
+        about: "all other native tests, the slow ones too, with many seeds",
+        needs_browser: false,
+        run: || {
+            process::run(
+                native_tests().args(["--", "--include-ignored", "--skip", ALL_CONTENT]).envs([long()]),
+            )
+        },
+    },
+    Part {
+        name: "site",
+        about: "the site for hosts: all of the page's tests, its size, its speed",
+        needs_browser: true,
+        run: site_for_hosts,
+    },
+    Part { name: "webkit", about: "the page in WebKit", needs_browser: true, run: webkit },
+    Part {
+        name: "package",
+        about: "the program of `cargo xtask package` is unpacked and played",
+        needs_browser: true,
+        run: package,
+    },
+    Part {
+        name: "install",
+        about: "the last commit is installed by `cargo install --git` and played",
+        needs_browser: true,
+        run: install,
+    },
+    Part {
+        name: "trunk",
+        about: "the sites of `trunk serve` and `trunk build --release`",
+        needs_browser: true,
+        run: trunk::test,
+    },
+    Part { name: "hour", about: "the page's memory during an hour of play", needs_browser: true, run: hour },
+];
+
+/// Runs all of `parts`, also after one has failed: each takes too long to be asked for twice. Returns the first failure.
+pub fn run(parts: &[&Part], steps: &mut Steps) -> Result<()> {
+    let results: Vec<Result<()>> = parts.iter().map(|part| steps.run(part.name, part.run)).collect();
+    results.into_iter().collect()
+}
+
+/// Builds the site for hosts, and the command line that it is held against.
+fn build() -> Result<()> {
+    site::build(&Compiling::set_up(For::Hosts)?)?;
+    process::run(native_tests().arg("--no-run"))
+}
+
+fn long() -> (&'static str, PathBuf) {
+    ("FAULTLINE_LONG", "yes".into())
+}
+
+fn site_for_hosts() -> Result<()> {
+    build()?;
+    // The page's speed is held against that of the program that users have.
+    process::run(&mut process::native_cargo(&["build", "--release", "--package", "faultline"]))?;
+    browser_tests::run(&browser_tests::all_but(&["installed", "memory"])?, "release", &[long()])?;
+    process::run(&mut browser_tests::script("bench.mjs", "release")?)
+}
+
+fn webkit() -> Result<()> {
+    let Some(driver) = browsers::webkit_driver()? else {
+        println!("skipped: there is no WebKitWebDriver; install it, or name it in FAULTLINE_WEBKIT_DRIVER");
+        return Ok(());
+    };
+    build()?;
+    browser_tests::run(&["engines/webkit"], CHECKED, &[("FAULTLINE_WEBKIT_DRIVER", driver)])
+}
+
+fn package() -> Result<()> {
+    build()?;
+    browser_tests::run(&["installed"], CHECKED, &[("FAULTLINE_FROM_PACKAGE", installing::from_package()?)])
+}
+
+fn install() -> Result<()> {
+    browser_tests::run(&["installed"], CHECKED, &[("FAULTLINE_FROM_GIT", installing::from_git()?)])
+}
+
+fn hour() -> Result<()> {
+    build()?;
+    browser_tests::run(&["memory"], CHECKED, &[long()])
+}

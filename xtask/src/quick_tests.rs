@@ -1,0 +1,75 @@
+//! `cargo xtask test`: lints, every fast test, and the page's tests against a development build of the site.
+
+use std::env;
+use std::process::Command;
+
+use anyhow::Result;
+
+use crate::compile::{self, Compiling, For};
+use crate::meanwhile::Meanwhile;
+use crate::process::native_cargo as cargo;
+use crate::steps::Steps;
+use crate::{browser_tests, browsers, checkout, node, process};
+
+/// The profile in `Cargo.toml` that all tests run with.
+pub const CHECKED: &str = "checked";
+
+/// Test files of the page that only `--long` runs. Other files mark single tests as `long` (`tests/browser/harness.mjs`).
+const LONG_FILES: [&str; 3] = ["installed", "memory", "speed"];
+
+/// The cheapest step first; the browser's tests, which need all the others, last. The site is built beside them, because
+/// crates that wait for each other leave a core idle.
+pub fn run(browser: bool, steps: &mut Steps) -> Result<()> {
+    run_component(steps, "format", "fmt", &["fmt", "--all", "--check"])?;
+    let compiling =
+        steps.run("set up", || node::set_up().and_then(|()| Compiling::set_up(For::ThisMachine)))?;
+    let site = Meanwhile::start("build site", Command::new(env::current_exe()?).args(["build", "--quick"]))?;
+    steps.run("lint of JavaScript", || {
+        process::run(node::npm().current_dir(checkout::browser_tests()).args(["run", "--silent", "lint"]))
+    })?;
+    // In the tests' profile, so that macros and build scripts are compiled once for both.
+    let lint = |arguments: &[&'static str]| [&["clippy"], arguments, &["--", "-D", "warnings"]].concat();
+    run_component(steps, "lint", "clippy", &lint(&["--all-targets", "--profile", CHECKED]))?;
+    if compiling.is_by_our_rust() {
+        let page = ["--package", "faultline", "--bin", compile::PROGRAM, "--features", "split"];
+        let page = [&page[..], &["--target", compile::TARGET, "--profile", CHECKED]].concat();
+        run_component(steps, "lint of the page", "clippy", &lint(&page))?;
+    } else {
+        steps.skip("lint of the page", "the Rust that compiles for the browser has no linter");
+    }
+    run_component(steps, "lint of xtask", "clippy", &lint(&["--package", "xtask", "--all-targets"]))?;
+    steps.run("tests of xtask", || process::run(&mut cargo(&["test", "--package", "xtask"])))?;
+    steps.run("compile native tests", || process::run(native_tests().arg("--no-run")))?;
+    steps.run("native tests", || process::run(&mut native_tests()))?;
+    site.finish(steps)?;
+    if !browser {
+        steps.skip("browser tests", "--no-browser");
+        return Ok(());
+    }
+    steps.run("tests in Chromium", || {
+        browser_tests::run(&browser_tests::all_but(&LONG_FILES)?, CHECKED, &[])
+    })?;
+    match browsers::firefox()? {
+        Some(firefox) => steps.run("tests in Firefox", || {
+            browser_tests::run(&["engines/firefox"], CHECKED, &[("FAULTLINE_FIREFOX", firefox)])
+        })?,
+        None => {
+            steps.skip("tests in Firefox", "there is no Firefox; install it, or name it in FAULTLINE_FIREFOX")
+        }
+    }
+    Ok(())
+}
+
+/// Cargo, about to run the tests of every crate. Every caller selects the same crates, so that they are compiled once.
+pub fn native_tests() -> Command {
+    cargo(&["test", "--profile", CHECKED, "--no-fail-fast"])
+}
+
+/// Runs a cargo command that is a rustup component, which a machine may lack.
+fn run_component(steps: &mut Steps, name: &'static str, component: &str, arguments: &[&str]) -> Result<()> {
+    if process::answer(&mut cargo(&[component, "--version"])).is_none() {
+        steps.skip(name, format!("`cargo {component}` is not installed (rustup component add {component})"));
+        return Ok(());
+    }
+    steps.run(name, || process::run(&mut cargo(arguments)))
+}
