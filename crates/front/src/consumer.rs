@@ -18,13 +18,14 @@
 //! - *Effectively once*: it tells the log after each event. Only the last one can be done again, which changes nothing. Each
 //!   event takes longer.
 //!
-//! Simplified: the core time of all events of a fetch is spent before the first is written. Left out: transactions over log
-//! and store, a queue for events that no store takes.
+//! Each event takes its core time just before it is written, so a large fetch keeps no answer and no heartbeat waiting.
+//!
+//! Left out: transactions over log and store, a queue for events that no store takes.
 
-use super::message::{FrontEvent, FrontHost, FrontTimer};
+use super::message::{FrontEvent, FrontHost, FrontTimer, FrontToken};
 use super::settings::{Callee, ConsumerSettings, Telling};
 use faultline_engine::table::Table;
-use faultline_engine::{Context, Heaviest, NodeId, PendingTable, SimDuration, SimTime, Stream, Ticket};
+use faultline_engine::{Context, Heaviest, NodeId, PendingTable, SimDuration, SimTime, Ticket};
 use faultline_event_log::batch::Batch;
 use faultline_event_log::group::Assignment;
 use faultline_event_log::member::{Belonging, Member};
@@ -54,7 +55,7 @@ enum Stage {
     Fetching,
     /// That the log knows how far it is, before it goes on.
     Telling,
-    /// That a store takes the first of its events.
+    /// That the first of its events has had its core time, and that its stores take it.
     Writing,
 }
 
@@ -81,6 +82,8 @@ struct Part {
     store: usize,
     attempt: u8,
     call: Option<(Ticket, u16)>,
+    /// The first event is on a core, or waits for one.
+    is_processing: bool,
 }
 
 /// A question to a broker.
@@ -156,13 +159,7 @@ impl Consumer {
         self.failures >= TROUBLE_AFTER
     }
 
-    /// Core time of a message.
-    pub fn service_time(&self, message: &LogMessage, stream: &mut Stream) -> SimDuration {
-        let LogMessage::Fetched { outcome: Ok(fetched), .. } = message else { return ANSWER_SERVICE };
-        let events: u64 = fetched.batches.iter().map(|stored| stored.batch.events.len() as u64).sum();
-        SimDuration(self.settings.service.sample(stream).0 * events) + ANSWER_SERVICE
-    }
-
+    /// Core time of any answer.
     pub fn answer_time() -> SimDuration {
         ANSWER_SERVICE
     }
@@ -192,18 +189,35 @@ impl Consumer {
                     ctx.set_timer(interval, FrontTimer::Tell);
                 }
             }
-            FrontTimer::Asked => self.questions_time_out(ctx),
+            // An answer that has arrived in time may still wait for a core. Time-outs queue up behind it.
+            FrontTimer::Asked => {
+                ctx.submit_work(SimDuration::ZERO, FrontToken::QuestionsExpire(ctx.monotonic()))
+            }
             FrontTimer::Retry => self.try_again(ctx),
-            FrontTimer::Calls => self.calls_time_out(ctx),
+            FrontTimer::Calls => ctx.submit_work(SimDuration::ZERO, FrontToken::CallsExpire(ctx.monotonic())),
             FrontTimer::Again { id, attempt } => {
                 let partition = self.under_way.get(id.0).copied();
-                let is_due = |part: &&Part| part.attempt == attempt && part.call.is_none();
+                let is_due =
+                    |part: &&Part| part.attempt == attempt && part.call.is_none() && !part.is_processing;
                 let part = partition.and_then(|partition| self.parts.get(partition.into())).filter(is_due);
                 if let Some(partition) = part.map(|part| part.partition) {
                     self.write(partition, ctx);
                 }
             }
             _ => {}
+        }
+    }
+
+    pub fn on_token<P: FrontHost>(&mut self, token: FrontToken, ctx: &mut Context<P>) {
+        match token {
+            FrontToken::Processed { partition, generation } => {
+                let own = self.parts.get_mut(partition.into()).filter(|part| part.generation == generation);
+                if own.is_some_and(|part| std::mem::take(&mut part.is_processing)) {
+                    self.write(partition, ctx);
+                }
+            }
+            FrontToken::QuestionsExpire(at) => self.questions_time_out(at, ctx),
+            FrontToken::CallsExpire(at) => self.calls_time_out(at, ctx),
         }
     }
 
@@ -284,7 +298,8 @@ impl Consumer {
         let is_first = self.settings.telling == Telling::First;
         let Some(part) = self.parts.get_mut(partition.into()).filter(|part| part.is_leaving) else { return };
         // What the log takes for done has to be done.
-        if part.call.is_some() || part.is_telling || is_first && !part.events.is_empty() {
+        if part.call.is_some() || part.is_processing || part.is_telling || is_first && !part.events.is_empty()
+        {
             return;
         }
         if part.next.is_none_or(|next| next <= part.told) {
@@ -432,9 +447,9 @@ impl Consumer {
         }
     }
 
-    fn questions_time_out<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+    fn questions_time_out<P: FrontHost>(&mut self, at: SimTime, ctx: &mut Context<P>) {
         self.asked.timer_fired();
-        while let Some(asked) = self.asked.pop_expired(ctx.monotonic()) {
+        while let Some(asked) = self.asked.pop_expired(at) {
             self.on_refused(&asked, LogRefusal::NotLeader { hint: None }, ctx);
         }
         self.try_again(ctx);
@@ -453,7 +468,9 @@ impl Consumer {
         ctx.output(FrontEvent::Logged { key: event.key, content: super::application::logged(&event, next) });
         self.under_way.entry(event.id.0, || partition);
         self.keys_begun.add(event.key, 1);
-        self.write(partition, ctx);
+        part.is_processing = true;
+        let core_time = self.settings.service.sample(ctx.random());
+        ctx.submit_work(core_time, FrontToken::Processed { partition, generation: part.generation });
     }
 
     /// Writes the first event of a partition to the store whose turn it is, or to the next that is for it.
@@ -520,9 +537,9 @@ impl Consumer {
         ctx.set_timer(wait, FrontTimer::Again { id, attempt });
     }
 
-    fn calls_time_out<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+    fn calls_time_out<P: FrontHost>(&mut self, at: SimTime, ctx: &mut Context<P>) {
         self.calls.timer_fired();
-        while let Some((partition, generation)) = self.calls.pop_expired(ctx.monotonic()) {
+        while let Some((partition, generation)) = self.calls.pop_expired(at) {
             let own = self.parts.get_mut(partition.into()).filter(|part| part.generation == generation);
             let Some(part) = own else { continue };
             if let Some((_, endpoint)) = part.call.take() {
@@ -600,6 +617,7 @@ impl Part {
             store: 0,
             attempt: 0,
             call: None,
+            is_processing: false,
         }
     }
 }

@@ -1,6 +1,6 @@
 //! What load balancers, services, caches and workers say to each other, set timers for and report.
 
-use faultline_engine::{NodeId, Process, Transport};
+use faultline_engine::{NodeId, Process, SimTime, Transport};
 use faultline_event_log::message::LogHost;
 use faultline_workload::operation::{Cell, HEADER_BYTES, KeyId, OperationId, Request, Response, Versioned};
 use faultline_workload::steps::{Stepped, Steps};
@@ -97,6 +97,17 @@ pub enum FrontTimer {
     Tell,
 }
 
+/// Work of a consumer that has had its turn on a core.
+#[derive(Clone, Copy, Debug)]
+pub enum FrontToken {
+    /// The first event of a partition is ready to be written.
+    Processed { partition: u16, generation: u64 },
+    /// Every answer of a broker that had arrived by this time has been read.
+    QuestionsExpire(SimTime),
+    /// The same for the answers of stores.
+    CallsExpire(SimTime),
+}
+
 /// Something worth telling.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum FrontEvent {
@@ -175,6 +186,7 @@ pub trait FrontHost:
     + Process<
         Message: From<FrontMessage> + From<Request> + From<Response> + From<Steps> + From<Stepped>,
         Timer: From<FrontTimer>,
+        Token: From<FrontToken>,
         Output: From<FrontEvent>,
     >
 {
@@ -184,6 +196,7 @@ impl<P> FrontHost for P where
         + Process<
             Message: From<FrontMessage> + From<Request> + From<Response> + From<Steps> + From<Stepped>,
             Timer: From<FrontTimer>,
+            Token: From<FrontToken>,
             Output: From<FrontEvent>,
         >
 {

@@ -5,7 +5,7 @@ use faultline_engine::{
 };
 use faultline_event_log::message::{LogEvent, LogMessage, LogTimer, LogToken};
 use faultline_event_log::record::{LogDisk, LogRecord};
-use faultline_front::message::{FrontEvent, FrontMessage, FrontTimer};
+use faultline_front::message::{FrontEvent, FrontMessage, FrontTimer, FrontToken};
 use faultline_ring::commit_log::{RingDisk, RingRecord};
 use faultline_ring::event::RingEvent;
 use faultline_ring::message::RingMessage;
@@ -156,6 +156,7 @@ pub enum Token {
     Ring(RingToken),
     Log(LogToken),
     Service(ServiceToken),
+    Front(FrontToken),
 }
 
 /// Anything reported to whoever watches.
@@ -279,6 +280,7 @@ from_variants! {
     Token::Ring(RingToken),
     Token::Log(LogToken),
     Token::Service(ServiceToken),
+    Token::Front(FrontToken),
     Output::Client(ClientEvent),
     Output::Sql(SqlEvent),
     Output::Ring(RingEvent),

@@ -273,6 +273,7 @@ impl Process for Role {
             (Role::Config(config), Token::Sql(token)) => config.on_token(token, ctx),
             (Role::Ring(node), Token::Ring(token)) => node.on_token(token, ctx),
             (Role::Broker(broker), Token::Log(token)) => broker.on_token(token, ctx),
+            (Role::Consumer(consumer), Token::Front(token)) => consumer.on_token(token, ctx),
             (Role::Worker(worker), Token::Service(token)) => worker.on_token(token, ctx),
             _ => {}
         }
@@ -382,8 +383,7 @@ impl Process for Role {
             }
             (Role::Service(service), Message::Request(_) | Message::Steps(_)) => service.service_time(stream),
             (Role::Cache(cache), _) => cache.service_time(stream),
-            (Role::Consumer(consumer), Message::Log(message)) => consumer.service_time(message, stream),
-            (Role::Consumer(_), Message::Response(_)) => Consumer::answer_time(),
+            (Role::Consumer(_), Message::Log(_) | Message::Response(_)) => Consumer::answer_time(),
             (Role::Collector(collector), Message::Request(_)) => collector.service_time(stream),
             (Role::Broker(broker), Message::Log(message)) => broker.service_time(message, stream),
             (Role::Worker(_), Message::Log(_) | Message::Service(_) | Message::Response(_)) => {

@@ -3,6 +3,7 @@
 mod backups;
 mod behaviours;
 mod charts;
+mod consumers;
 mod corpus;
 mod cost;
 mod cut_ledger;
