@@ -4,11 +4,10 @@ use super::rules::merged;
 use faultline_quantity::Unit;
 use faultline_report::expression::Expression;
 use faultline_scenario::ScenarioError;
-use faultline_scenario::document::{Step, line_of, parse_tree, read};
-use faultline_scenario::error::UnknownName;
+use faultline_scenario::file_checker::Checked;
+pub use faultline_scenario::file_checker::FileChecker as Checker;
 use faultline_scenario::parse::read_file;
 use faultline_search::Attack;
-use faultline_sweep::path::resolve;
 use serde::Deserialize;
 use serde_json::{Map, Value};
 use std::collections::{BTreeMap, BTreeSet};
@@ -123,22 +122,103 @@ pub struct Loss {
 impl Challenge {
     /// Reads a file and checks all that can be seen without a run.
     pub fn parse(text: &str) -> Result<Challenge, ScenarioError> {
-        let tree = parse_tree(text.trim_start_matches('\u{feff}')).unwrap_or_default();
-        let checker = Checker { text, tree };
-        // Before anything else: another version has other fields.
-        let found = &checker.tree["version"];
-        if found.is_number() && read(found) != Ok(CHALLENGE_VERSION) {
-            let problem = format!("is {found}; this program reads version {CHALLENGE_VERSION}");
-            return checker.wrong("version", problem);
-        }
+        let checker = Checker::new(text);
+        checker.version(CHALLENGE_VERSION)?;
         let challenge: Challenge = read_file(text, |_| Vec::new())?;
-        checker.check(&challenge)?;
+        checker.name("name", &challenge.name)?;
+        challenge.check_texts(&checker)?;
+        challenge.check_world(&checker)?;
+        challenge.check_goals(&checker)?;
+        challenge.check_proofs(&checker)?;
         Ok(challenge)
     }
 
     /// The design of a proof.
     pub fn design(&self, difference: &Value) -> Value {
         merged(&self.start, difference)
+    }
+
+    fn check_texts(&self, checker: &Checker) -> Checked {
+        checker.count("brief", self.brief.len(), 1, TEXTS_MAX)?;
+        checker.count("hints", self.hints.len(), 0, TEXTS_MAX)?;
+        let single = [("title", &self.title), ("about", &self.about), ("idea", &self.idea)];
+        let mut texts: Vec<(String, &String)> =
+            single.into_iter().map(|(field, text)| (field.to_string(), text)).collect();
+        for (field, list) in [("brief", &self.brief), ("hints", &self.hints)] {
+            texts.extend(list.iter().enumerate().map(|(at, text)| (format!("{field}[{at}]"), text)));
+        }
+        for (at, goal) in self.goals.iter().enumerate() {
+            texts.push((format!("goals[{at}].label"), &goal.label));
+            texts.push((format!("goals[{at}].missed"), &goal.missed));
+        }
+        texts.iter().try_for_each(|(field, text)| checker.prose(field, text, TEXT_CHARS_MAX))
+    }
+
+    fn check_world(&self, checker: &Checker) -> Checked {
+        for name in self.world.keys() {
+            if !WORLD.contains(&name.as_str()) {
+                return checker.unknown("world", "field", name, WORLD.map(String::from).to_vec());
+            }
+        }
+        let duration = self.world.get("duration_ms").and_then(Value::as_f64).unwrap_or_default();
+        if !(1.0..=DURATION_MS_MAX).contains(&duration) {
+            return checker.wrong("world", format!("must have a `duration_ms` from 1 to {DURATION_MS_MAX}"));
+        }
+        if self.runs.len() != RUNS {
+            let found = self.runs.len();
+            return checker
+                .wrong("runs", format!("has {found} entries; an attempt is judged by {RUNS} runs"));
+        }
+        let seeds: BTreeSet<u64> = self.runs.iter().map(|run| run.seed).collect();
+        if seeds.len() < RUNS {
+            return checker.wrong("runs", "has a seed twice; each run needs a seed of its own");
+        }
+        Ok(())
+    }
+
+    fn check_goals(&self, checker: &Checker) -> Checked {
+        let goals = &self.goals;
+        checker.count("goals", goals.len(), 1, GOALS_MAX)?;
+        for (at, goal) in goals.iter().enumerate() {
+            checker.name(&format!("goals[{at}].name"), &goal.name)?;
+            if goals[..at].iter().any(|earlier| earlier.name == goal.name) {
+                return checker.wrong(
+                    &format!("goals[{at}].name"),
+                    format!("is `{}` a second time; each goal needs a name of its own", goal.name),
+                );
+            }
+            if goal.survives.is_some() {
+                if goal.at_most.or(goal.at_least).is_some() || !goal.figure.is_empty() {
+                    let problem = "has `survives`; it must then have no `figure`, `at_most` or `at_least`";
+                    return checker.wrong(&format!("goals[{at}]"), problem);
+                }
+                continue;
+            }
+            if goal.figure.is_empty() {
+                return checker.wrong(&format!("goals[{at}]"), "must have either a `figure` or `survives`");
+            }
+            if goal.at_most.is_some() == goal.at_least.is_some() {
+                return checker.wrong(&format!("goals[{at}]"), "must have either `at_most` or `at_least`");
+            }
+            if let Err(error) = Expression::parse(&goal.figure) {
+                return checker.wrong(&format!("goals[{at}].figure"), error.to_string());
+            }
+        }
+        Ok(())
+    }
+
+    fn check_proofs(&self, checker: &Checker) -> Checked {
+        checker.count("wins", self.wins.len(), 2, PROOFS_MAX)?;
+        checker.count("loses", self.loses.len(), 1, PROOFS_MAX)?;
+        let goals: Vec<String> = self.goals.iter().map(|goal| goal.name.clone()).collect();
+        for (at, loss) in self.loses.iter().enumerate() {
+            let field = format!("loses[{at}].misses");
+            checker.count(&field, loss.misses.len(), 1, GOALS_MAX)?;
+            if let Some(name) = loss.misses.iter().find(|name| !goals.contains(name)) {
+                return checker.unknown(&field, "goal", name, goals);
+            }
+        }
+        Ok(())
     }
 }
 
@@ -149,149 +229,5 @@ impl Goal {
             self.at_most.is_none_or(|most| measured <= most)
                 && self.at_least.is_none_or(|least| measured >= least)
         })
-    }
-}
-
-/// A file that is being checked; messages name its lines.
-pub struct Checker<'a> {
-    pub text: &'a str,
-    pub tree: Value,
-}
-
-type Checked = Result<(), ScenarioError>;
-
-impl Checker<'_> {
-    fn line(&self, field: &str) -> Option<usize> {
-        let steps: Vec<Step> = resolve(&self.tree, field).unwrap_or_default();
-        Some(line_of(self.text, &steps))
-    }
-
-    pub fn wrong<T>(&self, field: &str, problem: impl Into<String>) -> Result<T, ScenarioError> {
-        let line = self.line(field);
-        Err(ScenarioError::WrongField { field: field.to_string(), problem: problem.into(), line })
-    }
-
-    pub fn unknown(&self, field: &str, what: &'static str, name: &str, possible: Vec<String>) -> Checked {
-        let unknown = Box::new(UnknownName::new(what, name, possible));
-        Err(ScenarioError::UnknownName { field: field.to_string(), unknown, line: self.line(field) })
-    }
-
-    fn check(&self, challenge: &Challenge) -> Checked {
-        self.name("name", &challenge.name)?;
-        self.texts(challenge)?;
-        self.world(challenge)?;
-        self.goals(&challenge.goals)?;
-        self.proofs(challenge)
-    }
-
-    pub fn name(&self, field: &str, name: &str) -> Checked {
-        let is_word = |word: &str| {
-            !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit())
-        };
-        if name.len() <= 64 && name.split('-').all(is_word) {
-            return Ok(());
-        }
-        self.wrong(
-            field,
-            "must be words of lower-case letters and digits, joined by hyphens, such as too-small",
-        )
-    }
-
-    /// A list must have so many entries.
-    pub fn count(&self, field: &str, found: usize, least: usize, most: usize) -> Checked {
-        if (least..=most).contains(&found) {
-            return Ok(());
-        }
-        self.wrong(field, format!("has {found} entries; it must have from {least} to {most}"))
-    }
-
-    fn texts(&self, challenge: &Challenge) -> Checked {
-        self.count("brief", challenge.brief.len(), 1, TEXTS_MAX)?;
-        self.count("hints", challenge.hints.len(), 0, TEXTS_MAX)?;
-        let single = [("title", &challenge.title), ("about", &challenge.about), ("idea", &challenge.idea)];
-        let mut texts: Vec<(String, &String)> =
-            single.into_iter().map(|(field, text)| (field.to_string(), text)).collect();
-        for (field, list) in [("brief", &challenge.brief), ("hints", &challenge.hints)] {
-            texts.extend(list.iter().enumerate().map(|(at, text)| (format!("{field}[{at}]"), text)));
-        }
-        for (at, goal) in challenge.goals.iter().enumerate() {
-            texts.push((format!("goals[{at}].label"), &goal.label));
-            texts.push((format!("goals[{at}].missed"), &goal.missed));
-        }
-        for (field, text) in texts {
-            let chars = text.chars().count();
-            if text.trim().is_empty() || chars > TEXT_CHARS_MAX {
-                return self.wrong(
-                    &field,
-                    format!("has {chars} characters; it must have from 1 to {TEXT_CHARS_MAX}"),
-                );
-            }
-        }
-        Ok(())
-    }
-
-    fn world(&self, challenge: &Challenge) -> Checked {
-        for name in challenge.world.keys() {
-            if !WORLD.contains(&name.as_str()) {
-                return self.unknown("world", "field", name, WORLD.map(String::from).to_vec());
-            }
-        }
-        let duration = challenge.world.get("duration_ms").and_then(Value::as_f64).unwrap_or_default();
-        if !(1.0..=DURATION_MS_MAX).contains(&duration) {
-            return self.wrong("world", format!("must have a `duration_ms` from 1 to {DURATION_MS_MAX}"));
-        }
-        if challenge.runs.len() != RUNS {
-            let found = challenge.runs.len();
-            return self.wrong("runs", format!("has {found} entries; an attempt is judged by {RUNS} runs"));
-        }
-        let seeds: BTreeSet<u64> = challenge.runs.iter().map(|run| run.seed).collect();
-        if seeds.len() < RUNS {
-            return self.wrong("runs", "has a seed twice; each run needs a seed of its own");
-        }
-        Ok(())
-    }
-
-    fn goals(&self, goals: &[Goal]) -> Checked {
-        self.count("goals", goals.len(), 1, GOALS_MAX)?;
-        for (at, goal) in goals.iter().enumerate() {
-            self.name(&format!("goals[{at}].name"), &goal.name)?;
-            if goals[..at].iter().any(|earlier| earlier.name == goal.name) {
-                return self.wrong(
-                    &format!("goals[{at}].name"),
-                    format!("is `{}` a second time; each goal needs a name of its own", goal.name),
-                );
-            }
-            if goal.survives.is_some() {
-                if goal.at_most.or(goal.at_least).is_some() || !goal.figure.is_empty() {
-                    let problem = "has `survives`; it must then have no `figure`, `at_most` or `at_least`";
-                    return self.wrong(&format!("goals[{at}]"), problem);
-                }
-                continue;
-            }
-            if goal.figure.is_empty() {
-                return self.wrong(&format!("goals[{at}]"), "must have either a `figure` or `survives`");
-            }
-            if goal.at_most.is_some() == goal.at_least.is_some() {
-                return self.wrong(&format!("goals[{at}]"), "must have either `at_most` or `at_least`");
-            }
-            if let Err(error) = Expression::parse(&goal.figure) {
-                return self.wrong(&format!("goals[{at}].figure"), error.to_string());
-            }
-        }
-        Ok(())
-    }
-
-    fn proofs(&self, challenge: &Challenge) -> Checked {
-        self.count("wins", challenge.wins.len(), 2, PROOFS_MAX)?;
-        self.count("loses", challenge.loses.len(), 1, PROOFS_MAX)?;
-        let goals: Vec<String> = challenge.goals.iter().map(|goal| goal.name.clone()).collect();
-        for (at, loss) in challenge.loses.iter().enumerate() {
-            let field = format!("loses[{at}].misses");
-            self.count(&field, loss.misses.len(), 1, GOALS_MAX)?;
-            if let Some(name) = loss.misses.iter().find(|name| !goals.contains(name)) {
-                return self.unknown(&field, "goal", name, goals);
-            }
-        }
-        Ok(())
     }
 }

@@ -16,8 +16,8 @@ use faultline_report::expression::Expression;
 use faultline_report::outcome::SERIES;
 use faultline_report::sentence::say;
 use faultline_scenario::Scenario;
-use faultline_scenario::document::{Step, line_of};
 use faultline_scenario::error::UnknownName;
+use faultline_scenario::file_checker::FileChecker;
 use faultline_scenario::limits::SENTENCE_CHARS_MAX;
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -49,9 +49,9 @@ impl fmt::Display for Problem {
 /// Runs a scenario to its end: [`outcome`](faultline_report::outcome::outcome), or what keeps it from another time.
 pub type RunOne<'a> = &'a mut dyn FnMut(Scenario) -> Result<String, String>;
 
-/// A file that is being checked.
+/// The rules of a question, and the problems found so far.
 pub(super) struct Checker<'a> {
-    text: &'a str,
+    file: FileChecker<'a>,
     pub(super) question: Rc<Question>,
     problems: Vec<Problem>,
 }
@@ -74,7 +74,7 @@ pub fn check(text: &str) -> (Option<Checked>, Vec<Problem>) {
             return (None, vec![Problem { line: None, field: String::new(), problem }]);
         }
     };
-    let mut checker = Checker { text, question: question.clone(), problems: Vec::new() };
+    let mut checker = Checker::new(text, &question);
     checker.names();
     checker.requirements();
     checker.parts();
@@ -85,17 +85,16 @@ pub fn check(text: &str) -> (Option<Checked>, Vec<Problem>) {
 /// Whether every run begins, on every design, and has what is asked of it. Runs take a moment each. Only of a question without
 /// problems.
 pub fn check_beginnings(text: &str, checked: &Checked, run: RunOne) -> Vec<Problem> {
-    let mut checker = Checker { text, question: checked.question.clone(), problems: Vec::new() };
+    let mut checker = Checker::new(text, &checked.question);
     checker.beginnings(&checked.beginnings, run);
     checker.problems
 }
 
 /// And all that its runs tell. Only of a question without problems.
 pub fn check_runs(text: &str, checked: &Checked, run: RunOne) -> Vec<Problem> {
-    let problems = check_beginnings(text, checked, run);
-    let question = &checked.question;
-    let mut checker = Checker { text, question: question.clone(), problems };
-    for answers in strong(question) {
+    let mut checker = Checker::new(text, &checked.question);
+    checker.beginnings(&checked.beginnings, run);
+    for answers in strong(&checked.question) {
         checker.walk(answers, run);
     }
     checker.breaks(run);
@@ -138,10 +137,14 @@ pub(super) fn decisions(question: &Question) -> impl Iterator<Item = &Decision> 
         .filter_map(|part| if let Part::Decide(decision) = part { Some(&**decision) } else { None })
 }
 
-impl Checker<'_> {
+impl<'a> Checker<'a> {
+    fn new(text: &'a str, question: &Rc<Question>) -> Checker<'a> {
+        Checker { file: FileChecker::new(text), question: question.clone(), problems: Vec::new() }
+    }
+
     /// Notes that something is wrong at a path such as `steps[3].parts[1].decide`.
     pub(super) fn wrong(&mut self, field: &str, problem: impl fmt::Display) {
-        let line = Some(line_of(self.text, &steps_of(field)));
+        let line = Some(self.file.line(field));
         let problem = Problem { line, field: field.to_string(), problem: problem.to_string() };
         // Several designs can have it.
         if !self.problems.contains(&problem) {
@@ -514,15 +517,4 @@ fn places(question: &Question) -> impl Iterator<Item = (Place, String, &Part)> {
 
 pub(super) fn field_of(place: Place) -> String {
     format!("steps[{}].parts[{}]", place.step, place.part)
-}
-
-/// Of `steps[3].parts[1].decide (run …)`: what stands before the space, step by step.
-fn steps_of(field: &str) -> Vec<Step> {
-    let mut steps = Vec::new();
-    for part in field.split(' ').next().unwrap_or_default().split('.') {
-        let mut names = part.split('[');
-        steps.extend(names.next().filter(|name| !name.is_empty()).map(|name| Step::Field(name.to_string())));
-        steps.extend(names.filter_map(|entry| Some(Step::Entry(entry.strip_suffix(']')?.parse().ok()?))));
-    }
-    steps
 }

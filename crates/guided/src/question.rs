@@ -21,7 +21,8 @@
 use super::walk::Place;
 use faultline_quantity::Unit;
 use faultline_scenario::ScenarioError;
-use faultline_scenario::document::{Step as PathStep, line_of, parse_tree, read};
+use faultline_scenario::document::Step as PathStep;
+use faultline_scenario::file_checker::FileChecker;
 use faultline_scenario::parse::read_file;
 use serde::Deserialize;
 use serde_json::Value;
@@ -290,15 +291,7 @@ pub struct Comparison {
 impl Question {
     /// Reads a data file. What its names and expressions refer to is [`check`](super::check)'s to say.
     pub fn parse(text: &str) -> Result<Question, ScenarioError> {
-        // Before anything else: another version has other fields.
-        let found = parse_tree(text).ok().map(|tree| tree["version"].clone()).unwrap_or_default();
-        if found.is_number() && read(&found) != Ok(QUESTION_VERSION) {
-            return Err(ScenarioError::WrongField {
-                field: "version".to_string(),
-                problem: format!("is {found}; this program reads version {QUESTION_VERSION}"),
-                line: Some(line_of(text, &[PathStep::Field("version".to_string())])),
-            });
-        }
+        FileChecker::new(text).version(QUESTION_VERSION)?;
         read_file(text, kinds)
     }
 

@@ -15,23 +15,23 @@ use faultline_challenge::rules::merged;
 use faultline_report::expression::Expression;
 use faultline_report::sentence::say;
 use faultline_scenario::ScenarioError;
-use faultline_scenario::document::{line_of, parse_tree};
 use faultline_scenario::error::UnknownName;
-use faultline_sweep::path::resolve;
+use faultline_scenario::file_checker::FileChecker;
 use serde_json::Value;
 
 /// Requests of the run at full load, at most: people wait for it.
 const REQUESTS_MAX: f64 = 500_000.0;
 
+/// The rules of a question, and the mistakes found so far.
 struct Checker<'a> {
     question: &'a Question,
-    text: &'a str,
+    file: FileChecker<'a>,
     found: Vec<ScenarioError>,
 }
 
 /// All mistakes that need no run.
 pub fn mistakes(question: &Question, text: &str) -> Vec<ScenarioError> {
-    let mut checker = Checker { question, text, found: Vec::new() };
+    let mut checker = Checker { question, file: FileChecker::new(text), found: Vec::new() };
     checker.lists();
     if checker.found.is_empty() {
         checker.requirements();
@@ -45,7 +45,7 @@ pub fn mistakes(question: &Question, text: &str) -> Vec<ScenarioError> {
 
 /// What the interviewer mishears, and where verdicts are not as they should be. The file has no [`mistakes`].
 pub fn disproved(question: &Question, text: &str, results: &mut Results) -> Vec<ScenarioError> {
-    let mut checker = Checker { question, text, found: Vec::new() };
+    let mut checker = Checker { question, file: FileChecker::new(text), found: Vec::new() };
     checker.examples();
     checker.play(results);
     checker.found
@@ -53,13 +53,7 @@ pub fn disproved(question: &Question, text: &str, results: &mut Results) -> Vec<
 
 impl Checker<'_> {
     fn wrong(&mut self, field: &str, problem: impl ToString) {
-        let tree = parse_tree(self.text.trim_start_matches('\u{feff}')).unwrap_or_default();
-        let line = Some(line_of(self.text, &resolve(&tree, field).unwrap_or_default()));
-        self.found.push(ScenarioError::WrongField {
-            field: field.to_string(),
-            problem: problem.to_string(),
-            line,
-        });
+        self.found.extend(self.file.wrong::<()>(field, problem.to_string()).err());
     }
 
     fn must(&mut self, holds: bool, field: &str, problem: &str) {
@@ -93,11 +87,7 @@ impl Checker<'_> {
             ("twists", twists.iter().map(|one| &one.name).collect(), 8),
         ];
         for (field, names, most) in lists {
-            self.must(
-                (1..=most).contains(&names.len()),
-                field,
-                &format!("has {} entries; it must have from 1 to {most}", names.len()),
-            );
+            self.found.extend(self.file.count(field, names.len(), 1, most).err());
             for (at, name) in names.iter().enumerate().take(most) {
                 self.must(
                     !name.is_empty() && !names[..at].contains(name),

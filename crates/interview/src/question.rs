@@ -3,7 +3,7 @@
 use super::check::mistakes;
 use faultline_quantity::Unit;
 use faultline_scenario::ScenarioError;
-use faultline_scenario::document::{Step, line_of, parse_tree};
+use faultline_scenario::file_checker::FileChecker;
 use faultline_scenario::parse::read_file;
 use faultline_search::Attack;
 use serde::Deserialize;
@@ -201,7 +201,7 @@ fn three() -> f64 {
 
 /// Whether a file is of format version 1.
 pub fn is_guided(text: &str) -> bool {
-    let tree = parse_tree(text.trim_start_matches('\u{feff}')).unwrap_or_default();
+    let tree = FileChecker::new(text).tree;
     tree["version"].as_f64().map_or(!tree["steps"].is_null(), |version| version == 1.0)
 }
 
@@ -214,14 +214,11 @@ impl Question {
 
     /// Reads a file whose names and expressions may still be wrong.
     pub fn read(text: &str) -> Result<Question, ScenarioError> {
-        let version =
-            parse_tree(text.trim_start_matches('\u{feff}')).ok().and_then(|tree| tree["version"].as_f64());
+        let file = FileChecker::new(text);
+        let version = file.tree["version"].as_f64();
         if let Some(version) = version.filter(|version| *version != f64::from(QUESTION_VERSION)) {
-            return Err(ScenarioError::WrongField {
-                field: "version".to_string(),
-                problem: format!("is {version}; this program reads versions 1 and {QUESTION_VERSION}"),
-                line: Some(line_of(text, &[Step::Field("version".to_string())])),
-            });
+            let problem = format!("is {version}; this program reads versions 1 and {QUESTION_VERSION}");
+            return file.wrong("version", problem);
         }
         read_file(text, |_| Vec::new())
     }

@@ -1,9 +1,8 @@
 //! An incident as a data file: `static/incidents/<name>.json`. `docs/on-call.md` says how to write one.
 
-use faultline_challenge::file::Checker;
 use faultline_challenge::rules::merged;
-use faultline_scenario::document::{parse_tree, read};
 use faultline_scenario::fault_model::{FaultModel, Kind};
+use faultline_scenario::file_checker::{Checked, FileChecker};
 use faultline_scenario::parse::{from_tree, read_file};
 use faultline_scenario::promise::Promise;
 use faultline_scenario::{Scenario, ScenarioError};
@@ -62,14 +61,8 @@ pub struct Mend {
 impl Incident {
     /// Reads a file and checks all that can be seen without a run.
     pub fn parse(text: &str) -> Result<Incident, ScenarioError> {
-        let tree = parse_tree(text.trim_start_matches('\u{feff}')).unwrap_or_default();
-        let checker = Checker { text, tree };
-        // Before anything else: another version has other fields.
-        let found = &checker.tree["version"];
-        if found.is_number() && read(found) != Ok(INCIDENT_VERSION) {
-            return checker
-                .wrong("version", format!("is {found}; this program reads version {INCIDENT_VERSION}"));
-        }
+        let checker = FileChecker::new(text);
+        checker.version(INCIDENT_VERSION)?;
         let incident: Incident = read_file(text, |_| Vec::new())?;
         checker.name("name", &incident.name)?;
         checker.count("faults", incident.faults.len(), 1, FAULT_MODELS_MAX)?;
@@ -107,24 +100,18 @@ impl Incident {
         })
     }
 
-    fn check_texts(&self, checker: &Checker) -> Result<(), ScenarioError> {
+    fn check_texts(&self, checker: &FileChecker) -> Checked {
         let single =
             [("title", &self.title), ("about", &self.about), ("brief", &self.brief), ("idea", &self.idea)];
         let labels =
             self.mends.iter().enumerate().map(|(at, mend)| (format!("mends[{at}].label"), &mend.label));
         for (field, text) in single.map(|(field, text)| (field.to_string(), text)).into_iter().chain(labels) {
-            let chars = text.trim().chars().count();
-            if !(1..=TEXT_CHARS_MAX).contains(&chars) {
-                return checker.wrong(
-                    &field,
-                    format!("has {chars} characters; it must have from 1 to {TEXT_CHARS_MAX}"),
-                );
-            }
+            checker.prose(&field, text.trim(), TEXT_CHARS_MAX)?;
         }
         Ok(())
     }
 
-    fn check_faults(&self, checker: &Checker) -> Result<(), ScenarioError> {
+    fn check_faults(&self, checker: &FileChecker) -> Checked {
         for (at, model) in self.faults.iter().enumerate() {
             let field = format!("faults[{at}]");
             if model.in_all > FAULTS_MAX || model.longest_ms > FAULT_MS_MAX {
@@ -140,7 +127,7 @@ impl Incident {
         Ok(())
     }
 
-    fn check_world(&self, checker: &Checker) -> Result<(), ScenarioError> {
+    fn check_world(&self, checker: &FileChecker) -> Checked {
         if let Some(name) = self.world.keys().find(|name| !WORLD.contains(&name.as_str())) {
             return checker.unknown("world", "field", name, WORLD.map(String::from).to_vec());
         }

@@ -6,7 +6,7 @@
 //! checks what settings have to do with each other; what is wrong is an [`error::ScenarioError`]. [`names`]
 //! says what the nodes are called that faults name, [`presets`] holds the scenarios that come with the
 //! program, [`prices`] what machines cost, [`requests`] reads what requests are made of, and [`alike`] tells a design that runs otherwise from one that is only drawn otherwise.
-//! [`draft`] keeps what is drawn and does not run yet.
+//! [`draft`] keeps what is drawn and does not run yet. [`file_checker`] checks the other JSON files, such as challenges.
 
 pub mod alike;
 mod cost_schema;
@@ -17,6 +17,7 @@ pub mod draft;
 pub mod error;
 pub mod fault;
 pub mod fault_model;
+pub mod file_checker;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod json_schema;
 pub mod kind;
