@@ -2,9 +2,7 @@
 
 use super::Search;
 use super::rig::{Done, Job, Rig};
-use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
-use std::sync::mpsc::channel;
-use std::thread;
+use faultline_sweep::pool::Pool;
 
 /// Whoever follows a search, and may remember results of an earlier one.
 pub trait Follower {
@@ -22,44 +20,27 @@ impl Follower for () {}
 /// Goes on until the search is over.
 pub fn finish(search: &mut Search, threads: usize, follower: &mut impl Follower) {
     let quest = &search.quest().clone();
-    let (report, results) = channel();
-    thread::scope(|scope| {
-        let start = |number: usize| {
-            let (give, jobs) = channel::<(u32, Job)>();
-            let report = report.clone();
-            scope.spawn(move || {
-                let mut rig = None;
-                for (ticket, job) in jobs {
-                    let work = || {
-                        rig.get_or_insert_with(|| Rig::new(quest).expect("the search has checked it"))
-                            .work(&job)
-                    };
-                    // A panic of ours must not leave the search waiting.
-                    let done = catch_unwind(AssertUnwindSafe(work));
-                    let _ = report.send((number, ticket, job, done));
-                }
-            });
-            give
-        };
-        let workers: Vec<_> = (0..threads.max(1)).map(start).collect();
-        let mut idle: Vec<usize> = (0..workers.len()).collect();
+    let new_worker = || {
+        let mut rig = None;
+        move |(ticket, job): (u32, Job)| {
+            let rig = rig.get_or_insert_with(|| Rig::new(quest).expect("the search has checked it"));
+            (ticket, rig.work(&job), job)
+        }
+    };
+    Pool::scoped(threads, new_worker, |pool| {
         while !search.is_over() {
-            if let Some(&worker) = idle.last()
+            if pool.has_idle()
                 && let Some((ticket, job)) = search.take()
             {
-                if let Some(done) = follower.knows(&job) {
-                    search.hear(ticket, done);
-                } else {
-                    idle.pop();
-                    workers[worker].send((ticket, job)).expect("a worker waits until its channel closes");
+                match follower.knows(&job) {
+                    Some(done) => search.hear(ticket, done),
+                    None => pool.submit((ticket, job)),
                 }
-                continue;
+            } else {
+                let (ticket, done, job) = pool.receive();
+                follower.hear(search, &job, &done);
+                search.hear(ticket, done);
             }
-            let (worker, ticket, job, done) = results.recv().expect("a sender is still here");
-            let done = done.unwrap_or_else(|panic| resume_unwind(panic));
-            idle.push(worker);
-            follower.hear(search, &job, &done);
-            search.hear(ticket, done);
         }
     });
 }

@@ -1,22 +1,65 @@
-//! Work done by several threads at once, its results taken in order.
+//! A pool of threads, each of which does one job at a time.
 //!
-//! Whoever is free takes the next piece of work. A result that comes before its turn waits, and so that
-//! not too many do, nobody starts what is too far ahead of the first that is missing.
+//! The caller submits jobs to a [`Pool`] and receives the results as they finish. [`in_order`] builds on that for
+//! numbered jobs whose results are wanted in order.
 
-use std::collections::VecDeque;
+use std::collections::BTreeMap;
 use std::ops::Range;
-use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::sync::mpsc::{Receiver, Sender, channel};
 use std::thread;
 
-struct Desk<T> {
-    /// The next piece of work that nobody has taken.
-    next: u64,
-    end: u64,
-    /// The next result to be handed over, and what has come of it and the following ones.
-    first_missing: u64,
-    results: VecDeque<Option<T>>,
-    /// Nobody starts anything any more.
-    is_closed: bool,
+/// Threads that turn jobs `J` into results `R`.
+pub struct Pool<J, R> {
+    threads: Vec<Sender<J>>,
+    /// A stack: the thread that finished last gets the next job, because its worker's caches are warm.
+    idle: Vec<usize>,
+    results: Receiver<(usize, thread::Result<R>)>,
+}
+
+impl<J: Send, R: Send> Pool<J, R> {
+    /// Lends `drive` a pool of so many threads, at least one, and then waits for the jobs that still run.
+    /// Each thread calls `new_worker` once, so a worker can keep state from job to job.
+    pub fn scoped<W: FnMut(J) -> R>(
+        threads: usize,
+        new_worker: impl Fn() -> W + Sync,
+        drive: impl FnOnce(&mut Pool<J, R>),
+    ) {
+        let (report, results) = channel();
+        thread::scope(|scope| {
+            let spawn = |number: usize| {
+                let (submit, jobs) = channel();
+                let (report, new_worker) = (report.clone(), &new_worker);
+                scope.spawn(move || {
+                    let mut work = new_worker();
+                    for job in jobs {
+                        // A panic of ours must not leave the caller waiting.
+                        let _ = report.send((number, catch_unwind(AssertUnwindSafe(|| work(job)))));
+                    }
+                });
+                submit
+            };
+            let idle: Vec<usize> = (0..threads.max(1)).collect();
+            drive(&mut Pool { threads: idle.iter().copied().map(spawn).collect(), idle, results });
+        });
+    }
+
+    pub fn has_idle(&self) -> bool {
+        !self.idle.is_empty()
+    }
+
+    /// Gives a job to an idle thread. There must be one.
+    pub fn submit(&mut self, job: J) {
+        let thread = self.idle.pop().expect("a thread is idle");
+        self.threads[thread].send(job).expect("a thread waits until its channel closes");
+    }
+
+    /// Waits for the next result; a job must be running. If the job panicked, the panic continues here.
+    pub fn receive(&mut self) -> R {
+        let (thread, result) = self.results.recv().expect("a sender outlives the pool");
+        self.idle.push(thread);
+        result.unwrap_or_else(|panic| resume_unwind(panic))
+    }
 }
 
 /// Does the pieces of `work` in threads, as many as `jobs`, and hands every result to `take`, here and in
@@ -33,86 +76,25 @@ pub fn in_order<T: Send>(
         numbers.into_iter().all(|number| take(number, work(number)));
         return;
     }
-    let desk = Desk {
-        next: numbers.start,
-        end: numbers.end,
-        first_missing: numbers.start,
-        results: VecDeque::new(),
-        is_closed: false,
+    let window = waiting_max.max(jobs).max(1) as u64;
+    let worker = |number: u64| (number, work(number));
+    let drive = |pool: &mut Pool<u64, (u64, T)>| {
+        let (mut next, mut first_missing) = (numbers.start, numbers.start);
+        let mut finished = BTreeMap::new();
+        while first_missing < numbers.end {
+            if pool.has_idle() && next < numbers.end && next - first_missing < window {
+                pool.submit(next);
+                next += 1;
+            } else if let Some(result) = finished.remove(&first_missing) {
+                if !take(first_missing, result) {
+                    break;
+                }
+                first_missing += 1;
+            } else {
+                let (number, result) = pool.receive();
+                finished.insert(number, result);
+            }
+        }
     };
-    let (desk, changed) = (Mutex::new(desk), Condvar::new());
-    let waiting_max = waiting_max.max(jobs) as u64;
-    thread::scope(|scope| {
-        let worker = || {
-            // A panic of ours must not leave the others waiting.
-            let closing = Closing { desk: &desk, changed: &changed };
-            while let Some(number) = next(&desk, &changed, waiting_max) {
-                let result = work(number);
-                let mut desk = lock(&desk);
-                let place = (number - desk.first_missing) as usize;
-                desk.results[place] = Some(result);
-                drop(desk);
-                changed.notify_all();
-            }
-            std::mem::forget(closing);
-        };
-        for _ in 0..jobs.max(1) {
-            scope.spawn(worker);
-        }
-        for number in numbers {
-            let Some(result) = first(&desk, &changed) else { break };
-            if !take(number, result) {
-                break;
-            }
-        }
-        lock(&desk).is_closed = true;
-        changed.notify_all();
-    });
-}
-
-/// Takes a piece of work; none when all is taken. Waits while too many results do.
-fn next<T>(desk: &Mutex<Desk<T>>, changed: &Condvar, waiting_max: u64) -> Option<u64> {
-    let mut desk = lock(desk);
-    while !desk.is_closed && desk.next < desk.end && desk.next >= desk.first_missing + waiting_max {
-        desk = changed.wait(desk).unwrap_or_else(PoisonError::into_inner);
-    }
-    (!desk.is_closed && desk.next < desk.end).then(|| {
-        desk.results.push_back(None);
-        desk.next += 1;
-        desk.next - 1
-    })
-}
-
-/// The next result in order, as soon as it is there; none if it never will be.
-fn first<T>(desk: &Mutex<Desk<T>>, changed: &Condvar) -> Option<T> {
-    let mut desk = lock(desk);
-    loop {
-        if matches!(desk.results.front(), Some(Some(_))) {
-            let result = desk.results.pop_front().flatten();
-            desk.first_missing += 1;
-            changed.notify_all();
-            return result;
-        }
-        if desk.is_closed {
-            return None;
-        }
-        desk = changed.wait(desk).unwrap_or_else(PoisonError::into_inner);
-    }
-}
-
-fn lock<T>(desk: &Mutex<Desk<T>>) -> MutexGuard<'_, Desk<T>> {
-    desk.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
-/// Closes the desk when it is dropped, which only a panic does.
-struct Closing<'a, T> {
-    desk: &'a Mutex<Desk<T>>,
-    changed: &'a Condvar,
-}
-
-impl<T> Drop for Closing<'_, T> {
-    fn drop(&mut self) {
-        lock(self.desk).is_closed = true;
-        self.changed.notify_all();
-    }
+    Pool::scoped(jobs, || &worker, drive);
 }

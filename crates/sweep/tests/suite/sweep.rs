@@ -39,7 +39,7 @@ fn results_that_are_early_wait_and_not_too_many_do() {
 }
 
 #[test]
-#[should_panic(expected = "scoped thread panicked")]
+#[should_panic(expected = "piece 7 fails")]
 fn a_piece_of_work_that_panics_ends_all() {
-    pool::in_order(2, 4, 0..100, |number| assert_ne!(number, 7), |_, ()| true);
+    pool::in_order(2, 4, 0..100, |number| assert_ne!(number, 7, "piece 7 fails"), |_, ()| true);
 }
