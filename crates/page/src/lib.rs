@@ -65,6 +65,7 @@ mod teach;
 mod theme;
 mod view;
 mod worker_link;
+mod worker_pool;
 
 use faultline_texts::text;
 use std::pin::Pin;

@@ -109,12 +109,6 @@ impl WorkerLink {
     }
 }
 
-/// Workers for a search: every core but the one that keeps the page answering, and `most` at most.
-pub fn pool_size(most: usize) -> usize {
-    let cores = web_sys::window().map_or(1.0, |window| window.navigator().hardware_concurrency());
-    ((cores - 1.0) as usize).clamp(1, most)
-}
-
 /// The worker that boot.js has begun while the page was on its way; the first who asks has it.
 fn begun() -> Option<Worker> {
     let (global, name) = (js_sys::global(), JsValue::from("faultline_worker"));

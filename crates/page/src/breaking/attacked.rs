@@ -1,7 +1,8 @@
 //! A search that begins as soon as it is shown, says how far it is, and hands its answer to its owner.
 
 use super::answer::progress;
-use super::hunt::{Heard, Hunt};
+use super::hunt::Hunt;
+use crate::worker_pool::Heard;
 use faultline_search::{Finding, Quest};
 use std::rc::Rc;
 use yew::prelude::*;

@@ -3,11 +3,12 @@
 use super::BreakPanel;
 use super::answer::{answer, progress};
 use super::form::{Change, Form};
-use super::hunt::{Heard, Hunt};
+use super::hunt::Hunt;
 use crate::app::Message;
 use crate::board::Boards;
 use crate::dialog::Dialog;
 use crate::route::Route;
+use crate::worker_pool::Heard;
 use faultline_scenario::{self as scenario, Scenario};
 use faultline_search::remedies::remedies;
 use faultline_session::protocol::ToWorker;

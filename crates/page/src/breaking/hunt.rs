@@ -1,42 +1,21 @@
 //! A search whose jobs are done by workers of the page. It can be stopped, and go on later.
 
-use crate::worker_link::{WorkerLink, pool_size};
+use crate::worker_pool::{Heard, WorkerPool, pool_size};
 use faultline_scenario::document::{parse_tree, read};
 use faultline_search::remedies::{Weighed, remedies};
 use faultline_search::rig::{Done, Job};
 use faultline_search::{Finding, Quest, Search};
 use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_session::question::{Answer, Question};
-use std::cell::Cell;
 use yew::Callback;
 
 /// Workers at most: each holds a world with its checkpoints.
 const WORKERS_MAX: usize = 32;
 
-thread_local! {
-    /// Workers that were started by any hunt. A stopped worker's last words must not be taken for another's.
-    static STARTED: Cell<u32> = const { Cell::new(0) };
-}
-
-/// What a worker said, or how it broke, with the worker's number.
-pub struct Heard(u32, Result<FromWorker, String>);
-
 #[derive(Clone, Copy, PartialEq)]
 enum Task {
     Ticket(u32),
     Remedy(usize),
-}
-
-struct Worker {
-    number: u32,
-    link: WorkerLink,
-    task: Option<Task>,
-}
-
-impl Drop for Worker {
-    fn drop(&mut self) {
-        self.link.stop();
-    }
 }
 
 pub struct Hunt {
@@ -48,7 +27,7 @@ pub struct Hunt {
     pub failure: Option<String>,
     /// The quest as workers get it.
     quest: String,
-    workers: Vec<Worker>,
+    workers: WorkerPool<Task>,
 }
 
 impl Hunt {
@@ -61,12 +40,12 @@ impl Hunt {
             remedies: Vec::new(),
             failure: None,
             quest: text,
-            workers: Vec::new(),
+            workers: WorkerPool::new(),
         })
     }
 
     pub fn is_under_way(&self) -> bool {
-        !self.workers.is_empty()
+        self.workers.size() > 0
     }
 
     /// Whether there is work left, be it under way or not.
@@ -80,18 +59,15 @@ impl Hunt {
         self.failure = None;
         self.finding.take_if(|_| !self.search.is_over());
         for _ in 0..pool_size(WORKERS_MAX) {
-            let number = STARTED.replace(STARTED.get() + 1);
-            let hears = heard.reform(move |said| Heard(number, Ok(said)));
-            match WorkerLink::start(hears, heard.reform(move |why| Heard(number, Err(why)))) {
-                Ok(link) => self.workers.push(Worker { number, link, task: None }),
-                Err(why) => return self.fail(why),
+            if let Err(why) = self.workers.start(heard) {
+                return self.fail(why);
             }
         }
         self.feed();
     }
 
     pub fn stop(&mut self) {
-        self.workers.clear();
+        self.workers.stop_all();
         self.search.cancel();
     }
 
@@ -103,14 +79,16 @@ impl Hunt {
         }
     }
 
-    pub fn hear(&mut self, Heard(number, said): Heard) {
-        let Some(worker) = self.workers.iter_mut().find(|worker| worker.number == number) else { return };
+    pub fn hear(&mut self, Heard(worker, said): Heard) {
+        if !self.workers.contains(worker) {
+            return;
+        }
         let done = match said {
             Ok(FromWorker::Told(bytes)) => done_in(&bytes),
             Ok(FromWorker::Refused(why)) | Err(why) => return self.fail(why),
             Ok(_) => return,
         };
-        match (worker.task.take(), done) {
+        match (self.workers.finish(worker), done) {
             (Some(Task::Ticket(ticket)), Some(done)) => self.search.hear(ticket, done),
             (Some(Task::Remedy(number)), Some(Done::Weighed(weighed))) => {
                 self.remedies[number].1 = Some(*weighed)
@@ -132,13 +110,12 @@ impl Hunt {
         if !self.has_work() {
             return self.stop();
         }
-        while let Some(idle) = self.workers.iter().position(|worker| worker.task.is_none())
+        while self.workers.has_idle()
             && let Some((task, job)) = self.take()
         {
             let job = serde_json::to_string(&job).expect("a job is JSON");
-            let worker = &mut self.workers[idle];
-            worker.link.send(ToWorker::Ask(Question::Work { quest: self.quest.clone(), job }.to_bytes()));
-            worker.task = Some(task);
+            let question = Question::Work { quest: self.quest.clone(), job };
+            self.workers.submit(task, ToWorker::Ask(question.to_bytes()));
         }
     }
 
@@ -146,7 +123,7 @@ impl Hunt {
         if let Some((ticket, job)) = self.search.take() {
             return Some((Task::Ticket(ticket), job));
         }
-        let is_taken = |number| self.workers.iter().any(|worker| worker.task == Some(Task::Remedy(number)));
+        let is_taken = |number| self.workers.tasks().any(|task| *task == Task::Remedy(number));
         let number = (0..self.remedies.len())
             .find(|number| self.remedies[*number].1.is_none() && !is_taken(*number))?;
         let faults = self.finding.as_ref()?.broken.as_ref()?.faults.clone();

@@ -7,7 +7,7 @@ use crate::number::{count, dollars};
 use crate::route;
 use crate::shared::Shared;
 use crate::view::draw;
-use crate::worker_link::{WorkerLink, pool_size};
+use crate::worker_pool::{Heard, WorkerPool, pool_size};
 use faultline_quantity::typed::Typed;
 use faultline_scenario::Scenario;
 use faultline_scenario::design::Design;
@@ -57,9 +57,7 @@ pub enum Act {
     Seeds(String),
     Start,
     Cancel,
-    /// A worker of the so-manieth start said something.
-    Heard(u32, usize, FromWorker),
-    Failed(u32, String),
+    Heard(Heard),
 }
 
 /// What stands in the form.
@@ -94,11 +92,6 @@ pub struct Now {
     pub rows: Vec<Row>,
 }
 
-struct PoolWorker {
-    link: WorkerLink,
-    task: Option<Task>,
-}
-
 /// A search or a sweep of one scenario.
 pub struct Sizing {
     traffic: Option<super::Traffic>,
@@ -106,9 +99,7 @@ pub struct Sizing {
     seed: u64,
     send: Callback<Act>,
     work: Option<Work>,
-    workers: Vec<PoolWorker>,
-    /// Counts the starts: what a worker of an earlier one says is too late.
-    start: u32,
+    workers: WorkerPool<Task>,
     runs_max: usize,
     links: Vec<Option<String>>,
     now: Shared<Now>,
@@ -168,8 +159,7 @@ impl Sizing {
             send,
             work: None,
             traffic,
-            workers: Vec::new(),
-            start: 0,
+            workers: WorkerPool::new(),
             runs_max: 0,
             links: Vec::new(),
             now: Shared::new(now),
@@ -177,7 +167,7 @@ impl Sizing {
     }
 
     fn broke(&mut self, why: String, now: &mut Now) {
-        self.stop();
+        self.workers.stop_all();
         now.is_running = false;
         now.refusal = Some(text!("sizing.broke", why));
     }
@@ -210,15 +200,12 @@ impl Sizing {
         self.work = Some(work);
         self.links.clear();
 
-        let start = self.start;
-        for worker in 0..pool_size(WORKERS_MAX) {
-            let hears = self.send.reform(move |said| Act::Heard(start, worker, said));
-            let fails = self.send.reform(move |why| Act::Failed(start, why));
-            let link = WorkerLink::start(hears, fails)?;
+        let heard = self.send.reform(Act::Heard);
+        for _ in 0..pool_size(WORKERS_MAX) {
+            let link = self.workers.start(&heard)?;
             if let Some((text, key)) = &self.traffic {
                 link.send(ToWorker::MeasureUnder { text: text.to_string(), key: *key });
             }
-            self.workers.push(PoolWorker { link, task: None });
         }
         self.feed();
         Ok(())
@@ -228,17 +215,12 @@ impl Sizing {
     fn feed(&mut self) {
         let Some(work) = &mut self.work else { return };
         let cluster = self.now.form.cluster;
-        for worker in self.workers.iter_mut().filter(|worker| worker.task.is_none()) {
-            let Some((task, scenario, seed)) = work.take() else { break };
-            worker.task = Some(task);
-            worker.link.send(ToWorker::Measure { scenario, seed, cluster });
+        while self.workers.has_idle()
+            && let Some((task, scenario, seed)) = work.take()
+        {
+            self.workers.submit(task, ToWorker::Measure { scenario, seed, cluster });
         }
         work.add_links(&mut self.links, self.seed);
-    }
-
-    fn stop(&mut self) {
-        self.start += 1;
-        self.workers.drain(..).for_each(|worker| worker.link.stop());
     }
 }
 
@@ -254,34 +236,33 @@ impl AnySizing for Sizing {
             Act::Vary(text) => form.vary = text,
             Act::Seeds(text) => form.seeds = text,
             Act::Start => {
-                self.stop();
+                self.workers.stop_all();
                 now.refusal = self.begin(&now.form).err();
                 now.is_running = now.refusal.is_none();
             }
             Act::Cancel => {
-                self.stop();
+                self.workers.stop_all();
                 now.is_running = false;
                 now.status = text!("sizing.cancelled").to_string();
                 self.now = Shared::new(now);
                 return true;
             }
-            Act::Heard(start, worker, said) if start == self.start => match said {
-                FromWorker::Measured(measured) => {
-                    let (Some(work), Some(task)) = (&mut self.work, self.workers[worker].task.take()) else {
+            Act::Heard(Heard(worker, _)) if !self.workers.contains(worker) => return false,
+            Act::Heard(Heard(worker, said)) => match said {
+                Ok(FromWorker::Measured(measured)) => {
+                    let (Some(work), Some(task)) = (&mut self.work, self.workers.finish(worker)) else {
                         return false;
                     };
                     work.hear(task, measured);
                     self.feed();
                     now.is_running = self.work.as_ref().is_some_and(|work| !work.is_over());
                     if !now.is_running {
-                        self.stop();
+                        self.workers.stop_all();
                     }
                 }
-                FromWorker::Refused(why) => self.broke(why, &mut now),
+                Ok(FromWorker::Refused(why)) | Err(why) => self.broke(why, &mut now),
                 _ => return false,
             },
-            Act::Failed(start, why) if start == self.start => self.broke(why, &mut now),
-            Act::Heard(..) | Act::Failed(..) => return false,
         }
         if let Some(work) = &self.work {
             (now.done, now.runs) = work.progress(self.runs_max);
@@ -302,12 +283,6 @@ impl AnySizing for Sizing {
 
     fn view(&self) -> Html {
         draw(SizingPage { now: self.now.clone(), send: self.send.clone() })
-    }
-}
-
-impl Drop for Sizing {
-    fn drop(&mut self) {
-        self.stop();
     }
 }
 

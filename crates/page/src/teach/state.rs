@@ -3,7 +3,7 @@
 use super::pile::{self, Given, PILE};
 use super::plan::{Plan, split};
 use crate::download::download;
-use crate::worker_link::WorkerLink;
+use crate::worker_pool::{Heard, WorkerPool, cores};
 use crate::{gallery, language};
 use faultline_learn::grades::book::Book;
 use faultline_learn::grades::job::{Done, Job};
@@ -24,8 +24,7 @@ pub enum Message {
     Added(Result<usize, String>),
     /// The plan for the pile as it was in this round.
     Planned(u32, Box<Plan>),
-    /// The answer of the worker with this number, or why it has none.
-    Heard(u32, Result<Vec<u8>, String>),
+    Heard(Heard),
     Remove(String),
     Clear,
     /// Does the jobs again that a worker failed at.
@@ -44,19 +43,6 @@ pub enum Message {
     Packed(Result<(), String>),
     /// Shows the answers of the sheet at this place, or of none.
     Look(Option<usize>),
-}
-
-/// A worker, and the path of the file that it is busy with.
-struct Busy {
-    number: u32,
-    worker: WorkerLink,
-    path: String,
-}
-
-impl Drop for Busy {
-    fn drop(&mut self) {
-        self.worker.stop();
-    }
 }
 
 /// The package that was last asked for.
@@ -80,8 +66,8 @@ pub struct Teach {
     round: u32,
     /// The paths of the files that wait for a worker; the last is next.
     waiting: Vec<String>,
-    busy: Vec<Busy>,
-    workers_started: u32,
+    /// Each has the path of its file. A worker without a next file is stopped.
+    workers: WorkerPool<String>,
 }
 
 impl Component for Teach {
@@ -101,8 +87,7 @@ impl Component for Teach {
             packing: None,
             round: 0,
             waiting: Vec::new(),
-            busy: Vec::new(),
-            workers_started: 0,
+            workers: WorkerPool::new(),
         };
         page.change(|_| {});
         page
@@ -119,7 +104,7 @@ impl Component for Teach {
             Message::Added(Err(why)) => (self.is_reading, self.refusal) = (false, Some(why)),
             Message::Planned(round, plan) if round == self.round => self.begin(*plan),
             Message::Planned(..) => return false,
-            Message::Heard(number, answer) => self.hear(number, answer),
+            Message::Heard(heard) => self.hear(heard),
             Message::Remove(path) => self.change(|pile| pile.remove(&path)),
             Message::Clear => self.change(pile::Pile::clear),
             Message::Retry => self.change(|pile| {
@@ -181,7 +166,7 @@ impl Teach {
         });
         (self.looked_at, self.refusal) = (None, None);
         self.packing.take_if(|packing| packing.outcome.is_some());
-        self.busy.clear();
+        self.workers.stop_all();
         self.close_book();
         let (send, round) = (self.send.clone(), self.round);
         yew::platform::spawn_local(async move {
@@ -203,20 +188,11 @@ impl Teach {
     }
 
     fn start_workers(&mut self) {
-        let cores = web_sys::window().map_or(1.0, |window| window.navigator().hardware_concurrency());
-        while self.busy.len() < (cores as usize).clamp(1, WORKERS_MAX)
+        while self.workers.size() < cores().clamp(1, WORKERS_MAX)
             && let Some(path) = self.waiting.pop()
         {
-            self.workers_started += 1;
-            let number = self.workers_started;
-            let send = self.send.clone();
-            let hear = Callback::from(move |said| match said {
-                FromWorker::Told(bytes) => send.emit(Message::Heard(number, Ok(bytes))),
-                FromWorker::Refused(why) => send.emit(Message::Heard(number, Err(why))),
-                _ => {}
-            });
-            match WorkerLink::start(hear, self.send.reform(move |why| Message::Heard(number, Err(why)))) {
-                Ok(worker) => self.give(Busy { number, worker, path }),
+            match self.workers.start(&self.send.reform(Message::Heard)) {
+                Ok(_) => self.give(path),
                 Err(why) => keep(path, Err(why)),
             }
         }
@@ -225,39 +201,42 @@ impl Teach {
         }
     }
 
-    fn give(&mut self, busy: Busy) {
-        let (given, students) = PILE.with_borrow(|pile| (pile.files.get(&busy.path).cloned(), pile.students));
+    fn give(&mut self, path: String) {
+        let (given, students) = PILE.with_borrow(|pile| (pile.files.get(&path).cloned(), pile.students));
         let lessons = &self.plan.lessons;
-        let job = match (given, lessons.iter().find(|lesson| lesson.file == busy.path)) {
+        let job = match (given, lessons.iter().find(|lesson| lesson.file == path)) {
             (Some(Given::HandIn(text)), _) => {
-                Job::Grade { file: busy.path.clone(), text, lessons: lessons.clone() }
+                Job::Grade { file: path.clone(), text, lessons: lessons.clone() }
             }
             (_, Some(lesson)) => Job::Check {
                 lesson: lesson.clone(),
-                beside: self.plan.beside(&busy.path),
+                beside: self.plan.beside(&path),
                 glossary: self.plan.glossary.clone(),
                 students,
             },
-            _ => return,
+            _ => return self.workers.stop_where(|path| path.is_none()),
         };
         let job = postcard::to_allocvec(&job).expect("every job can be encoded");
-        busy.worker.send(ToWorker::Ask(Question::Teach(job).to_bytes()));
-        self.busy.push(busy);
+        self.workers.submit(path, ToWorker::Ask(Question::Teach(job).to_bytes()));
     }
 
-    fn hear(&mut self, number: u32, answer: Result<Vec<u8>, String>) {
-        let Some(place) = self.busy.iter().position(|busy| busy.number == number) else { return };
+    fn hear(&mut self, Heard(worker, said): Heard) {
+        let answer = match said {
+            Ok(FromWorker::Told(bytes)) => Ok(bytes),
+            Ok(FromWorker::Refused(why)) | Err(why) => Err(why),
+            Ok(_) => return,
+        };
+        let Some(path) = self.workers.finish(worker) else { return };
         if PILE.with_borrow(|pile| pile.round) != self.round {
             return self.change(|_| {});
         }
-        let mut busy = self.busy.swap_remove(place);
         let done = answer.and_then(|bytes| postcard::from_bytes(&bytes).map_err(|error| error.to_string()));
         // A worker that failed is replaced, so that one file cannot stop the others.
         let next = if done.is_ok() { self.waiting.pop() } else { None };
-        keep(busy.path.clone(), done);
-        if let Some(next) = next {
-            busy.path = next;
-            self.give(busy);
+        keep(path, done);
+        match next {
+            Some(next) => self.give(next),
+            None => drop(self.workers.stop(worker)),
         }
         self.start_workers();
     }

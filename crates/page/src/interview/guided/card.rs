@@ -24,7 +24,7 @@ impl Interview {
         let estimated =
             text!("interview.estimated", right = right(&card.estimates), all = card.estimates.len());
         // Missing runs are being made, after a link was opened.
-        let is_whole = self.pool.is_idle();
+        let is_whole = self.queue.is_idle();
         html! {
             <section class="scorecard" aria-labelledby="scorecard-title">
                 <h2 id="scorecard-title">{ card.title.clone() }</h2>

@@ -1,6 +1,6 @@
 //! An interview of format version 1 ([`guided`](faultline_guided)), for the files and links that people have.
 //!
-//! Runs are done by workers ([`pool`]). The address always holds the whole walk: reloading, Back and a copied link all reproduce it.
+//! Runs are done by workers ([`queue`]). The address always holds the whole walk: reloading, Back and a copied link all reproduce it.
 //! [`page`] is the frame of a step, [`parts`] what is asked and decided, [`runs`] experiments and what came of them,
 //! [`card`] the scorecard.
 
@@ -8,7 +8,7 @@ mod card;
 mod chart;
 mod page;
 mod parts;
-mod pool;
+mod queue;
 mod runs;
 mod state;
 mod words;

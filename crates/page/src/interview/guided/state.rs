@@ -1,9 +1,10 @@
 //! What the page knows of a walk, and everything that can happen to it.
 
 use super::Guided;
-use super::pool::{Job, Pool};
+use super::queue::{Job, RunQueue};
 use crate::gallery::set_title;
 use crate::route::Route;
+use crate::worker_pool::{Heard, WorkerId};
 use crate::{clipboard, route};
 use faultline_guided::answers::Answers;
 use faultline_guided::evidence::Evidence;
@@ -34,10 +35,7 @@ pub enum Message {
     Run(Vec<String>),
     /// Nobody wants to wait for these runs any longer.
     Stop(Vec<String>),
-    /// A worker said something.
-    Heard(u32, FromWorker),
-    /// A worker broke.
-    Broke(u32, String),
+    Heard(Heard),
     /// An experiment could not be run.
     Failed(String, String),
     SetTimed(bool),
@@ -63,7 +61,7 @@ pub struct Interview {
     pub plans: BTreeMap<String, Result<Plan, String>>,
     /// Why runs did not come to their end.
     pub failed: BTreeMap<String, String>,
-    pub pool: Pool,
+    pub queue: RunQueue,
     pub failure: Option<String>,
     /// Whether the link was copied, once somebody wanted it.
     pub copied: Option<bool>,
@@ -80,7 +78,7 @@ impl Component for Interview {
     fn create(context: &Context<Self>) -> Self {
         let send = context.link().callback(|message| message);
         let mut interview = Interview {
-            pool: Pool::new(send.clone()),
+            queue: RunQueue::new(send.clone()),
             send,
 
             walk: None,
@@ -121,13 +119,13 @@ impl Component for Interview {
             }
             Message::Stop(experiments) => {
                 for name in experiments {
-                    self.pool.stop(&name);
+                    self.queue.stop(&name);
                     self.failed.insert(name, text!("interview.stopped").to_string());
                 }
             }
-            Message::Heard(worker, said) => self.hear(worker, said),
-            Message::Broke(worker, why) => {
-                if let Some(job) = self.pool.broke(worker) {
+            Message::Heard(Heard(worker, Ok(said))) => self.hear(worker, said),
+            Message::Heard(Heard(worker, Err(why))) => {
+                if let Some(job) = self.queue.broke(worker) {
                     self.failed.insert(job.experiment, why);
                 }
             }
@@ -176,7 +174,7 @@ impl Interview {
         self.runs.clear();
         self.plans.clear();
         self.failed.clear();
-        self.pool.forget();
+        self.queue.forget();
         match opened(text, link) {
             Ok(walk) => {
                 self.walk = Some(walk);
@@ -254,13 +252,13 @@ impl Interview {
         let is_missing = |name: &&String| !self.runs.contains_key(*name) && !self.failed.contains_key(*name);
         for name in walk.answers().ran.iter().filter(is_missing) {
             if let Some(Ok(plan)) = self.plans.get(name) {
-                self.pool.add(Job { experiment: name.clone(), scenario: plan.json.clone() });
+                self.queue.add(Job { experiment: name.clone(), scenario: plan.json.clone() });
             }
         }
     }
 
-    fn hear(&mut self, worker: u32, said: FromWorker) {
-        let Some(job) = self.pool.done(worker) else { return };
+    fn hear(&mut self, worker: WorkerId, said: FromWorker) {
+        let Some(job) = self.queue.done(worker) else { return };
         let is_wanted =
             matches!(self.plans.get(&job.experiment), Some(Ok(plan)) if plan.json == job.scenario);
         let Some(walk) = self.walk.as_ref().filter(|_| is_wanted) else { return };
