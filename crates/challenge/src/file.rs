@@ -2,6 +2,7 @@
 
 use super::rules::merged;
 use faultline_quantity::Unit;
+use faultline_report::bound::Bound;
 use faultline_report::expression::Expression;
 use faultline_scenario::ScenarioError;
 use faultline_scenario::file_checker::Checked;
@@ -225,9 +226,11 @@ impl Challenge {
 impl Goal {
     /// Whether a measured number keeps it. What there was none of does not.
     pub fn is_kept(&self, measured: Option<f64>) -> bool {
-        measured.is_some_and(|measured| {
-            self.at_most.is_none_or(|most| measured <= most)
-                && self.at_least.is_none_or(|least| measured >= least)
-        })
+        measured.is_some_and(|measured| self.bounds().all(|bound| bound.is_met_by(measured)))
+    }
+
+    /// In a checked file: one bound for a `figure`, and none for `survives`.
+    pub(super) fn bounds(&self) -> impl Iterator<Item = Bound> {
+        self.at_most.map(Bound::AtMost).into_iter().chain(self.at_least.map(Bound::AtLeast))
     }
 }

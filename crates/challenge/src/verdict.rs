@@ -1,6 +1,7 @@
 //! Holds the goals of a challenge against what its runs measured, in words for the player.
 
 use super::file::{Challenge, Goal};
+use faultline_report::bound::Bound;
 use faultline_report::expression::{Expression, ExpressionError};
 use faultline_search::{Finding, QuestError};
 use faultline_texts::text;
@@ -111,10 +112,7 @@ pub fn asked(goal: &Goal) -> String {
     if let Some(attack) = &goal.survives {
         return text!("challenge.survives", count = attack.schedules);
     }
-    match (goal.at_most, goal.at_least) {
-        (Some(most), _) => text!("challenge.at-most", number = goal.unit.written(most)),
-        (None, least) => text!("challenge.at-least", number = goal.unit.written(least.unwrap_or_default())),
-    }
+    goal.bounds().next().unwrap_or(Bound::AtLeast(0.0)).written(goal.unit)
 }
 
 /// A measured number. One that misses its goal by less than its digits show must not read like the goal.

@@ -7,6 +7,7 @@ use super::judge::{Judged, findings, is_near, judge};
 use super::question::{Decision, Experiment, Figure, Part, Requirement};
 use super::walk::{Place, Walk};
 use faultline_quantity::Unit;
+use faultline_report::bound::Bound;
 use faultline_report::expression::Expression;
 use faultline_report::sentence::say;
 use serde_json::Value;
@@ -186,19 +187,19 @@ impl Scorecard {
 }
 
 fn scored(walk: &Walk, one: &Requirement, runs: &Runs) -> Option<Scored> {
-    let figure = one.at_most.as_ref().or(one.at_least.as_ref())?;
+    let (figure, bound, words) = match &one.at_most {
+        Some(figure) => (figure, Bound::AtMost(one.value), "at most"),
+        None => (one.at_least.as_ref()?, Bound::AtLeast(one.value), "at least"),
+    };
     let run = walk.question().run_of(one).and_then(|name| runs.get(name));
     let measured = run.and_then(|last| Expression::parse(figure).ok()?.number(last.facts(0)).ok()?);
-    let is_less = one.at_most.is_some();
-    let room = |measured: f64| if is_less { one.value - measured } else { measured - one.value };
-    let words = if is_less { "at most" } else { "at least" };
     Some(Scored {
         name: one.name.clone(),
         label: one.label.clone(),
         asked: format!("{words} {}", one.unit.written(one.value)),
         measured: measured.map(|measured| one.unit.written(measured)),
-        is_met: measured.is_some_and(|measured| room(measured) >= 0.0),
-        margin: measured.filter(|_| one.value != 0.0).map(|measured| room(measured) / one.value),
+        is_met: measured.is_some_and(|measured| bound.is_met_by(measured)),
+        margin: measured.filter(|_| one.value != 0.0).map(|measured| bound.slack(measured) / one.value),
         was_asked: walk.is_fixed(&one.name),
     })
 }

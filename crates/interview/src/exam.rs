@@ -127,30 +127,28 @@ fn attacked(
 fn measured(requirement: &Requirement, facts: &Value) -> (Grade, String) {
     let written = requirement.figure().unwrap_or_default();
     let figure = Expression::parse(written);
-    let Some(limit) = requirement.value.filter(|_| requirement.holds.is_none()) else {
+    let Some(bound) = requirement.bound().filter(|_| requirement.holds.is_none()) else {
         let holds = figure.and_then(|figure| figure.holds(facts)) == Ok(true);
         return (Grade::of(holds, requirement.defensible.is_some()), text!("exam.holds", holds));
     };
     let Ok(Some(found)) = figure.and_then(|figure| figure.number(facts)) else {
         return (Grade::Wrong, text!("exam.nothing").to_string());
     };
-    let (is_most, unit) = (requirement.at_most.is_some(), requirement.unit);
-    let keeps = |limit: f64| if is_most { found <= limit } else { found >= limit };
-    let grade = Grade::of(
-        keeps(limit),
-        requirement.defensible.as_ref().and_then(|weaker| weaker.value).is_some_and(keeps),
-    );
+    let (is_most, unit, limit) = (requirement.at_most.is_some(), requirement.unit, bound.limit());
+    let is_met = bound.is_met_by(found);
+    let weaker = requirement.defensible.as_ref().and_then(|weaker| requirement.bound_at(weaker.value?));
+    let grade = Grade::of(is_met, weaker.is_some_and(|weaker| weaker.is_met_by(found)));
     // Of a share that must be high, the failures count.
     let (own, asked) =
         if unit == Unit::Share && !is_most { (1.0 - found, 1.0 - limit) } else { (found, limit) };
-    let margin = margin(keeps(limit), own, asked);
+    let margin = margin(is_met, own, asked);
     let mut said =
         text!("exam.measured", margin, found = unit.written(found), is_most, limit = unit.written(limit));
     let it = &facts["it"];
     if written.contains("it.usd_per_month") {
         said = text!("exam.kept", said, usd = Unit::Usd.written(number(&it["kept_usd_per_month"])));
     } else if let Some(node) = it["forecast"]["first"]["node"].as_str()
-        && (written.contains("it.busiest") || !keeps(limit) && number(&it["busiest"]) > 0.9)
+        && (written.contains("it.busiest") || !is_met && number(&it["busiest"]) > 0.9)
     {
         said = text!("exam.busiest", said, node);
     }

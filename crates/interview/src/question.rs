@@ -2,6 +2,7 @@
 
 use super::check::mistakes;
 use faultline_quantity::Unit;
+use faultline_report::bound::Bound;
 use faultline_scenario::ScenarioError;
 use faultline_scenario::file_checker::FileChecker;
 use faultline_scenario::parse::read_file;
@@ -233,6 +234,19 @@ impl Requirement {
     /// The expression that the run at full load answers.
     pub fn figure(&self) -> Option<&str> {
         self.at_most.as_deref().or(self.at_least.as_deref()).or(self.holds.as_deref())
+    }
+
+    /// The bound on its figure, if it has `at_most` or `at_least`.
+    pub fn bound(&self) -> Option<Bound> {
+        self.bound_at(self.value?)
+    }
+
+    /// The same bound with another limit, such as the defensible one.
+    pub(super) fn bound_at(&self, limit: f64) -> Option<Bound> {
+        self.at_most
+            .as_ref()
+            .map(|_| Bound::AtMost(limit))
+            .or(self.at_least.as_ref().map(|_| Bound::AtLeast(limit)))
     }
 
     /// Whether a design is held against it.

@@ -1,5 +1,6 @@
 //! What a run says when it ends, and its plots.
 
+pub mod bound;
 pub mod chart;
 pub mod csv;
 pub mod cut_ledger;

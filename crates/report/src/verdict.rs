@@ -1,5 +1,6 @@
 //! Whether a run kept what its scenario asks for.
 
+use super::bound::Bound;
 use super::promises::{Standing, misfit};
 use super::run_report::{ClusterReport, Operations};
 use faultline_scenario::promise::Promise;
@@ -59,35 +60,26 @@ pub fn judge(session: &Session, clusters: &[ClusterReport]) -> Vec<Check> {
 }
 
 fn judge_cluster(checks: &ChecksSection, cluster: &ClusterReport) -> Vec<Check> {
-    let at_most = |check, limit: Option<f64>, found: Option<f64>| {
-        limit.map(|limit| (check, limit, found, found.is_none_or(|found| found <= limit)))
-    };
-    let at_least = |check, limit: Option<f64>, found: Option<f64>| {
-        limit.map(|limit| (check, limit, found, found.is_none_or(|found| found >= limit)))
-    };
+    let count = |most: Option<u64>| most.map(|most| Bound::AtMost(most as f64));
     let lost = cluster.lost_acknowledged_writes as f64;
     let stale = cluster.stale_reads as f64;
     let latency =
         [cluster.latency_ms.read.p99, cluster.latency_ms.write.p99].into_iter().flatten().reduce(f64::max);
     [
-        at_most(
-            "lost_acknowledged_writes_max",
-            checks.lost_acknowledged_writes_max.map(|most| most as f64),
-            Some(lost),
+        ("lost_acknowledged_writes_max", count(checks.lost_acknowledged_writes_max), Some(lost)),
+        ("stale_reads_max", count(checks.stale_reads_max), Some(stale)),
+        ("latency_ms_p99_max", checks.latency_ms_p99_max.map(Bound::AtMost), latency),
+        (
+            "success_share_min",
+            checks.success_share_min.map(Bound::AtLeast),
+            success_share(&cluster.operations),
         ),
-        at_most("stale_reads_max", checks.stale_reads_max.map(|most| most as f64), Some(stale)),
-        at_most("latency_ms_p99_max", checks.latency_ms_p99_max, latency),
-        at_least("success_share_min", checks.success_share_min, success_share(&cluster.operations)),
     ]
     .into_iter()
-    .flatten()
-    .map(|(check, limit, found, kept)| Check {
-        cluster: cluster.name.clone(),
-        check,
-        limit,
-        found,
-        kept,
-        said: None,
+    .filter_map(|(check, bound, found)| {
+        let bound = bound?;
+        let kept = found.is_none_or(|found| bound.is_met_by(found));
+        Some(Check { cluster: cluster.name.clone(), check, limit: bound.limit(), found, kept, said: None })
     })
     .collect()
 }

@@ -70,11 +70,8 @@ impl Room {
     pub fn notes(&self, sitting: &Sitting) -> Html {
         let told = sitting.told(&self.question).requirements;
         let note = |one: &Requirement| {
-            let value = one.value.map(|value| match (one.unit.written(value), &one.at_most, &one.at_least) {
-                (number, Some(_), _) => text!("challenge.at-most", number),
-                (number, _, Some(_)) => text!("challenge.at-least", number),
-                (number, ..) => number,
-            });
+            let bound = one.bound().map(|bound| bound.written(one.unit));
+            let value = bound.or_else(|| one.value.map(|value| one.unit.written(value)));
             html! {
                 <li>
                     <span>{ one.label.clone() }</span>
