@@ -8,6 +8,7 @@ use faultline_ring::message::RingMessage;
 use faultline_sql::config_service::agreement::Agreement;
 use faultline_sql::message::SqlMessage;
 use faultline_texts::text;
+use faultline_workload::heartbeat::Heartbeat;
 
 /// None of a message that is about users' operations only.
 pub fn words(message: &Message) -> Option<&'static str> {
@@ -22,8 +23,12 @@ pub fn words(message: &Message) -> Option<&'static str> {
                 text!("errand.gossip")
             }
         }),
-        Message::Front(FrontMessage::Check { .. }) => Some(text!("errand.ping")),
-        Message::Front(FrontMessage::Healthy { .. }) => Some(text!("errand.alive")),
+        Message::Front(FrontMessage::Check { .. }) | Message::Heartbeat(Heartbeat::Request) => {
+            Some(text!("errand.ping"))
+        }
+        Message::Front(FrontMessage::Healthy { .. }) | Message::Heartbeat(Heartbeat::Reply) => {
+            Some(text!("errand.alive"))
+        }
         Message::Log(LogMessage::MemberAlive { .. }) => Some(text!("errand.member")),
         Message::Log(LogMessage::MemberLeaves) => Some(text!("errand.member_leaves")),
         Message::Log(LogMessage::Assigned { .. }) => Some(text!("errand.assigned")),

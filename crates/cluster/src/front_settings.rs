@@ -129,9 +129,10 @@ fn callee(plan: &Plan, wire: &Wire, stores: &[Option<Setup>]) -> Callee {
     };
     let carried = plan.carried(wire);
     let mut way = way_to(plan, called, stores);
-    // A service's driver leaves a silent ring node or query proxy out until it answers again.
+    // A service's driver leaves a silent query proxy out until it answers again.
     let is_service = matches!(plan.design.parts[wire.from].content, Content::Service(_));
-    way.tries_one_first = is_service && stores[called].is_some() && way.topology.owners.is_none();
+    way.tries_one_first =
+        is_service && stores[called].is_some() && way.topology.owners.is_none() && !way.sends_heartbeats;
     Callee { way: Rc::new(way), carried, written: carried, is_pooled, told_by }
 }
 

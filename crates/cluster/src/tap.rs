@@ -246,7 +246,7 @@ impl Tap {
             }
             Message::Front(message) => message.operation().into_iter().collect(),
             Message::Log(message) => logged(message),
-            Message::Topology(_) | Message::Service(_) => Vec::new(),
+            Message::Topology(_) | Message::Heartbeat(_) | Message::Service(_) => Vec::new(),
         }
     }
 

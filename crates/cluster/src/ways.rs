@@ -55,6 +55,7 @@ fn nobody() -> Way {
         topology: Rc::default(),
         regions: None,
         tries_one_first: false,
+        sends_heartbeats: false,
         stamps_writes: false,
     }
 }
@@ -79,6 +80,7 @@ fn to_any(endpoints: Vec<NodeId>) -> Way {
         endpoints,
         regions: None,
         tries_one_first: false,
+        sends_heartbeats: false,
         stamps_writes: false,
     }
 }
@@ -90,6 +92,7 @@ fn to_ring(ring: &RingSection, settings: &RingSettings) -> Way {
         topology: Rc::new(first.topology(&settings.keys, ring.token_aware)),
         regions: ring.region_aware.then(|| settings.data_centres.clone()),
         tries_one_first: false,
+        sends_heartbeats: true,
         stamps_writes: settings.client_timestamps,
     }
 }
@@ -105,6 +108,7 @@ fn to_database(plan: &Plan, called: usize, sql: &SqlSection, settings: &SqlSetti
         topology: Rc::new(topology),
         regions: None,
         tries_one_first: false,
+        sends_heartbeats: false,
         stamps_writes: false,
     }
 }

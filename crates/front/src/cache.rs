@@ -117,6 +117,13 @@ impl CacheNode {
         }
     }
 
+    /// A node has answered a heartbeat.
+    pub fn on_heartbeat(&mut self, from: NodeId) {
+        if let Some(behind) = &mut self.behind {
+            behind.on_heartbeat(from);
+        }
+    }
+
     /// The store has changed.
     pub fn on_topology(&mut self, topology: Rc<Topology>) {
         if let Some(behind) = &mut self.behind {

@@ -590,6 +590,11 @@ impl Consumer {
         self.routes.iter_mut().for_each(|route| route.arrange(primary, servers));
     }
 
+    /// A node has answered a heartbeat.
+    pub fn on_heartbeat(&mut self, from: NodeId) {
+        self.routes.iter_mut().for_each(|route| route.mark_up(from));
+    }
+
     pub fn on_topology(&mut self, from: NodeId, topology: &Rc<Topology>) {
         for (route, store) in self.routes.iter_mut().zip(&self.settings.stores) {
             if store.told_by.contains(&from) {

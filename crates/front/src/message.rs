@@ -2,6 +2,7 @@
 
 use faultline_engine::{NodeId, Process, SimTime, Transport};
 use faultline_event_log::message::LogHost;
+use faultline_workload::heartbeat::Heartbeat;
 use faultline_workload::operation::{Cell, HEADER_BYTES, KeyId, OperationId, Request, Response, Versioned};
 use faultline_workload::steps::{Stepped, Steps};
 
@@ -184,7 +185,12 @@ impl FrontEvent {
 pub trait FrontHost:
     LogHost
     + Process<
-        Message: From<FrontMessage> + From<Request> + From<Response> + From<Steps> + From<Stepped>,
+        Message: From<FrontMessage>
+                     + From<Request>
+                     + From<Heartbeat>
+                     + From<Response>
+                     + From<Steps>
+                     + From<Stepped>,
         Timer: From<FrontTimer>,
         Token: From<FrontToken>,
         Output: From<FrontEvent>,
@@ -194,7 +200,12 @@ pub trait FrontHost:
 impl<P> FrontHost for P where
     P: LogHost
         + Process<
-            Message: From<FrontMessage> + From<Request> + From<Response> + From<Steps> + From<Stepped>,
+            Message: From<FrontMessage>
+                         + From<Request>
+                         + From<Heartbeat>
+                         + From<Response>
+                         + From<Steps>
+                         + From<Stepped>,
             Timer: From<FrontTimer>,
             Token: From<FrontToken>,
             Output: From<FrontEvent>,

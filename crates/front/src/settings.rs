@@ -177,6 +177,7 @@ impl CacheNodes {
             topology: Rc::new(topology),
             regions: None,
             tries_one_first: false,
+            sends_heartbeats: false,
             stamps_writes: false,
         }
     }

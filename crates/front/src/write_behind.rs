@@ -265,6 +265,11 @@ impl WriteBehind {
         self.route.arrange(primary, servers);
     }
 
+    /// A node has answered a heartbeat.
+    pub fn on_heartbeat(&mut self, from: NodeId) {
+        self.route.mark_up(from);
+    }
+
     /// The store has changed.
     pub fn on_topology(&mut self, topology: Rc<Topology>) {
         self.route.learn(topology);

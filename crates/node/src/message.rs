@@ -19,6 +19,7 @@ use faultline_sql::message::SqlMessage;
 use faultline_sql::record::{BackupDisk, ConfigDisk, MySqlDisk, SqlRecord};
 use faultline_workload::client::ClientTimer;
 use faultline_workload::client_event::{ClientControl, ClientEvent};
+use faultline_workload::heartbeat::Heartbeat;
 use faultline_workload::operation::{Got, HEADER_BYTES, Put, Request, Response, Selected};
 use faultline_workload::route::Topology;
 use faultline_workload::steps::{Stepped, Steps};
@@ -36,6 +37,8 @@ pub enum Message {
     Got(Got),
     /// To the clients of a ring that has changed.
     Topology(Rc<Topology>),
+    /// From the driver of a ring to a node that it has marked down, and back.
+    Heartbeat(Heartbeat),
     /// From a client to a service, and back: a request of several steps.
     Steps(Steps),
     Stepped(Stepped),
@@ -62,7 +65,8 @@ impl EngineMessage for Message {
             | Message::Selected(_)
             | Message::Steps(_)
             | Message::Stepped(_)
-            | Message::Topology(_) => Transport::Pooled,
+            | Message::Topology(_)
+            | Message::Heartbeat(_) => Transport::Pooled,
             Message::Sql(message) => message.transport(),
             Message::Ring(message) => message.transport(),
             Message::Log(message) => message.transport(),
@@ -79,6 +83,7 @@ impl EngineMessage for Message {
             | Message::Selected(_)
             | Message::Stepped(_)
             | Message::Topology(_) => CLASS_RESPONSE,
+            Message::Heartbeat(_) => FrontMessage::Check { round: 0 }.class(),
             Message::Sql(message) => message.class(),
             Message::Ring(message) => message.class(),
             Message::Log(message) => message.class(),
@@ -99,6 +104,7 @@ impl EngineMessage for Message {
             Message::Stepped(Stepped(answers)) => {
                 HEADER_BYTES + 20 + answers.iter().map(|answer| answer.bytes).sum::<u32>()
             }
+            Message::Heartbeat(_) => HEADER_BYTES,
             Message::Topology(topology) => topology_bytes(topology),
             Message::Selected(selected) => {
                 response_bytes(&selected.response) + 16 * selected.rows.len() as u32
@@ -262,6 +268,7 @@ from_variants! {
     Message::Put(Put),
     Message::Got(Got),
     Message::Topology(Rc<Topology>),
+    Message::Heartbeat(Heartbeat),
     Message::Selected(Selected),
     Message::Steps(Steps),
     Message::Stepped(Stepped),

@@ -32,6 +32,7 @@ use faultline_sql::record::{BackupDisk, ConfigDisk, MySqlDisk};
 use faultline_sql::settings::SqlSettings;
 use faultline_sql::shard_proxy::ShardProxy;
 use faultline_workload::client::Client;
+use faultline_workload::heartbeat::Heartbeat;
 use faultline_workload::operation::{Cause, Put, Response};
 
 /// Core time of the configuration service for any message.
@@ -176,6 +177,13 @@ impl Process for Role {
             }
             (Role::Ring(node), _) if node.is_replaying() => {}
             (Role::Ring(node), Message::Ring(message)) => on_ring_message(node, from, message, ctx),
+            (Role::Ring(_), Message::Heartbeat(_)) => ctx.send(from, Heartbeat::Reply),
+            (Role::Client(client), Message::Heartbeat(_)) => client.on_heartbeat(from),
+            (Role::Service(service), Message::Heartbeat(_)) => service.on_heartbeat(from),
+            (Role::Cache(cache), Message::Heartbeat(_)) => cache.on_heartbeat(from),
+            (Role::Consumer(consumer), Message::Heartbeat(_)) => consumer.on_heartbeat(from),
+            (Role::Worker(worker), Message::Heartbeat(_)) => worker.on_heartbeat(from),
+            (Role::Reader(reader), Message::Heartbeat(_)) => reader.on_heartbeat(from),
             (Role::Ring(node), Message::Request(request)) => node.on_request(from, request, ctx),
             (Role::Ring(node), Message::Put(put)) => {
                 node.on_update(from, put.request, Some(put.context), ctx)
@@ -281,7 +289,7 @@ impl Process for Role {
 
     fn awaits(&self, message: &Message) -> bool {
         let is_answer = match message {
-            Message::Response(_) | Message::Stepped(_) => true,
+            Message::Response(_) | Message::Stepped(_) | Message::Heartbeat(Heartbeat::Reply) => true,
             Message::Front(message) => message.is_answer(),
             Message::Log(message) => message.is_answer(),
             _ => false,

@@ -30,6 +30,8 @@ pub struct Nodes {
     pub database: Vec<NodeId>,
     /// Where titles and names are asked for: the same, or another database.
     pub metadata: Vec<NodeId>,
+    /// Those of the database that are ring nodes, which answer heartbeats.
+    pub ring: Vec<NodeId>,
 }
 
 /// Collectors: what viewers talk to, with a producer of the log in each.

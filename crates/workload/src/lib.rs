@@ -5,6 +5,7 @@ pub mod client_event;
 pub mod client_settings;
 pub mod data;
 pub mod generator;
+pub mod heartbeat;
 pub mod keys;
 pub mod operation;
 pub mod probe;

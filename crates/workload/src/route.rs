@@ -3,7 +3,10 @@
 //! It draws one of those that can answer, and avoids for a while one that did not answer in time. A caller that knows
 //! where each key is asks there: drivers of Cassandra and of sharded databases do. Who has a key can change while a
 //! caller runs; then it is told.
+//!
+//! The driver of a ring leaves a node out until it has answered a [heartbeat](super::heartbeat).
 
+use super::heartbeat::{DownNodes, Heartbeat};
 use super::operation::{KeyId, Request};
 use faultline_engine::{Context, NodeId, Process, Purpose, SimDuration, SimTime, Stream};
 use std::rc::Rc;
@@ -23,6 +26,8 @@ pub struct Way {
     /// Whether an endpoint that was avoided gets one request at a time until it answers again, as a browser that tries the next
     /// address of a name does. Else it gets as many as all others, once it is not avoided any more.
     pub tries_one_first: bool,
+    /// Whether an endpoint that did not answer is marked down until it answers a [`Heartbeat`].
+    pub sends_heartbeats: bool,
     /// Whether callers give each write a time stamp from their own clock, as Cassandra's drivers do.
     pub stamps_writes: bool,
 }
@@ -84,6 +89,7 @@ pub struct Route {
     /// The caller's own region.
     region: u8,
     avoid_until: Vec<SimTime>,
+    down: DownNodes,
     stream: Stream,
     /// The time stamp of the caller's last write.
     stamp_us: u64,
@@ -96,6 +102,7 @@ impl Route {
             topology: Rc::clone(&way.topology),
             region,
             avoid_until: vec![SimTime::ZERO; way.endpoints.len()],
+            down: DownNodes::default(),
             stream: Stream::named(seed, Purpose::Endpoint, name),
             stamp_us: 0,
             way,
@@ -112,7 +119,7 @@ impl Route {
     }
 
     /// Sends a request. If callers stamp writes, each stamp is later than the last, even if the clock went back.
-    pub fn send<P: Process<Message: From<Request>>>(
+    pub fn send<P: Process<Message: From<Request> + From<Heartbeat>>>(
         &mut self,
         endpoint: u16,
         mut request: Request,
@@ -123,6 +130,12 @@ impl Route {
             request.after = self.stamp_us;
         }
         ctx.send(self.node(endpoint), request);
+        self.down.send_heartbeats(ctx);
+    }
+
+    /// A node has answered a heartbeat.
+    pub fn mark_up(&mut self, node: NodeId) {
+        self.down.mark_up(node);
     }
 
     /// The cluster has changed.
@@ -158,7 +171,15 @@ impl Route {
 
     /// An endpoint did not answer in time.
     pub fn avoid(&mut self, endpoint: u16, now: SimTime) {
-        self.avoid_until[usize::from(endpoint)] = now + AVOID_FOR;
+        if self.way.sends_heartbeats {
+            self.down.mark_down(self.node(endpoint), now);
+        } else {
+            self.avoid_until[usize::from(endpoint)] = now + AVOID_FOR;
+        }
+    }
+
+    fn is_avoided(&self, endpoint: u16, now: SimTime) -> bool {
+        self.avoid_until[usize::from(endpoint)] > now || self.down.contains(self.node(endpoint))
     }
 
     /// Whether it sends anything there.
@@ -174,8 +195,9 @@ impl Route {
         if !own.is_empty() {
             let first = self.stream.below(own.len() as u32) as usize;
             let mut turned = (0..own.len()).map(|step| own[(first + step) % own.len()]);
-            let is_usable = |at: usize| self.avoid_until[at] <= now && self.may_ask(at);
-            if let Some(endpoint) = turned.find(|at| is_usable(usize::from(*at))) {
+            if let Some(endpoint) =
+                turned.find(|at| !self.is_avoided(*at, now) && self.may_ask(usize::from(*at)))
+            {
                 return endpoint;
             }
             if topology.asked.is_empty() {
@@ -186,7 +208,7 @@ impl Route {
         let first = self.stream.below(count as u32) as usize;
         let turned = (0..count).map(|step| asked[(first + step) % count]);
         let turned = turned.filter(|at| self.may_ask(usize::from(*at)));
-        let usable = turned.clone().find(|at| self.avoid_until[usize::from(*at)] <= now);
+        let usable = turned.clone().find(|at| !self.is_avoided(*at, now));
         let endpoint = usable.or(turned.clone().next()).unwrap_or(asked[first]);
         let avoided_until = self.avoid_until[usize::from(endpoint)];
         if self.way.tries_one_first && avoided_until > SimTime::ZERO && avoided_until <= now {
@@ -199,6 +221,6 @@ impl Route {
     pub fn pick_of(&mut self, first: u16, count: u16, now: SimTime) -> u16 {
         let drawn = self.stream.below(u32::from(count)) as u16;
         let mut turned = (0..count).map(|step| first + (drawn + step) % count);
-        turned.find(|at| self.avoid_until[usize::from(*at)] <= now).unwrap_or(first + drawn)
+        turned.find(|at| !self.is_avoided(*at, now)).unwrap_or(first + drawn)
     }
 }

@@ -525,6 +525,11 @@ impl Application {
         self.called.iter_mut().for_each(|called| called.route.arrange(primary, servers));
     }
 
+    /// A node has answered a heartbeat.
+    pub fn on_heartbeat(&mut self, from: NodeId) {
+        self.called.iter_mut().for_each(|called| called.route.mark_up(from));
+    }
+
     /// One that it calls has changed.
     pub fn on_topology(&mut self, from: NodeId, topology: &Rc<Topology>) {
         for (called, callee) in self.called.iter_mut().zip(&self.settings.callees) {

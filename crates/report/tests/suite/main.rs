@@ -8,6 +8,7 @@ mod corpus;
 mod cost;
 mod cut_ledger;
 mod data;
+mod dead_ring_node;
 mod designs;
 mod expression;
 mod kafka;

@@ -30,6 +30,7 @@ use faultline_engine::lru::LruList;
 use faultline_engine::table::Table;
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, SimTime, Stream};
 use faultline_workload::client::followed;
+use faultline_workload::heartbeat::DownNodes;
 use faultline_workload::operation::{
     Cause, KeyId, OperationId, OperationKind, Outcome, Request, Response, Selected, SelectedRow, ServedBy,
     Versioned,
@@ -120,6 +121,7 @@ pub struct Reader {
     timer_set: bool,
     queries: Table<Query>,
     avoided: Option<(NodeId, SimTime)>,
+    down: DownNodes,
     cache: Table<Remembered>,
     used: LruList,
     hits: u64,
@@ -140,6 +142,7 @@ impl Reader {
             timer_set: false,
             queries: Table::default(),
             avoided: None,
+            down: DownNodes::default(),
             cache: Table::default(),
             used: LruList::default(),
             hits: 0,
@@ -324,6 +327,8 @@ impl Reader {
         if self.avoided.is_some_and(|(node, until)| node == endpoints[endpoint] && ctx.monotonic() < until) {
             endpoint = (endpoint + 1) % endpoints.len();
         }
+        let endpoint = self.down.next_up(endpoints, endpoint);
+        self.down.send_heartbeats(ctx);
         let id = OperationId::new(FIRST_READER_CLIENT + self.index as u32, self.next_number);
         let until = ctx.monotonic() + settings.reading.timeout;
         self.open.entry(self.next_number, || Open { part, until, endpoint });
@@ -356,6 +361,11 @@ impl Reader {
         }
     }
 
+    /// A node has answered a heartbeat.
+    pub fn on_heartbeat(&mut self, from: NodeId) {
+        self.down.mark_up(from);
+    }
+
     pub fn on_response<P: ServiceHost>(&mut self, response: &Response, ctx: &mut Context<P>) {
         if let Some(open) = self.open.remove(response.id.number()) {
             self.part_done(open, response, &[], ctx);
@@ -377,6 +387,8 @@ impl Reader {
                     let endpoints = if is_metadata { &nodes.metadata } else { &nodes.database };
                     if matches!(open.part, Part::Cold(_)) {
                         while self.cold.pop_expired(now).is_some() {}
+                    } else if nodes.ring.contains(&endpoints[open.endpoint]) {
+                        self.down.mark_down(endpoints[open.endpoint], now);
                     } else {
                         self.avoided = Some((endpoints[open.endpoint], now + AVOID_FOR));
                     }

@@ -228,6 +228,11 @@ impl Worker {
         }
     }
 
+    /// A node has answered a heartbeat.
+    pub fn on_heartbeat(&mut self, from: faultline_engine::NodeId) {
+        self.store.down.mark_up(from);
+    }
+
     pub fn on_response<P: ServiceHost>(&mut self, response: &Response, ctx: &mut Context<P>) {
         self.on_answer(response, ctx);
     }

@@ -8,6 +8,7 @@ use crate::view::VIEW_BYTES;
 use faultline_engine::lru::LruList;
 use faultline_engine::table::Table;
 use faultline_engine::{Context, SimDuration, SimTime};
+use faultline_workload::heartbeat::DownNodes;
 use faultline_workload::operation::{KeyId, OperationId, OperationKind, Outcome, Request, Response};
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -63,6 +64,7 @@ pub(super) struct Store {
     failures: u32,
     blocked_until: SimTime,
     avoided: Option<(usize, SimTime)>,
+    pub down: DownNodes,
     /// Videos that were looked up.
     remembered: Option<(LruList, usize)>,
 }
@@ -84,6 +86,7 @@ impl Store {
             failures: 0,
             blocked_until: SimTime::ZERO,
             avoided: None,
+            down: DownNodes::default(),
             remembered: settings.processing.lookups.map(|entries| (LruList::default(), entries)),
         }
     }
@@ -130,6 +133,8 @@ impl Store {
         if self.avoided.is_some_and(|(avoided, until)| avoided == endpoint && ctx.monotonic() < until) {
             endpoint = (endpoint + 1) % endpoints.len();
         }
+        let endpoint = self.down.next_up(endpoints, endpoint);
+        self.down.send_heartbeats(ctx);
         let id = OperationId::new(self.client, self.next_number);
         let until = ctx.monotonic() + settings.processing.write_timeout;
         self.open.entry(self.next_number, || Open { asked, until, endpoint, is_metadata });
@@ -297,7 +302,13 @@ impl Worker {
                 break;
             };
             self.store.open.remove(first);
-            self.store.avoided = Some((open.endpoint, now + AVOID_FOR));
+            let nodes = &self.settings.nodes;
+            let node = if open.is_metadata { &nodes.metadata } else { &nodes.database }[open.endpoint];
+            if nodes.ring.contains(&node) {
+                self.store.down.mark_down(node, now);
+            } else {
+                self.store.avoided = Some((open.endpoint, now + AVOID_FOR));
+            }
             self.ended(open, Outcome::TIMED_OUT, ctx);
         }
         if let Some(at) = self.store.arm() {

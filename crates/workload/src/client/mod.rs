@@ -20,6 +20,7 @@ pub use following::{Follow, followed};
 use super::client_event::{ClientControl, ClientEvent, Completed};
 use super::client_settings::{ClientSettings, Updates};
 use super::generator::Generator;
+use super::heartbeat::Heartbeat;
 use super::operation::{
     Cause, Got, KeyId, OperationId, OperationKind, Outcome, Put, Request, Response, Versioned,
 };
@@ -51,12 +52,16 @@ pub enum ClientTimer {
 
 /// A process that can contain clients.
 pub trait ClientHost:
-    Process<Message: From<Request> + From<Put> + From<Steps>, Timer: From<ClientTimer>, Output: From<ClientEvent>>
+    Process<
+        Message: From<Request> + From<Heartbeat> + From<Put> + From<Steps>,
+        Timer: From<ClientTimer>,
+        Output: From<ClientEvent>,
+    >
 {
 }
 impl<P> ClientHost for P where
     P: Process<
-            Message: From<Request> + From<Put> + From<Steps>,
+            Message: From<Request> + From<Heartbeat> + From<Put> + From<Steps>,
             Timer: From<ClientTimer>,
             Output: From<ClientEvent>,
         >
@@ -183,6 +188,11 @@ impl Client {
 
     pub fn on_response<P: ClientHost>(&mut self, response: Response, ctx: &mut Context<P>) {
         self.take(response, None, ctx);
+    }
+
+    /// A node has answered a heartbeat.
+    pub fn on_heartbeat(&mut self, from: NodeId) {
+        self.route.mark_up(from);
     }
 
     /// The cluster has changed.
