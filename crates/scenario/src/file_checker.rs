@@ -23,7 +23,7 @@ impl<'a> FileChecker<'a> {
 
     /// The line of a field, from 1. A missing field has the line of the value that should hold it.
     pub fn line(&self, field: &str) -> usize {
-        line_of(self.text, &steps_of(field))
+        line_of(self.text.trim_start_matches('\u{feff}'), &steps_of(field))
     }
 
     /// Fails with a problem, whose words continue the field's name.

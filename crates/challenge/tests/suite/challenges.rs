@@ -255,3 +255,11 @@ fn a_proof_that_its_runs_do_not_bear_out_is_named_with_what_was_measured() {
     assert!(found[0].contains("must win and misses answers ("), "{}", found[0]);
     assert!(found[1].contains("must lose and wins: answers ("), "{}", found[1]);
 }
+
+#[test]
+fn a_byte_order_mark_does_not_move_the_line_of_an_error() {
+    let text = changed("/wins", json!([]));
+    let said = |text: &str| Challenge::parse(text).expect_err("it has no wins").to_string();
+    assert!(!said(&text).contains("line 1)"), "{}", said(&text));
+    assert_eq!(said(&format!("\u{feff}{text}")), said(&text));
+}
