@@ -2,7 +2,7 @@
 //! behaves the same; and with a word about it where it does not.
 //!
 //! `tests/released/1` was made by release 1, before files said with which behaviour they were made. `tests/released/2` was made
-//! by release 2; `interface.rs`, the test `released-library` and `tests/browser/released.test.mjs` hold the rest of it. What
+//! by release 2; `interface.rs` and `tests/browser/released.test.mjs` hold the rest of it. What
 //! others kept stands beside the checkout.
 
 use crate::checkout::{root, shared};
@@ -163,6 +163,9 @@ fn saved_runs_of_release_2_run_to_where_they_were_saved() {
         }
     }
 }
+
+#[path = "../released/2/library.rs"]
+mod library_of_release_2;
 
 #[expect(unused_imports, reason = "they only have to compile")]
 mod paths_of_release_2 {

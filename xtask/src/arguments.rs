@@ -18,6 +18,7 @@ Usage: cargo xtask COMMAND
   play [--open] [--port N]    build the site and serve it on http://127.0.0.1:8080;
                               --open also opens it in the browser
   test [--no-browser]         run the lints and the quick tests; --no-browser leaves out the page's
+  test --page NAME ...        run tests/browser/NAME.test.mjs alone, against a development build
   test --long [PART ...]      run the long tests: all parts (hours), or those that are named
   build [--quick]             build the static site into dist/, small, for a host; --quick
                               builds it as play does: soon, and three times as large;
@@ -33,6 +34,7 @@ anything outside the checkout and your caches, it asks; --yes agrees beforehand.
 terminal, play stops there, and the other commands go on.
 
 Environment:
+  FAULTLINE_KEEP_NAMES        if set, functions of the page keep their names, for a profiler
   FAULTLINE_CHROMIUM, FAULTLINE_FIREFOX, FAULTLINE_WEBKIT_DRIVER
                               the browsers that the page's tests run in
 
@@ -60,6 +62,7 @@ pub enum Command {
     Test {
         browser: bool,
     },
+    PageTest(Vec<String>),
     LongTest(Vec<&'static Part>),
     /// The hook of `Trunk.toml`.
     AfterTrunk,
@@ -120,6 +123,14 @@ fn parse_test(mut parser: lexopt::Parser) -> Result<Command, NotUnderstood> {
         match argument {
             Long("no-browser") => browser = false,
             Long("long") => long = true,
+            Long("page") => {
+                let names = parser.values().map_err(|_| {
+                    NotUnderstood("--page needs the name of a test file, such as learn".into())
+                })?;
+                return Ok(Command::PageTest(
+                    names.map(|name| name.to_string_lossy().into_owned()).collect(),
+                ));
+            }
             Long("help") | Short('h') => return Ok(Command::Help),
             Value(name) if long => {
                 parts.push(PARTS.iter().find(|part| name == part.name).ok_or_else(|| {
@@ -131,7 +142,13 @@ fn parse_test(mut parser: lexopt::Parser) -> Result<Command, NotUnderstood> {
                     )
                 })?)
             }
-            other => return Err(unknown("test", &spelled(&other), "--no-browser and --long [PART ...]")),
+            other => {
+                return Err(unknown(
+                    "test",
+                    &spelled(&other),
+                    "--no-browser, --page NAME and --long [PART ...]",
+                ));
+            }
         }
     }
     if parts.is_empty() {
@@ -250,6 +267,7 @@ mod tests {
         assert_eq!(parsed("test --long"), Ok(Command::LongTest(PARTS.iter().collect())));
         assert_eq!(parsed("test --long site content"), Ok(Command::LongTest(vec![&PARTS[2], &PARTS[0]])));
         assert_eq!(parsed("test --long --no-browser"), Ok(Command::LongTest(vec![&PARTS[0], &PARTS[1]])));
+        assert_eq!(parsed("test --page learn"), Ok(Command::PageTest(vec!["learn".to_owned()])));
         assert_eq!(parsed("package"), Ok(Command::Package));
         assert_eq!(parsed("test --no-browser"), Ok(Command::Test { browser: false }));
         assert_eq!(parsed("build"), Ok(Command::Build(For::Hosts)));

@@ -29,6 +29,7 @@ pub fn run(command: Command) -> Result<()> {
         Command::Play { open, port } => play(open, port)?,
         Command::Swarm { runs, seed } => swarm(runs, seed)?,
         Command::Test { browser } => timed(|steps| quick_tests::run(browser, steps))?,
+        Command::PageTest(names) => quick_tests::run_page(&names)?,
         Command::LongTest(parts) => timed(|steps| long_tests::run(&parts, steps))?,
         Command::AfterTrunk => site::after_trunk()?,
     }

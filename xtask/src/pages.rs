@@ -26,6 +26,18 @@ pub fn write(site: &Path) -> Result<()> {
     Ok(())
 }
 
+/// Under `trunk serve`, lets Trunk's script reload the page after a change. Other builds have no such script.
+pub fn allow_live_reload(site: &Path) -> Result<()> {
+    let index = site.join("index.html");
+    let html = fs::read_to_string(&index).with_context(|| format!("reading {}", index.display()))?;
+    if !html.contains("__TRUNK_ADDRESS__") {
+        return Ok(());
+    }
+    let html = replaced(&html, "script-src 'self'", "script-src 'self' 'unsafe-inline'")?;
+    // This starts the service worker, which would go on showing the page as it was before the change.
+    Ok(fs::write(index, replaced(&html, "<script type=\"module\" src=\"afterwards.js\"></script>", "")?)?)
+}
+
 /// Only the figure, which tells its height to the page around it.
 fn embedded(html: &str) -> Result<String> {
     let (before, rest) = html.split_once(LEFT_OUT.0).context("index.html marks nothing to be left out")?;

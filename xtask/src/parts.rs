@@ -40,6 +40,8 @@ pub fn cut(linked: &Path, site: &Path) -> Result<BTreeSet<String>> {
     let mut bindgen = Bindgen::new();
     // Later parts need the first one's table of functions, which the linker has exported.
     bindgen.web(true)?.typescript(false).keep_lld_exports(true);
+    // They are a quarter of a development build, which every test of the page would have to decompress.
+    bindgen.remove_name_section(!keeps_names());
     bindgen.input_path(&first).out_name(compile::PROGRAM).generate(site).context("binding the first part")?;
     for part in &parts.split_modules {
         let name = part.file_name().context("a part without a name")?;
@@ -75,6 +77,11 @@ pub fn pack(modules: &BTreeSet<String>, site: &Path) -> Result<()> {
         fs::remove_file(file(site, module))?;
     }
     Ok(fs::write(file(site, SMALL), packed.finish())?)
+}
+
+/// Whether functions keep their names, for a profiler or a stack trace.
+pub fn keeps_names() -> bool {
+    std::env::var_os("FAULTLINE_KEEP_NAMES").is_some()
 }
 
 fn file(site: &Path, module: &str) -> PathBuf {

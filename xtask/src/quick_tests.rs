@@ -3,13 +3,13 @@
 use std::env;
 use std::process::Command;
 
-use anyhow::Result;
+use anyhow::{Result, bail};
 
 use crate::compile::{self, Compiling, For};
 use crate::meanwhile::Meanwhile;
 use crate::process::native_cargo as cargo;
 use crate::steps::Steps;
-use crate::{browser_tests, browsers, checkout, node, process};
+use crate::{browser_tests, browsers, checkout, node, process, site};
 
 /// The profile in `Cargo.toml` that all tests run with.
 pub const CHECKED: &str = "checked";
@@ -58,6 +58,17 @@ pub fn run(browser: bool, steps: &mut Steps) -> Result<()> {
         }
     }
     Ok(())
+}
+
+/// Runs some files of the page's tests, their long tests too.
+pub fn run_page(names: &[String]) -> Result<()> {
+    let known = browser_tests::all_but(&[])?;
+    if let Some(unknown) = names.iter().find(|name| !known.contains(name)) {
+        bail!("there is no tests/browser/{unknown}.test.mjs; there are {}", known.join(", "));
+    }
+    site::build(&Compiling::set_up(For::ThisMachine)?)?;
+    process::run(native_tests().args(["--no-run", "--test", "program"]))?;
+    browser_tests::run(names, CHECKED, &[("FAULTLINE_LONG", "yes".into())])
 }
 
 /// Cargo, about to run the tests of every crate. Every caller selects the same crates, so that they are compiled once.

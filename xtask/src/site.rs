@@ -31,7 +31,7 @@ pub fn build(compiling: &Compiling) -> Result<()> {
     let site = checkout::dist();
     assets::lay_out(&site)?;
     let small = parts::cut(&module, &site)?;
-    if compiling.page_is_for == For::Hosts {
+    if compiling.page_is_for == For::Hosts && !parts::keeps_names() {
         wasm_opt::run(&files_of(&site, &["wasm"])?)?;
     }
     parts::pack(&small, &site)?;
@@ -54,6 +54,7 @@ pub fn after_trunk() -> Result<()> {
             Compression::Gzip
         }
     };
+    pages::allow_live_reload(&site)?;
     finish(&site, compression).map(drop)
 }
 
