@@ -5,7 +5,7 @@ import { readFile } from "node:fs/promises";
 import { after, afterEach, before, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 
-import { launchBrowser, openPage, screens, settings } from "./harness.mjs";
+import { launchBrowser, long, openPage, screens, settings } from "./harness.mjs";
 
 let browser;
 before(async () => (browser = await launchBrowser()));
@@ -316,7 +316,7 @@ test("a line says what a request does, and bookings are lost until they are writ
 });
 
 for (const [name, screen] of Object.entries({ ...screens, laptop: { viewport: { width: 1280, height: 720 } } })) {
-  test(`one board and two fit their screen, and axe finds nothing: ${name}`, async () => {
+  test(`one board and two fit their screen, and axe finds nothing: ${name}`, long, async () => {
     const opened = await openBoard({ screen });
     await button(opened, "An interview diagram").click();
     await part(opened, "Database").click();

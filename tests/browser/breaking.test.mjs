@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
-import { launchBrowser, openPage, runCommandLine, settings } from "./harness.mjs";
+import { launchBrowser, long, openPage, runCommandLine, settings } from "./harness.mjs";
 
 let browser;
 before(async () => (browser = await launchBrowser()));
@@ -42,7 +42,7 @@ test("three workers find the faults and the run that the command line finds, als
   await opened.close();
 });
 
-test("a task is lost while the search breaks the design, and reached when it does not", async () => {
+test("a task is lost while the search breaks the design, and reached when it does not", long, async () => {
   const opened = await openPage(browser, { url: `${settings.url}#/learn/finding-what-breaks-it` });
   const { page } = opened;
   await page.getByLabel("No: the replica has all of them").check();

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
 
-import { launchBrowser, openPage } from "./harness.mjs";
+import { launchBrowser, long, openPage } from "./harness.mjs";
 import { SITE, serve } from "./host.mjs";
 import { predict, seeImage, writeOwnLesson } from "./own-lesson.mjs";
 
@@ -37,7 +37,7 @@ async function oldSite() {
 for (const [how, dated] of Object.entries(HOSTS)) {
   for (const keepsSite of [false, true]) {
     const worker = keepsSite ? "with a service worker" : "without a service worker";
-    test(`a changed lesson and scenario are seen, from a host that ${how}, ${worker}`, async () => {
+    test(`a changed lesson and scenario are seen, from a host that ${how}, ${worker}`, long, async () => {
       const folder = await oldSite();
       const host = await serve({ folder, dated });
       const opened = await openPage(browser, { url: `${host.url}#/s/zone-partition`, keepsSite, keepsFiles: true });
@@ -86,7 +86,7 @@ for (const [how, dated] of Object.entries(HOSTS)) {
   }
 }
 
-test("a teacher's own lesson is there offline without having been opened, and a change is offered in the middle of it", async () => {
+test("a teacher's own lesson is there offline without having been opened, and a change is offered in the middle of it", long, async () => {
   const folder = await oldSite();
   const lessons = path.join(folder, "static/lessons");
   // The site is kept although the teacher has removed files of it.

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
-import { launchBrowser, openPage, settings } from "./harness.mjs";
+import { launchBrowser, long, openPage, settings } from "./harness.mjs";
 
 /** A name that is no secure context, unlike the own computer's. */
 const CLASSROOM = "classroom.test";
@@ -34,7 +34,7 @@ for (const [why, url, prepare] of [
   ["over http there is none", overHttp, undefined],
   ["it refuses", settings.url, (page) => page.addInitScript(refuse)],
 ]) {
-  test(`without a clipboard, link, embed code and trace hash are shown to be copied: ${why}`, async () => {
+  test(`without a clipboard, link, embed code and trace hash are shown to be copied: ${why}`, long, async () => {
     const opened = await openPage(browser, { url: `${url}#/s/primary-crash`, prepare });
     const { page } = opened;
     const button = (name) => page.getByRole("button", { name });

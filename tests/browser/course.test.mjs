@@ -8,7 +8,7 @@ import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { inflateRawSync } from "node:zlib";
 
-import { launchBrowser, openPage, runCommandLine, settings } from "./harness.mjs";
+import { launchBrowser, long, openPage, runCommandLine, settings } from "./harness.mjs";
 import { SITE, serve } from "./host.mjs";
 import { predict, seeImage, writeOwnLesson } from "./own-lesson.mjs";
 
@@ -124,7 +124,7 @@ test("a package says when nobody hears the score", async () => {
   await opened.close();
 });
 
-test("a lesson in the frame that the manual shows tells its height and its progress", async () => {
+test("a lesson in the frame that the manual shows tells its height and its progress", long, async () => {
   const manual = await readFile(new URL("../../docs/hosting.md", import.meta.url), "utf8");
   const html = manual.match(/```html([^`]*)/)[1].replace(/https:[^"]*/, `${host.url}content/embed.html#/learn/week-3`);
   const around = await serve({ pages: { "/course": `<!doctype html>${html}` } });
@@ -141,7 +141,7 @@ test("a lesson in the frame that the manual shows tells its height and its progr
   await around.stop();
 });
 
-test("the teacher's page saves the same package as the command line, and names a file that is missing", async () => {
+test("the teacher's page saves the same package as the command line, and names a file that is missing", long, async () => {
   const opened = await openPage(browser, { url: `${settings.url}#/learn/for-teachers`, keepsFiles: true });
   const { page } = opened;
   const own = page.locator(".reviews");

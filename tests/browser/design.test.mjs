@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 
-import { launchBrowser, openPage, screens } from "./harness.mjs";
+import { launchBrowser, long, openPage, screens } from "./harness.mjs";
 
 let browser;
 before(async () => (browser = await launchBrowser()));
@@ -53,7 +53,7 @@ async function runToTheEnd(opened) {
 
 const traceHash = (opened) => opened.page.locator("code[data-trace]").getAttribute("data-trace");
 
-test("a changed design meets the same traffic, is shared by its link and saved as a file", async () => {
+test("a changed design meets the same traffic, is shared by its link and saved as a file", long, async () => {
   const opened = await openDesign();
   const sql = await openPart(opened);
   const before = await clock(opened);
@@ -97,7 +97,7 @@ test("a changed design meets the same traffic, is shared by its link and saved a
   await again.close();
 });
 
-test("a design that is only looked at runs on as it was", async () => {
+test("a design that is only looked at runs on as it was", long, async () => {
   const opened = await openPage(browser);
   await button(opened, "Pause").waitFor();
   await runToTheEnd(opened);
@@ -157,7 +157,7 @@ test("what cannot be run is said beside its field, and the old run goes on", asy
   await opened.close();
 });
 
-test("numbers of the design are read as they were meant, with their units", async () => {
+test("numbers of the design are read as they were meant, with their units", long, async () => {
   const opened = await openDesign();
   const sql = await openPart(opened);
   const timeToLive = setting(sql, "Time to live");
@@ -184,7 +184,7 @@ test("numbers of the design are read as they were meant, with their units", asyn
   await opened.close();
 });
 
-test("a design goes back to its scenario, and forth again", async () => {
+test("a design goes back to its scenario, and forth again", long, async () => {
   const opened = await openDesign();
   const sql = await openPart(opened);
   await setting(sql, "Shards").selectOption({ label: "4: A–F, G–M, N–S, T–Z" });
@@ -206,7 +206,7 @@ test("a design goes back to its scenario, and forth again", async () => {
   await opened.close();
 });
 
-test("a design is changed by keyboard alone", async () => {
+test("a design is changed by keyboard alone", long, async () => {
   const opened = await openPage(browser);
   const { keyboard } = opened.page;
   await button(opened, "Pause").waitFor();
@@ -249,7 +249,7 @@ test("a design is changed by keyboard alone", async () => {
   await opened.close();
 });
 
-test("settings are found by any of their words, and lead to their part", async () => {
+test("settings are found by any of their words, and lead to their part", long, async () => {
   const opened = await openDesign();
   const search = scenario(opened).getByLabel("Search the settings");
   await search.fill("fsync disk ring");
@@ -271,7 +271,7 @@ test("settings are found by any of their words, and lead to their part", async (
 });
 
 for (const [name, screen] of Object.entries({ ...screens, laptop: { viewport: { width: 1280, height: 720 } } })) {
-  test(`the design fits its screen, and axe finds nothing: ${name}`, async () => {
+  test(`the design fits its screen, and axe finds nothing: ${name}`, long, async () => {
     const opened = await openDesign({ screen });
     await opened.takeScreenshot(`design-scenario-${name}`, { fullPage: true });
     const sql = await openPart(opened);

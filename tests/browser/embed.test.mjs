@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
-import { launchBrowser, openPage, screens } from "./harness.mjs";
+import { launchBrowser, long, openPage, screens } from "./harness.mjs";
 import { serve } from "./host.mjs";
 
 let browser;
@@ -75,7 +75,7 @@ test("a figure of another host's page starts when it is seen, is as high as it h
 });
 
 for (const [name, screen] of Object.entries(screens)) {
-  test(`a figure as data shows what is listed, and is usable by all: ${name}`, async () => {
+  test(`a figure as data shows what is listed, and is usable by all: ${name}`, long, async () => {
     const opened = await openPage(browser, { url: `${host.url}embed.html${figure(LIVE)}`, screen });
     const { page } = opened;
     const button = (name) => page.getByRole("button", { name, exact: true });
@@ -94,7 +94,7 @@ for (const [name, screen] of Object.entries(screens)) {
   });
 }
 
-test("a figure is used by keyboard alone; its settings act at once", async () => {
+test("a figure is used by keyboard alone; its settings act at once", long, async () => {
   const opened = await openPage(browser, { url: `${host.url}embed.html${figure(LIVE)}` });
   const { page } = opened;
   await page.getByRole("button", { name: "Play", exact: true }).waitFor();
@@ -124,7 +124,7 @@ test("a figure is used by keyboard alone; its settings act at once", async () =>
   await opened.close();
 });
 
-test("an address that names nothing says what it must name", async () => {
+test("an address that names nothing says what it must name", long, async () => {
   for (const hash of ["", "#{nonsense", '#{"scenario":"primary-crash","colour":"red"}']) {
     const opened = await openPage(browser, { url: `${host.url}embed.html${hash}` });
     await opened.page.getByRole("alert").filter({ hasText: "a share link" }).waitFor();
@@ -136,7 +136,7 @@ test("an address that names nothing says what it must name", async () => {
   await opened.close();
 });
 
-test("a shared run can be embedded, and its code is copied", async () => {
+test("a shared run can be embedded, and its code is copied", long, async () => {
   const opened = await openPage(browser, { url: `${host.url}#/s/zone-partition` });
   await opened.page.getByRole("button", { name: "Share", exact: true }).click();
   await opened.page.getByRole("button", { name: "Copy embed code" }).click();

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 
-import { launchBrowser, openPage, runCommandLine, screens, settings } from "./harness.mjs";
+import { launchBrowser, long, openPage, runCommandLine, screens, settings } from "./harness.mjs";
 
 let browser;
 before(async () => (browser = await launchBrowser()));
@@ -39,7 +39,7 @@ test("a broken promise is explained as the command line explains it", async () =
   await opened.close();
 });
 
-test("a smaller run that goes wrong in the same way is found and opened", async () => {
+test("a smaller run that goes wrong in the same way is found and opened", long, async () => {
   const opened = await openEvidence("quorum-partition");
   await button(opened, "Find a smaller run").click();
   const open = dialog(opened).getByRole("link", { name: "Open it" });
@@ -54,7 +54,7 @@ test("a smaller run that goes wrong in the same way is found and opened", async 
   await opened.close();
 });
 
-test("moments are looked at closer by keyboard, and a cut has its ledger", async () => {
+test("moments are looked at closer by keyboard, and a cut has its ledger", long, async () => {
   const opened = await openPage(browser, { url: `${settings.url}#/s/zone-partition` });
   await opened.page.getByRole("button", { name: "Run to the end" }).click();
   await opened.page.getByRole("button", { name: "Play again from the start" }).waitFor({ timeout: 60_000 });
@@ -92,7 +92,8 @@ async function drop(opened, name, text) {
 
 test("a history that is dropped on the page gets its verdict", async () => {
   const opened = await openPage(browser, { url: `${settings.url}#/` });
-  await opened.page.getByRole("heading", { name: "What would you like to break?" }).waitFor();
+  // The heading is there before the page has started, and its sketches are not.
+  await opened.page.locator(".card svg").first().waitFor();
   const history = [
     "{:process 0, :type :invoke, :f :write, :value 1}",
     "{:process 0, :type :ok, :f :write, :value 1}",
@@ -113,7 +114,7 @@ test("a history that is dropped on the page gets its verdict", async () => {
 });
 
 for (const [name, screen] of Object.entries(screens)) {
-  test(`evidence fits its screen, and axe finds nothing: ${name}`, async () => {
+  test(`evidence fits its screen, and axe finds nothing: ${name}`, long, async () => {
     const opened = await openEvidence("quorum-partition", { screen });
     await opened.takeScreenshot(`evidence-${name}`);
     assert.deepEqual(await opened.accessibilityViolations(), []);
@@ -126,7 +127,7 @@ for (const [name, screen] of Object.entries(screens)) {
   });
 }
 
-test("the page and its worker speak the browser's language, if the site has it", async () => {
+test("the page and its worker speak the browser's language, if the site has it", long, async () => {
   const english = JSON.parse(await readFile(new URL("../../static/texts/en.json", import.meta.url), "utf8"));
   const marked = Object.fromEntries(Object.entries(english).map(([key, text]) => [key, `‹${text}›`]));
   const answer = (value) => (route) => route.fulfill({ json: value });

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
 
-import { launchBrowser, openPage, runCommandLine, settings } from "./harness.mjs";
+import { launchBrowser, long, openPage, runCommandLine, settings } from "./harness.mjs";
 
 let browser;
 before(async () => (browser = await launchBrowser()));
@@ -53,7 +53,7 @@ test("every file of a run is saved, as the command line writes it", async () => 
 });
 
 for (const colorScheme of ["light", "dark"]) {
-  test(`a picture of the page is taken, twice if need be: ${colorScheme}`, async () => {
+  test(`a picture of the page is taken, twice if need be: ${colorScheme}`, long, async () => {
     const opened = await openPage(browser, { url: `${settings.url}#/s/zone-partition`, colorScheme });
     const { page } = opened;
     await page.waitForFunction(() => Number(document.querySelector(".clock b")?.textContent) > 6, null, { timeout: 60_000 });

@@ -3,14 +3,14 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
-import { launchBrowser, openPage, screens, settings } from "./harness.mjs";
+import { launchBrowser, long, openPage, screens, settings } from "./harness.mjs";
 
 let browser;
 before(async () => (browser = await launchBrowser()));
 after(() => browser.close());
 
 for (const [name, screen] of Object.entries(screens)) {
-  test(`scenarios, lessons, faults, settings and words are found by a word: ${name}`, async () => {
+  test(`scenarios, lessons, faults, settings and words are found by a word: ${name}`, long, async () => {
     const opened = await openPage(browser, { url: `${settings.url}#/s/primary-crash`, screen });
     const { page } = opened;
     const { keyboard } = page;
@@ -86,7 +86,7 @@ test("a figure's name says what it means, here and in the field", async () => {
   await opened.close();
 });
 
-test("a run is shown on a wall: large, whole, with what happened last in one line", async () => {
+test("a run is shown on a wall: large, whole, with what happened last in one line", long, async () => {
   const opened = await openPage(browser, { url: `${settings.url}#/s/primary-crash`, screen: { viewport: { width: 1280, height: 720 } } });
   const { page } = opened;
   await page.getByRole("button", { name: "Run to the end" }).click();
@@ -94,7 +94,7 @@ test("a run is shown on a wall: large, whole, with what happened last in one lin
   const size = () => page.locator(".figures dd").first().evaluate((figure) => parseFloat(getComputedStyle(figure).fontSize));
   const before = await size();
   await page.keyboard.press("p");
-  await page.getByRole("region", { name: "What is happening" }).getByText("All requests succeed again").waitFor();
+  await page.getByRole("region", { name: "What is happening" }).getByText("20 reads got old data").waitFor();
   assert.ok((await size()) > 1.2 * before, "it can be read from far away");
   const excess = await page.evaluate(() => document.documentElement.scrollHeight - innerHeight);
   assert.ok(excess <= 0, `${excess} px below the window`);

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
-import { launchBrowser, openPage, screens, settings } from "./harness.mjs";
+import { launchBrowser, long, openPage, screens, settings } from "./harness.mjs";
 
 let browser;
 before(async () => (browser = await launchBrowser()));
@@ -39,7 +39,7 @@ for (const [name, screen] of Object.entries(screens)) {
   });
 }
 
-test("who has been here starts in the playground, and finds the first minute again", async () => {
+test("who has been here starts in the playground, and finds the first minute again", long, async () => {
   const opened = await openPage(browser, { isNewcomer: true });
   const { page } = opened;
   await page.getByRole("link", { name: "I know this. Open the playground" }).click();

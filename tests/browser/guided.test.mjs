@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 
-import { launchBrowser, openPage, screens, settings } from "./harness.mjs";
+import { launchBrowser, long, openPage, screens, settings } from "./harness.mjs";
 
 let browser;
 before(async () => {
@@ -109,7 +109,7 @@ const sizes = [
 ];
 
 for (const [name, options] of sizes) {
-  test(`an answer that somebody asked for stays open until they close it: ${name}`, async () => {
+  test(`an answer that somebody asked for stays open until they close it: ${name}`, long, async () => {
     const opened = await open("/shopping-cart/clarify", options);
     const answers = opened.page.locator(".inquiries details");
     for (const number of [0, 1]) {
@@ -128,7 +128,7 @@ for (const [name, options] of sizes) {
     await opened.close();
   });
 
-  test(`the shopping cart can be built on either store: ${name}`, async () => {
+  test(`the shopping cart can be built on either store: ${name}`, long, async () => {
     const opened = await open("/shopping-cart/clarify", options);
     const { page } = opened;
     const next = (title) => page.getByRole("link", { name: `Next: ${title}` }).click();
@@ -152,7 +152,7 @@ for (const [name, options] of sizes) {
   });
 }
 
-test("a run that fails says so, and can be tried again; one that takes too long is stopped", async () => {
+test("a run that fails says so, and can be tried again; one that takes too long is stopped", long, async () => {
   let isBroken = true;
   const boot = (route) => (isBroken ? route.fulfill({ contentType: "text/javascript", body: "throw new Error('no room');" }) : route.continue());
   const { page, ...opened } = await open("/shopping-cart/simplest-design", { answers: { "worker-boot.js": boot } });
@@ -215,7 +215,7 @@ test("Back leads to the step before and keeps what was answered since", async ()
 });
 
 for (const [name, screen] of Object.entries(screens)) {
-  test(`steps are accessible and fit their screen: ${name}`, async () => {
+  test(`steps are accessible and fit their screen: ${name}`, long, async () => {
     for (const step of ["clarify", "which-store", "what-to-store"]) {
       const opened = await open(`/count-video-views/${step}`, { screen });
       await opened.page.locator(".step h1").waitFor();

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 
-import { launchBrowser, openPage, screens, settings } from "./harness.mjs";
+import { launchBrowser, long, openPage, screens, settings } from "./harness.mjs";
 
 let browser;
 before(async () => (browser = await launchBrowser()));
@@ -107,7 +107,7 @@ test("the interviewer speaks up when a phase runs over, and ends at 45 minutes",
   await opened.close();
 });
 
-test("a candidate makes a write conditional on the board, and may change no other traffic", async () => {
+test("a candidate makes a write conditional on the board, and may change no other traffic", long, async () => {
   const { opened, page, press, ask } = await begin("Practise", {}, "booking-seats");
   await ask("may a seat be sold twice?", "No seat may be sold twice");
   for (const name of ["Go on to the estimates", "Hand in and compare", "Go on to the board", "Users", "Service", "Database"]) await press(name);
@@ -131,7 +131,7 @@ test("a candidate makes a write conditional on the board, and may change no othe
   await opened.close();
 });
 
-test("a counting service waits for its store, and its workers say what is stored", async () => {
+test("a counting service waits for its store, and its workers say what is stored", long, async () => {
   const { opened, page, press } = await begin("Begin a mock interview", {}, "count-video-views");
   for (const name of ["Go on to the estimates", "Go on to the board", "Users", "Counting service"]) await press(name);
   await page.getByText("add a database or a ring").first().waitFor();

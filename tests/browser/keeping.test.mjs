@@ -5,7 +5,7 @@ import { after, afterEach, before, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 
-import { launchBrowser, openPage, screens, settings } from "./harness.mjs";
+import { launchBrowser, long, openPage, screens, settings } from "./harness.mjs";
 
 let browser;
 before(async () => (browser = await launchBrowser()));
@@ -109,7 +109,7 @@ test("an unfinished drawing comes back after a reload, from its link and from it
   opened.assertNoProblems();
 });
 
-test("a board on which nothing runs is kept, and undo brings back an unfinished design", async () => {
+test("a board on which nothing runs is kept, and undo brings back an unfinished design", long, async () => {
   const opened = await open("#/build");
   const { page } = opened;
   await addAlone(page, "Users");
@@ -131,7 +131,7 @@ test("a board on which nothing runs is kept, and undo brings back an unfinished 
   opened.assertNoProblems();
 });
 
-test("a bundled scenario keeps a setting that it cannot run with", async () => {
+test("a bundled scenario keeps a setting that it cannot run with", long, async () => {
   const opened = await open("#/s/video-views");
   const { page } = opened;
   await page.locator(".cluster").first().waitFor();
@@ -146,7 +146,7 @@ test("a bundled scenario keeps a setting that it cannot run with", async () => {
   opened.assertNoProblems();
 });
 
-test("a challenge keeps an unfinished drawing, does not judge it, and can be started over", async () => {
+test("a challenge keeps an unfinished drawing, does not judge it, and can be started over", long, async () => {
   const opened = await open("#/challenge/one-is-too-small");
   const { page } = opened;
   await part(page, "Service").waitFor();

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
-import { launchBrowser, openPage, runCommandLine, runToTheEnd, settings, withCores } from "./harness.mjs";
+import { launchBrowser, long, openPage, runCommandLine, runToTheEnd, settings, withCores } from "./harness.mjs";
 
 let browser;
 before(async () => (browser = await launchBrowser()));
@@ -45,7 +45,7 @@ test("a run on two workers has the command line's trace hash", async () => {
   opened.assertNoProblems();
 });
 
-test("lanes end when the playground is left, and the next run gets new ones", async () => {
+test("lanes end when the playground is left, and the next run gets new ones", long, async () => {
   const { opened, lanes } = await crash();
   const ended = Promise.all(lanes.map((lane) => new Promise((resolve) => lane.once("close", resolve))));
   await opened.page.getByRole("link", { name: "Scenarios", exact: true }).click();

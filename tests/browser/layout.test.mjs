@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 
-import { launchBrowser, openPage, settings } from "./harness.mjs";
+import { launchBrowser, long, openPage, settings } from "./harness.mjs";
 
 const SIZES = [[320, 568], [390, 844], [768, 1024], [1024, 768], [1280, 720], [1366, 657], [2560, 1440]];
 /** For who has set the browser to a text one and a half times and twice as large as usual. */
@@ -88,7 +88,7 @@ async function assertNothingOverlaps(opened, what, sizes = SIZES) {
 }
 
 for (const scenario of SCENARIOS) {
-  test(`nothing overlaps in ${scenario}, nor with its story told and a node inspected`, async () => {
+  test(`nothing overlaps in ${scenario}, nor with its story told and a node inspected`, long, async () => {
     const shortened = async (route) => {
       const file = new URL(`../../static/scenarios/${scenario}.json`, import.meta.url);
       await route.fulfill({ json: { ...JSON.parse(await readFile(file, "utf8")), duration_ms: RUN_MS } });
@@ -128,7 +128,7 @@ const PAGES = [
   ["#/interview", "Interview"],
 ];
 for (const [address, heading] of PAGES) {
-  test(`nothing overlaps at ${address}`, async () => {
+  test(`nothing overlaps at ${address}`, long, async () => {
     const opened = await openPage(browser, { url: settings.url + address });
     await opened.page.getByRole("heading", { name: heading, level: 1 }).waitFor();
     await opened.page.locator("main li a, main .picture svg").first().waitFor();
@@ -139,7 +139,7 @@ for (const [address, heading] of PAGES) {
 }
 
 for (const [pixels, sizes] of Object.entries(SIZES_OF_LARGE_TEXT)) {
-  test(`nothing overlaps with a text of ${pixels} px in place of 16`, async (context) => {
+  test(`nothing overlaps with a text of ${pixels} px in place of 16`, long, async (context) => {
     const browser = await launchBrowser([`--blink-settings=defaultFontSize=${pixels}`]);
     context.after(() => browser.close());
     const playgrounds = SCENARIOS.map((scenario) => `#/s/${scenario}`);

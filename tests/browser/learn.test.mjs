@@ -5,7 +5,7 @@ import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 
-import { launchBrowser, openPage, runCommandLine, screens, settings } from "./harness.mjs";
+import { launchBrowser, long, openPage, runCommandLine, screens, settings } from "./harness.mjs";
 
 /** A lesson of the tests' own, as a teacher adds one: its file, and its line in the index. */
 const LESSON = fileURLToPath(new URL("two-answers.md", import.meta.url));
@@ -118,7 +118,7 @@ test("a lesson is found, walked, reached and handed in by keyboard and accessibi
   await opened.close();
 });
 
-test("a number is graded as it was meant, and what has two readings is asked before it is locked", async () => {
+test("a number is graded as it was meant, and what has two readings is asked before it is locked", long, async () => {
   for (const options of [{ screen: { viewport: { width: 1280, height: 720 } } }, { screen: screens.phone, colorScheme: "dark" }]) {
     const opened = await openPage(browser, { url: `${settings.url}#/learn/caching-and-staleness`, ...options });
     const { page } = opened;
@@ -155,7 +155,7 @@ test("a number is graded as it was meant, and what has two readings is asked bef
 });
 
 for (const [name, screen] of Object.entries(screens)) {
-  test(`the map, a lesson and the glossary have no violations and fit: ${name}`, async () => {
+  test(`the map, a lesson and the glossary have no violations and fit: ${name}`, long, async () => {
     for (const [path, heading] of [["", "Learn by breaking it"], ["/two-answers", "Two answers"], ["/glossary", "The words"]]) {
       const opened = await learn(path, { screen });
       await opened.page.getByRole("heading", { name: heading, level: 1 }).waitFor();
@@ -187,7 +187,7 @@ test("a run that waits for an answer goes on by itself once there is one", async
   await opened.close();
 });
 
-test("every lesson of the site has its figures, and fits a phone, also with text at 200 %", async () => {
+test("every lesson of the site has its figures, and fits a phone, also with text at 200 %", long, async () => {
   const index = await (await fetch(`${settings.url}static/lessons/index.json`)).json();
   assert.ok(index.length >= 14, `there are ${index.length}`);
   const opened = await openPage(browser, { url: `${settings.url}#/learn`, screen: screens.phone });

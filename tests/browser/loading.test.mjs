@@ -129,14 +129,16 @@ test("where reports can't be fetched, the worker says so, and the next press ask
   let isConnected = false;
   const answers = { "split_reports.wasm.xz": (route) => (isConnected ? route.continue() : route.abort("connectionfailed")) };
   const opened = await openPage(browser, { answers });
-  const save = () => opened.page.getByRole("button", { name: "Save", exact: true }).click();
+  const save = async () => {
+    await opened.page.getByRole("button", { name: "Save", exact: true }).click();
+    await opened.page.getByRole("button", { name: /^This run/ }).click();
+  };
   await runs(opened);
   await save();
   await opened.page.getByRole("alert").filter({ hasText: "could not be loaded. Is there a connection?" }).waitFor();
   isConnected = true;
   await opened.page.keyboard.press("Escape");
-  await save();
-  await Promise.all([opened.page.waitForEvent("download"), opened.page.getByRole("button", { name: /^This run/ }).click()]);
+  await Promise.all([opened.page.waitForEvent("download"), save()]);
   await opened.close();
 });
 

@@ -51,7 +51,7 @@ test("everything that is kept is small, and is all of the site", async (context)
   assert.equal(files.length + 2, there.length, "all but service-worker.js and version.txt");
 });
 
-test("a host that isolates its pages has workers that start once the site is kept, too", async () => {
+test("a host that isolates its pages has workers that start once the site is kept, too", long, async () => {
   const isolated = { "Cross-Origin-Opener-Policy": "same-origin", "Cross-Origin-Embedder-Policy": "require-corp" };
   const host = await serve({ dated: isolated });
   const opened = await openPage(browser, { url: host.url, keepsSite: true });
@@ -89,7 +89,7 @@ test("after one visit all of it works from a deep path with its server stopped",
   await opened.close();
 });
 
-test("a new version is offered, and the run is there again after it", async () => {
+test("a new version is offered, and the run is there again after it", long, async () => {
   const folder = await mkdtemp(path.join(tmpdir(), "faultline-site-"));
   await cp(SITE, folder, { recursive: true });
   const host = await serve({ folder });
@@ -124,7 +124,7 @@ test("a new version is offered, and the run is there again after it", async () =
   await rm(folder, { recursive: true });
 });
 
-test("a half-copied site is not kept", async () => {
+test("a half-copied site is not kept", long, async () => {
   const folder = await mkdtemp(path.join(tmpdir(), "faultline-site-"));
   await cp(SITE, folder, { recursive: true });
   // Not needed by the page that is open.
@@ -144,7 +144,7 @@ test("a half-copied site is not kept", async () => {
   await rm(folder, { recursive: true });
 });
 
-test("a browser without service workers misses nothing", async () => {
+test("a browser without service workers misses nothing", long, async () => {
   const prepare = (page) =>
     page.addInitScript(() => Object.defineProperty(Navigator.prototype, "serviceWorker", { get: () => undefined }));
   const opened = await openPage(browser, { prepare, keepsSite: true });
@@ -155,7 +155,7 @@ test("a browser without service workers misses nothing", async () => {
 });
 
 for (const colorScheme of ["light", "dark"]) {
-  test(`what is kept can be seen and deleted: ${colorScheme}`, async () => {
+  test(`what is kept can be seen and deleted: ${colorScheme}`, long, async () => {
     const host = await serve();
     const opened = await openPage(browser, { url: host.url, keepsSite: true, colorScheme });
     await plays(opened);

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
 
-import { launchBrowser, openPage, runCommandLine, settings } from "./harness.mjs";
+import { launchBrowser, long, openPage, runCommandLine, settings } from "./harness.mjs";
 
 /** Every page, with some of its words. */
 const PAGES = {
@@ -58,7 +58,7 @@ async function runToTheEnd(opened) {
   await opened.page.getByRole("button", { name: "Play again from the start" }).waitFor({ timeout: 60_000 });
 }
 
-test("a scenario opens on every page, chosen and dropped, and Back leads to what was there", async () => {
+test("a scenario opens on every page, chosen and dropped, and Back leads to what was there", long, async () => {
   const scenario = (await site("scenarios/slow-replica.json")).replace(/"title": "[^"]*"/, '"title": "One of mine"');
   for (const [place, [hash, words]] of Object.entries(PAGES).entries()) {
     const opened = await openPage(browser, { url: settings.url + hash });
@@ -75,7 +75,7 @@ test("a scenario opens on every page, chosen and dropped, and Back leads to what
   }
 });
 
-test("each file that is saved of a run opens that run, with what was done to it", async () => {
+test("each file that is saved of a run opens that run, with what was done to it", long, async () => {
   const opened = await openPage(browser, { url: `${settings.url}#/s/slow-replica` });
   const { page } = opened;
   await page.getByRole("button", { name: "Crash a node" }).click();
@@ -105,7 +105,7 @@ test("each file that is saved of a run opens that run, with what was done to it"
   await opened.close();
 });
 
-test("a run that was touched is there again after another file was opened", async () => {
+test("a run that was touched is there again after another file was opened", long, async () => {
   const opened = await openPage(browser, { url: `${settings.url}#/s/slow-replica` });
   await opened.page.getByRole("button", { name: "Crash a node" }).click();
   await opened.page.getByRole("dialog").getByRole("button", { name: "Break it" }).click();
@@ -122,7 +122,7 @@ test("a run that was touched is there again after another file was opened", asyn
   await opened.close();
 });
 
-test("recorded traffic is replayed from any page, and Back leads to the run with its own clients", async () => {
+test("recorded traffic is replayed from any page, and Back leads to the run with its own clients", long, async () => {
   const lines = ["time_ms, operation, key, bytes"];
   for (let line = 0; line < 500; line += 1) lines.push(`${line * 2}, get, /watch/${line % 50}, 300`);
   for (const hash of ["#/learn", "#/s/primary-crash"]) {
@@ -141,7 +141,7 @@ test("recorded traffic is replayed from any page, and Back leads to the run with
   }
 });
 
-test("recorded traffic waits for the scenario that is on its way, is named, and shows the latency that it has", async () => {
+test("recorded traffic waits for the scenario that is on its way, is named, and shows the latency that it has", long, async () => {
   let answer;
   const opened = await openPage(browser, {
     url: `${settings.url}#/s/primary-crash`,
@@ -160,7 +160,7 @@ test("recorded traffic waits for the scenario that is on its way, is named, and 
   await opened.close();
 });
 
-test("recorded traffic does not wait for a run that cannot come", async () => {
+test("recorded traffic does not wait for a run that cannot come", long, async () => {
   let answer;
   const isAnswered = new Promise((resolve) => (answer = resolve));
   const opened = await openPage(browser, {
@@ -217,7 +217,7 @@ test("a lesson and an interview open on their pages, beside those of the site, a
   await opened.close();
 });
 
-test("a hand-in shows what was answered, and leads to the runs of its tasks", async () => {
+test("a hand-in shows what was answered, and leads to the runs of its tasks", long, async () => {
   const lesson = await readFile(new URL("two-answers.md", import.meta.url));
   const opened = await openPage(browser, { url: `${settings.url}#/learn` });
   const { page } = opened;
@@ -247,7 +247,7 @@ test("a hand-in shows what was answered, and leads to the runs of its tasks", as
   await opened.close();
 });
 
-test("a text with an address leads there, and a history of our own is checked", async () => {
+test("a text with an address leads there, and a history of our own is checked", long, async () => {
   const opened = await openPage(browser, { url: `${settings.url}#/` });
   await title(opened, "What would you like to break?").waitFor();
   await drop(opened, "mail.txt", "Look at this:\nhttps://example.org/faultline/#/s/zone-partition. Who wins?");
@@ -262,7 +262,7 @@ test("a text with an address leads there, and a history of our own is checked", 
   await opened.close();
 });
 
-test("what cannot be used is named, nothing changes, and a broken scenario says what and where", async () => {
+test("what cannot be used is named, nothing changes, and a broken scenario says what and where", long, async () => {
   const opened = await openPage(browser, { url: `${settings.url}#/s/primary-crash` });
   await title(opened, "The primary crashes").waitFor();
   const scenario = await site("scenarios/primary-crash.json");

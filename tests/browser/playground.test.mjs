@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 
-import { launchBrowser, openPage, runCommandLine, runToTheEnd, screens, settings } from "./harness.mjs";
+import { launchBrowser, long, openPage, runCommandLine, runToTheEnd, screens, settings } from "./harness.mjs";
 
 let browser;
 before(async () => (browser = await launchBrowser()));
@@ -77,7 +77,7 @@ test("it plays at once, and a cut, a crash and a spike move the figures", async 
   await opened.close();
 });
 
-test("a node opens its menu, and the inspector says what it is and believes", async () => {
+test("a node opens its menu, and the inspector says what it is and believes", long, async () => {
   const opened = await openPlayground();
   await opened.page.getByRole("button", { name: /^ring-3,/ }).click();
   await opened.page.getByRole("dialog").getByRole("button", { name: "Inspect" }).click();
@@ -90,7 +90,7 @@ test("a node opens its menu, and the inspector says what it is and believes", as
   await opened.close();
 });
 
-test("going back and running on gives the same run", async () => {
+test("going back and running on gives the same run", long, async () => {
   const opened = await openPlayground({ url: scenario("zone-partition") });
   await runToTheEnd(opened);
   const first = await traceHash(opened);
@@ -137,7 +137,7 @@ test("a link of release 1 opens, and says that the simulator was another one", a
   await opened.close();
 });
 
-test("a broken link gives a message and the gallery", async () => {
+test("a broken link gives a message and the gallery", long, async () => {
   for (const link of ["#1.nonsense", "#9.abc", `#1.${"A".repeat(100_000)}`, "#1.%%%"]) {
     const opened = await openPage(browser, { url: settings.url + link });
     await opened.page.getByRole("alert").filter({ hasText: "link" }).waitFor();
@@ -148,7 +148,7 @@ test("a broken link gives a message and the gallery", async () => {
 });
 
 for (const name of ["video-views", "primary-crash", "zone-partition"]) {
-  test(`the page's run of ${name} is the command line's`, async () => {
+  test(`the page's run of ${name} is the command line's`, long, async () => {
     const native = JSON.parse(await runCommandLine("run", name, "--json"));
     const opened = await openPlayground({ url: scenario(name) });
     await runToTheEnd(opened);
@@ -164,7 +164,7 @@ for (const name of ["video-views", "primary-crash", "zone-partition"]) {
   });
 }
 
-test("everything is done by keyboard alone", async () => {
+test("everything is done by keyboard alone", long, async () => {
   const opened = await openPlayground();
   const { keyboard } = opened.page;
   const focused = () =>
@@ -203,7 +203,7 @@ test("everything is done by keyboard alone", async () => {
   await opened.close();
 });
 
-test("recorded traffic is replayed, and odd lines are counted", async () => {
+test("recorded traffic is replayed, and odd lines are counted", long, async () => {
   const opened = await openPlayground();
   const lines = ["time_ms, operation, key, bytes", "not a line"];
   for (let line = 0; line < 2_000; line += 1) lines.push(`${line * 2}, ${line % 4 ? "get" : "put"}, /watch/${line % 50}, 300`);
@@ -234,7 +234,7 @@ test("axe finds nothing serious", async () => {
   await opened.close();
 });
 
-test("it fits a phone", async () => {
+test("it fits a phone", long, async () => {
   const opened = await openPlayground({ screen: screens.phone, url: scenario("zone-partition") });
   await opened.page.waitForTimeout(1_000);
   for (const width of [390, 360]) {
@@ -247,7 +247,7 @@ test("it fits a phone", async () => {
   await opened.close();
 });
 
-test("a run that has far to go says how far it is, and nothing moves aside for that", async () => {
+test("a run that has far to go says how far it is, and nothing moves aside for that", long, async () => {
   const opened = await openPlayground({ url: scenario("count-views"), screen: { viewport: { width: 1280, height: 720 } } });
   const bar = opened.page.getByRole("region", { name: "Transport" });
   const { height } = await bar.boundingBox();

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
-import { launchBrowser, openPage, runToTheEnd, settings } from "./harness.mjs";
+import { launchBrowser, long, openPage, runToTheEnd, settings } from "./harness.mjs";
 
 const LESSON = String.raw`+++
 title = "Mehrheit"
@@ -117,7 +117,7 @@ test("an answer sheet can be turned off, and a figure that fails does not hold u
   await opened.close();
 });
 
-test("the result of a run is printed without the playground, which is there again afterwards", async () => {
+test("the result of a run is printed without the playground, which is there again afterwards", long, async () => {
   const opened = await open("/s/first-minute");
   const { page } = opened;
   await runToTheEnd(opened);

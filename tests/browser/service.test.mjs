@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
-import { launchBrowser, openPage, runCommandLine, runToTheEnd, screens, settings } from "./harness.mjs";
+import { launchBrowser, long, openPage, runCommandLine, runToTheEnd, screens, settings } from "./harness.mjs";
 
 let browser;
 before(async () => (browser = await launchBrowser()));
@@ -52,7 +52,7 @@ test("in an outage of the database the partitions fill, and drain when it is ove
   await opened.close();
 });
 
-test("a worker is killed by one press, and others get its partitions", async () => {
+test("a worker is killed by one press, and others get its partitions", long, async () => {
   const opened = await open("count-views");
   const time = opened.page.getByRole("slider", { name: "Time" });
   // By then every partition has been put aside.
@@ -66,7 +66,7 @@ test("a worker is killed by one press, and others get its partitions", async () 
   await opened.close();
 });
 
-test("what was counted at the end is what the command line says", async () => {
+test("what was counted at the end is what the command line says", long, async () => {
   const report = JSON.parse(await runCommandLine("run", "service-reliable", "--json"));
   const opened = await open("service-reliable");
   await runToTheEnd(opened);
@@ -84,7 +84,7 @@ test("what was counted at the end is what the command line says", async () => {
   await opened.close();
 });
 
-test("settings of the service stand at its parts, and one that is changed runs at once", async () => {
+test("settings of the service stand at its parts, and one that is changed runs at once", long, async () => {
   const opened = await open("service-reliable");
   await button(opened, "Design").click();
   await button(opened, "Workers: settings").click();
@@ -101,7 +101,7 @@ test("settings of the service stand at its parts, and one that is changed runs a
 });
 
 for (const [name, screen] of Object.entries(screens)) {
-  test(`the path fits its screen: ${name}`, async () => {
+  test(`the path fits its screen: ${name}`, long, async () => {
     const opened = await open("a-page-and-a-rename", { screen });
     const wide = await opened.page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
     assert.ok(wide <= 0, `${wide} pixels too wide`);

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
 
-import { launchBrowser, openPage, runCommandLine, screens } from "./harness.mjs";
+import { launchBrowser, long, openPage, runCommandLine, screens } from "./harness.mjs";
 
 /** Small enough that a search is over in seconds. */
 const small = {
@@ -85,7 +85,7 @@ test("a search finds the same as the command line, and its points open their run
   await opened.close();
 });
 
-test("a search under recorded traffic says what it left out, and its points replay that traffic", async () => {
+test("a search under recorded traffic says what it left out, and its points replay that traffic", long, async () => {
   const faults = [{ at_ms: 1_900, do: { crash: { nodes: { nodes: ["ring-6"] } } } }];
   const opened = await openSizing({ ...small, clusters: [{ gossip_ring: {} }], faults }, "Gossip ring");
   const { page } = opened;
@@ -106,9 +106,9 @@ test("a search under recorded traffic says what it left out, and its points repl
   await opened.close();
 });
 
-test("cancelling ends a search at once, and it can be started again", async () => {
-  const long = { ...small, duration_ms: 600_000 };
-  const opened = await openSizing(long, "Sharded SQL");
+test("cancelling ends a search at once, and it can be started again", long, async () => {
+  const lengthy = { ...small, duration_ms: 600_000 };
+  const opened = await openSizing(lengthy, "Sharded SQL");
   const playing = opened.page.workers().length;
   await button(opened, "Start").click();
   await button(opened, "Cancel").waitFor();
@@ -128,7 +128,7 @@ test("cancelling ends a search at once, and it can be started again", async () =
   await opened.close();
 });
 
-test("every combination gives the command line's trace hashes", async () => {
+test("every combination gives the command line's trace hashes", long, async () => {
   const opened = await openSizing(small, "Sharded SQL");
   await button(opened, "Every combination").click();
   const vary = ["workload.rate_per_s=100,400", "clusters.sharded_sql.replicas=0,1"];
@@ -154,7 +154,7 @@ test("every combination gives the command line's trace hashes", async () => {
 });
 
 for (const [name, screen] of Object.entries(screens)) {
-  test(`right-sizing fits its screen, and axe finds nothing: ${name}`, async () => {
+  test(`right-sizing fits its screen, and axe finds nothing: ${name}`, long, async () => {
     const opened = await openSizing(small, "Gossip ring", { screen });
     await fill(opened, "Runs at most", "12");
     await button(opened, "Start").click();
