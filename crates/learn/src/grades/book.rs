@@ -157,10 +157,6 @@ fn student(places: &[usize], sheets: &[Sheet], missed: &BTreeMap<String, Scores>
 }
 
 /// A name without what differs from one typing to the next: capitals and spaces.
-#[expect(
-    clippy::disallowed_methods,
-    reason = "names come in every script, and only the teacher's page loads this"
-)]
 fn folded(name: &str) -> String {
     name.split_whitespace().collect::<Vec<&str>>().join(" ").to_lowercase()
 }

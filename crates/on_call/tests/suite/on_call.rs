@@ -34,7 +34,7 @@ fn changed(pointer: &str, value: Value) -> String {
 }
 
 fn can_be_told_and_mended(name: &str, seed: u32) {
-    let night = night(name, seed.try_into().unwrap());
+    let night = night(name, seed);
     let flaws = flaws(&night, &Difficulty::measure(&night).unwrap());
     assert!(flaws.is_empty(), "{name}, seed {seed}: {flaws:?}");
     let monitoring = &night.case.monitoring;

@@ -212,7 +212,7 @@ impl View for Bands {
                     <pattern id="points" width="5" height="5" patternUnits="userSpaceOnUse"><circle class="pattern" cx="2.5" cy="2.5" r="0.9" /></pattern>
                     <pattern id="bars" width="5" height="5" patternUnits="userSpaceOnUse"><path class="pattern" d="M0 0V5" /></pattern>
                 </defs>
-                { for placed.iter().map(|placed| band(placed)) }
+                { for placed.iter().map(band) }
             </svg>
         }
     }
@@ -264,7 +264,7 @@ impl View for Marks {
                 self.send.reform(move |_: MouseEvent| evidence.map_or(Message::DismissNotice, Message::Look));
             html! { <svg key={*at} {x} overflow="visible" {class} {onclick}><rect x="-6" y="-2" width="12" height="12" /><path d="M0 0L4 7H-4Z" /></svg> }
         };
-        html! { <svg class="marks" width="100%" height="8" aria-hidden="true">{ for places.iter().map(|at| mark(at)) }</svg> }
+        html! { <svg class="marks" width="100%" height="8" aria-hidden="true">{ for places.iter().map(mark) }</svg> }
     }
 }
 
@@ -340,7 +340,7 @@ impl View for Branches {
         };
         html! {
             <svg class="futures" width="100%" height={(others.len() * 13 + 2).to_string()} aria-hidden="true">
-                { for others.iter().enumerate().map(|other| branch(other)) }
+                { for others.iter().enumerate().map(branch) }
             </svg>
         }
     }
