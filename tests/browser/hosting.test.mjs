@@ -60,7 +60,7 @@ for (const [where, hash, isNewcomer, press] of [
   test(`on a slow connection a fault can be pressed within 10 s in ${where}`, long, async (context) => {
     const canBreak = async (page) => {
       await page.getByRole("button", { name: press }).click({ trial: true });
-      await page.locator(".picture .node").first().waitFor();
+      await page.locator(".picture :is(.node, .part)").first().waitFor();
     };
     const { opened, ms } = await timed(hash, canBreak, { isNewcomer, keepsFiles: true });
     const bytes = (await opened.transfers()).reduce((sum, { gzipBytes }) => sum + gzipBytes, 0);
