@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { utimes } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import path from "node:path";
 import { after, before, test } from "node:test";
@@ -60,8 +60,9 @@ test("trunk serve plays, and reloads the page when a file has changed", async (c
     await sleep(2_000);
   }
   const opened = await plays(url, { keepsSite: true });
-  const reloaded = opened.page.waitForEvent("load", { timeout: 300_000 });
-  await utimes(path.join(ROOT, "static/styles.css"), new Date(), new Date());
+  const reloaded = opened.page.waitForEvent("load", { timeout: 90_000 });
+  const styles = path.join(ROOT, "static/styles.css");
+  await writeFile(styles, await readFile(styles));
   await reloaded;
   await opened.page.locator("figure .picture .node").first().waitFor();
   await opened.close();
