@@ -24,7 +24,7 @@ test("a night is solved by keyboard, and leads to its run", async () => {
   await page.getByLabel("Nothing: all data was right").press("Space");
   await press("Give my diagnosis");
   await page.locator(":focus", { hasText: "2 of 3 answers are right" }).waitFor();
-  // The command line draws the same from this seed (tests/core/on_call.rs).
+  // The command line draws the same from this seed (tests/program/on_call.rs).
   await page.getByText("service-3 stood still").waitFor();
 
   await press("Give each process eight cores");

@@ -1,5 +1,5 @@
 // What people kept of release 2 (tests/released/2) opens on the page, whole. Trace hashes are held by
-// tests/core/released.rs: these tests pass whether or not the simulator still behaves as it did.
+// tests/program/released.rs: these tests pass whether or not the simulator still behaves as it did.
 
 import assert from "node:assert/strict";
 import { readFile, readdir } from "node:fs/promises";

@@ -402,7 +402,7 @@ fn what_cannot_help_is_not_tried() {
     }
 }
 
-/// `FAULTLINE_SWARM_RUNS=N cargo test --test core -- --ignored small_histories_many`.
+/// `FAULTLINE_SWARM_RUNS=N cargo test --profile checked -- --ignored small_histories_many`.
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn small_histories_many() {
@@ -425,7 +425,7 @@ fn small_histories_many() {
     println!("{linearizable} of them are linearizable, {:?}", seeds_asked_for());
 }
 
-/// `FAULTLINE_SWARM_RUNS=N cargo test --release --test core -- --ignored large_histories_many --nocapture`: how many
+/// `FAULTLINE_SWARM_RUNS=N cargo test --profile checked -- --ignored large_histories_many --nocapture`: how many
 /// get no verdict, and how long the longest takes.
 #[test]
 #[ignore = "cargo xtask test --long seeds"]

@@ -1422,7 +1422,7 @@ fn the_service_keeps_its_promises_whatever_breaks() {
     every_seed(1..151, service_holds);
 }
 
-/// `FAULTLINE_SWARM_RUNS=N cargo test --test core -- --ignored config_service_many`.
+/// `FAULTLINE_SWARM_RUNS=N cargo test --profile checked -- --ignored config_service_many`.
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn config_service_many() {

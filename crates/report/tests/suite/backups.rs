@@ -202,7 +202,7 @@ fn a_restore_in_which_things_break_ends_with_a_shard_that_serves() {
     (1..=40).for_each(check_broken);
 }
 
-/// `FAULTLINE_SWARM_RUNS=N cargo test --test core -- --ignored restores_many`.
+/// `FAULTLINE_SWARM_RUNS=N cargo test --profile checked -- --ignored restores_many`.
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn restores_many() {

@@ -198,7 +198,7 @@ fn a_move_in_which_things_break_leaves_every_row_once() {
     (1..=60).for_each(check_broken);
 }
 
-/// `FAULTLINE_SWARM_RUNS=N cargo test --test core -- --ignored resharding_many`.
+/// `FAULTLINE_SWARM_RUNS=N cargo test --profile checked -- --ignored resharding_many`.
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn resharding_many() {

@@ -181,7 +181,7 @@ fn no_mode_breaks_its_promise_under_drawn_crashes_and_outages() {
     }
 }
 
-/// By hand: `FAULTLINE_SWARM_SEED=… FAULTLINE_SWARM_RUNS=… cargo test --test core -- --ignored deliveries_many`.
+/// By hand: `FAULTLINE_SWARM_SEED=… FAULTLINE_SWARM_RUNS=… cargo test --profile checked -- --ignored deliveries_many`.
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn deliveries_many() {

@@ -131,7 +131,7 @@ fn what_is_right_passes_whatever_is_broken() {
     (1..=4).for_each(stays_right);
 }
 
-/// `FAULTLINE_SWARM_RUNS=N cargo test --test core -- --ignored right_many`.
+/// `FAULTLINE_SWARM_RUNS=N cargo test --profile checked -- --ignored right_many`.
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn right_many() {

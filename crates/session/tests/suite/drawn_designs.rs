@@ -1,7 +1,7 @@
 //! Designs drawn by chance: parts, wires, settings and faults. All run, all heal once their faults are lifted, and those
 //! that can keep a promise keep it.
 //!
-//! `FAULTLINE_DESIGNS=1000 cargo test --profile checked --test core -- --ignored drawn_designs_many` tries as many as asked for.
+//! `FAULTLINE_DESIGNS=1000 cargo test --profile checked -- --ignored drawn_designs_many` tries as many as asked for.
 
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::{Purpose, Stream};

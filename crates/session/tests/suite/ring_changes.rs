@@ -370,7 +370,7 @@ fn changes_in_which_things_break_heal() {
     (1..=25).for_each(check_broken);
 }
 
-/// `FAULTLINE_SWARM_RUNS=N cargo test --test core -- --ignored ring_changes_many`.
+/// `FAULTLINE_SWARM_RUNS=N cargo test --profile checked -- --ignored ring_changes_many`.
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn ring_changes_many() {

@@ -191,7 +191,7 @@ fn the_same_faults_lose_writes_without_them() {
     assert!(lost > 100, "{lost} writes lost in forty runs");
 }
 
-/// `FAULTLINE_SWARM_RUNS=N cargo test --test core -- --ignored safety_many`.
+/// `FAULTLINE_SWARM_RUNS=N cargo test --profile checked -- --ignored safety_many`.
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn safety_many() {
