@@ -54,8 +54,8 @@ pub struct First {
     step: usize,
     /// It happens now.
     is_watched: bool,
-    /// The run has gone back, and has not come to its break again.
-    is_before: bool,
+    /// Where the run stood when it was told to go back, until a frame shows that it has.
+    rewinds_from_ns: Option<u64>,
     /// Faults that have been begun.
     begun: usize,
     /// As JSON, once there is something to tell.
@@ -81,7 +81,7 @@ impl Component for First {
             layout: None,
             step: 0,
             is_watched: false,
-            is_before: false,
+            rewinds_from_ns: None,
             begun: 0,
             report: None,
             problem,
@@ -147,8 +147,8 @@ impl First {
         let began_ns = run.faults.iter().map(|fault| fault.begin_ns).min();
         let Some(began_ns) = began_ns.filter(|_| self.is_watched) else { return };
         let now_ns = run.moment.time_ns;
-        self.is_before &= now_ns > began_ns;
-        if self.is_before {
+        self.rewinds_from_ns.take_if(|from_ns| now_ns < *from_ns);
+        if self.rewinds_from_ns.is_some() {
             return;
         }
         let passed_ms = now_ns.saturating_sub(began_ns) as f64 / 1e6;
@@ -175,7 +175,7 @@ impl First {
         match began_ns {
             Some(began_ns) => {
                 self.player.tell(ToWorker::Seek { time_ns: began_ns.saturating_sub(BEFORE_NS) });
-                self.is_before = true;
+                self.rewinds_from_ns = Some(run.moment.time_ns);
             }
             None => {
                 if run.moment.is_finished {
