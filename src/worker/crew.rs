@@ -14,6 +14,9 @@ use web_sys::{DedicatedWorkerGlobalScope, Event, MessageEvent, WorkerOptions, Wo
 /// How `static/boot.js` names the playground's worker: this, and then the number of cores.
 const NAME_PREFIX: &str = "playground, cores: ";
 
+/// A lane that has not started after this, in ms, has failed: the run shows nothing while it waits.
+const START_MS_MAX: i32 = 10_000;
+
 pub struct Crew {
     leader: Leader,
     lanes: Vec<Lane>,
@@ -113,11 +116,28 @@ impl Crew {
         self.lanes.get_mut(lane)?.send(postcard::to_allocvec(message).ok()?)
     }
 
+    /// Gives up if `worker` is still starting after [`START_MS_MAX`].
+    fn watch_start(&self, worker: web_sys::Worker) -> Option<()> {
+        let owner = self.owner.clone();
+        let check = Closure::once_into_js(move || {
+            let Some(owner) = owner.upgrade() else { return };
+            let is_stuck = |lane: &Lane| lane.worker == worker && lane.unsent.is_some();
+            owner.borrow_mut().with_crew(|crew, _| !crew.lanes.iter().any(is_stuck));
+            owner.borrow_mut().answer(Vec::new());
+            resume(&owner);
+        });
+        let timer = self
+            .scope
+            .set_timeout_with_callback_and_timeout_and_arguments_0(check.unchecked_ref(), START_MS_MAX);
+        timer.ok().map(drop)
+    }
+
     fn start(&self, lane: usize) -> Option<Lane> {
         let options = WorkerOptions::new();
         options.set_type(WorkerType::Module);
         let worker = web_sys::Worker::new_with_options(&self.scope.location().href(), &options).ok()?;
         worker.post_message(&wasm_bindgen::module()).ok()?;
+        self.watch_start(worker.clone())?;
         let owner = self.owner.clone();
         let listener = Closure::<dyn FnMut(Event)>::new(move |event: Event| {
             let Some(owner) = owner.upgrade() else { return };

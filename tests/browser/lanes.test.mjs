@@ -67,3 +67,11 @@ test("the run outlives a worker that fails", async () => {
   await ended;
   await assertSameAsNative(opened);
 });
+
+test("the run goes on in one worker if the others never start", async () => {
+  const script = await (await fetch(`${settings.url}worker-boot.js`)).text();
+  // Only the playground's own worker has a name.
+  const body = `if (!self.name) await new Promise(() => {});\n${script}`;
+  const answers = { "worker-boot.js": (route) => route.fulfill({ body, contentType: "text/javascript" }) };
+  await assertSameAsNative(await openPage(browser, { url: `${settings.url}#/s/video-views`, answers }));
+});
