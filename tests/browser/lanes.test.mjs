@@ -70,8 +70,10 @@ test("the run outlives a worker that fails", async () => {
 
 test("the run goes on in one worker if the others never start", async () => {
   const script = await (await fetch(`${settings.url}worker-boot.js`)).text();
-  // Only the playground's own worker has a name.
-  const body = `if (!self.name) await new Promise(() => {});\n${script}`;
+  // Lanes wait for a module that never comes.
+  const body = `self.Worker = class extends Worker { postMessage() {} };\n${script}`;
   const answers = { "worker-boot.js": (route) => route.fulfill({ body, contentType: "text/javascript" }) };
-  await assertSameAsNative(await openPage(browser, { url: `${settings.url}#/s/video-views`, answers }));
+  const opened = await openPage(browser, { url: `${settings.url}#/s/video-views`, answers });
+  await assertSameAsNative(opened);
+  assert.match(opened.problems.join(), /The run goes on in one worker/);
 });
