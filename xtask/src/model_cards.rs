@@ -29,7 +29,7 @@ const CARDS: [(&str, &str); 17] = [
     ("service", "crates/front/src/application/mod.rs"),
     ("cache", "crates/front/src/cache.rs"),
     // Of a worker where nobody counts views.
-    ("consumer", "crates/front/src/consumer.rs"),
+    ("consumer", "crates/front/src/consumer/mod.rs"),
 ];
 
 /// Writes one file for each role into a folder.

@@ -1,8 +1,9 @@
 //! How the driver of a ring finds out that a node is back, without losing a request to it.
 //!
-//! As in Cassandra's drivers, a node that is marked down gets no request until a reconnection succeeds. Simplified: one
-//! time-out marks a node down, where the real driver waits until its connection fails, and heartbeats have a fixed interval,
-//! where its reconnections back off.
+//! As in Cassandra's drivers, a node that is marked down gets no request until a reconnection succeeds
+//! (<https://docs.datastax.com/en/dev-app-drivers/docs/reconnectionPolicies.html>). Simplified: one time-out marks a node down,
+//! where the real driver waits for gossip or for an unanswered heartbeat, and heartbeats have a fixed interval, where its
+//! reconnections back off.
 
 use faultline_engine::{Context, NodeId, Process, SimDuration, SimTime};
 

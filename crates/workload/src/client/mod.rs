@@ -1,8 +1,8 @@
 //! A client process: sends operations, waits, gives up.
 //!
-//! It picks one of the cluster's endpoints at random for each operation and
-//! avoids, for a while, one that did not answer in time. It does not retry: an
-//! operation that timed out may have happened, and its outcome stays unknown.
+//! It picks one of the cluster's endpoints at random for each operation. One that did not answer in time is avoided for a
+//! second; a node of a ring is avoided until it answers a heartbeat. It does not retry: an operation that timed out may have
+//! happened, and its outcome stays unknown.
 //! Where the cluster cannot count, it counts itself: it reads a row, makes of it what
 //! it wants, and writes that back ([`Updates`]). If it is asked to, it reads what it wrote at some delays after the
 //! acknowledgement ([`probe`](super::probe)). A request of several [`steps`](super::steps) goes to a service whole, and is one

@@ -1,0 +1,294 @@
+//! A worker: it takes events out of an event log, and writes them to stores.
+//!
+//! Models: a consumer such as a Spring Boot application with a listener of Spring for Apache Kafka, one thread for each
+//! partition that it has. It belongs to the group of all workers of its part, which share the partitions. Events of a
+//! partition are done one after the other, in their order. Each is written to every store that is wired for it; one that
+//! does not take it is asked again, after a longer and longer while, and what comes behind waits. So a slow or broken store
+//! costs nobody an answer: events wait in the log.
+//!
+//! ```text
+//! log      │ 40 41 42 43 44 45 46 47 48 │
+//! done              ▲                      what it has told the log
+//! worker                    ▲              where it is: 42 to 44 are done again if it crashes now
+//! ```
+//!
+//! - *At most once*: it tells the log first, and then does the events. Those that it has not done are lost in a crash.
+//! - *At least once*: it tells the log now and then. After a crash the next worker does some events again, and for a moment
+//!   rows are what they were before.
+//! - *Effectively once*: it tells the log after each event. Only the last one can be done again, which changes nothing. Each
+//!   event takes longer.
+//!
+//! Each event takes its core time just before it is written, so a large fetch keeps no answer and no heartbeat waiting.
+//!
+//! Left out: transactions over log and store, a queue for events that no store takes.
+
+mod fetching;
+mod group;
+mod writing;
+
+use super::message::{FrontHost, FrontTimer, FrontToken};
+use super::settings::{Callee, ConsumerSettings, Telling};
+use faultline_engine::table::Table;
+use faultline_engine::{Context, Heaviest, NodeId, PendingTable, SimDuration, SimTime, Ticket};
+use faultline_event_log::group::Assignment;
+use faultline_event_log::member::Member;
+use faultline_event_log::message::LogMessage;
+use faultline_workload::operation::Request;
+use faultline_workload::route::{Route, Topology};
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+/// A question to a broker without an answer is given up after this: longer than a fetch waits there.
+const ASK_TIMEOUT: SimDuration = SimDuration::from_ms(2_000);
+/// Two questions for each partition are open at most.
+const ASKED_MAX: usize = 1_024;
+/// Failures of its stores in a row, after which that is told.
+const TROUBLE_AFTER: u32 = 3;
+/// Core time for any answer.
+const ANSWER_SERVICE: SimDuration = SimDuration(3_000);
+
+/// What a partition waits for.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Stage {
+    /// Nothing: it can be fetched.
+    Idle,
+    Fetching,
+    /// That the log knows how far it is, before it goes on.
+    Telling,
+    /// That the first of its events has had its core time, and that its stores take it.
+    Writing,
+}
+
+/// One partition at its worker.
+#[derive(Clone)]
+struct Part {
+    partition: u16,
+    generation: u64,
+    stage: Stage,
+    /// Who leads it, as far as is known: a place among the brokers.
+    leader: usize,
+    /// What is before this offset is done; none until the log has said where the group is.
+    next: Option<u64>,
+    /// What was last known to be written in the log.
+    end: u64,
+    /// Fetched and not done, from `next` on.
+    events: VecDeque<Request>,
+    fetched_at: SimTime,
+    /// What the log knows to be done, and whether it is being told.
+    told: u64,
+    is_telling: bool,
+    is_leaving: bool,
+    /// Of the first event: the store that it goes to now, failures there, and the call that it waits for.
+    store: usize,
+    attempt: u8,
+    call: Option<(Ticket, u16)>,
+    /// The first event is on a core, or waits for one.
+    is_processing: bool,
+}
+
+/// A question to a broker.
+#[derive(Clone, Copy)]
+struct Asked {
+    partition: u16,
+    generation: u64,
+    /// That all before this offset is done; none: for events.
+    done: Option<u64>,
+}
+
+/// One worker.
+#[derive(Clone)]
+pub struct Consumer {
+    settings: Rc<ConsumerSettings>,
+    member: Member,
+    parts: Table<Part>,
+    asked: PendingTable<Asked>,
+    /// By store.
+    routes: Vec<Route>,
+    /// By partition and generation.
+    calls: PendingTable<(u16, u64)>,
+    /// By operation: the partition that waits for it.
+    under_way: Table<u16>,
+    /// Events done so far, and failures of stores since one took something.
+    done: u64,
+    failures: u32,
+    pub keys_begun: Heaviest,
+}
+
+impl Consumer {
+    /// A worker, which draws by its name.
+    pub fn new(settings: Rc<ConsumerSettings>, seed: u64, name: &str, region: u8) -> Consumer {
+        let route = |(place, store): (usize, &Callee)| {
+            Route::new(Rc::clone(&store.way), seed, (&format!("{name} {place}"), region))
+        };
+        Consumer {
+            member: Member::default(),
+            parts: Table::default(),
+            asked: PendingTable::new(ASK_TIMEOUT, ASKED_MAX),
+            routes: settings.stores.iter().enumerate().map(route).collect(),
+            calls: PendingTable::new(settings.timeout, ASKED_MAX),
+            under_way: Table::default(),
+            done: 0,
+            keys_begun: Heaviest::default(),
+            failures: 0,
+            settings,
+        }
+    }
+
+    /// Its partitions: what is before the first offset is done, and what was last known to be in the log.
+    pub fn partitions(&self) -> impl Iterator<Item = (u16, u64, u64)> {
+        self.parts.iter().filter_map(|(_, part)| Some((part.partition, part.next?, part.end)))
+    }
+
+    /// Partitions whose thread has an event to do.
+    pub fn busy_partitions(&self) -> impl Iterator<Item = u16> {
+        self.parts.iter().filter(|(_, part)| !part.events.is_empty()).map(|(_, part)| part.partition)
+    }
+
+    /// Events in its partitions that it has not done, as far as it knows.
+    pub fn behind(&self) -> u64 {
+        self.partitions().map(|(_, next, end)| end.saturating_sub(next)).sum()
+    }
+
+    /// Events that it has done since it started.
+    pub fn done(&self) -> u64 {
+        self.done
+    }
+
+    /// Whether its stores take nothing.
+    pub fn is_in_trouble(&self) -> bool {
+        self.failures >= TROUBLE_AFTER
+    }
+
+    /// Core time of any answer.
+    pub fn answer_time() -> SimDuration {
+        ANSWER_SERVICE
+    }
+
+    // What happens to it.
+
+    pub fn on_start<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+        self.asked.restarted(ctx.incarnation());
+        self.calls.restarted(ctx.incarnation());
+        ctx.set_timer(SimDuration::ZERO, FrontTimer::Alive);
+        if let Telling::Every(interval) = self.settings.telling {
+            ctx.set_timer(interval, FrontTimer::Tell);
+        }
+    }
+
+    pub fn on_timer<P: FrontHost>(&mut self, timer: FrontTimer, ctx: &mut Context<P>) {
+        match timer {
+            FrontTimer::Alive => {
+                self.say_alive(ctx);
+                ctx.set_timer(self.settings.log.member_heartbeat, FrontTimer::Alive);
+            }
+            FrontTimer::Tell => {
+                for partition in self.numbers(|part| part.next.is_some_and(|next| next > part.told)) {
+                    self.tell(partition, ctx);
+                }
+                if let Telling::Every(interval) = self.settings.telling {
+                    ctx.set_timer(interval, FrontTimer::Tell);
+                }
+            }
+            // An answer that has arrived in time may still wait for a core. Time-outs queue up behind it.
+            FrontTimer::Asked => {
+                ctx.submit_work(SimDuration::ZERO, FrontToken::QuestionsExpire(ctx.monotonic()))
+            }
+            FrontTimer::Retry => self.try_again(ctx),
+            FrontTimer::Calls => ctx.submit_work(SimDuration::ZERO, FrontToken::CallsExpire(ctx.monotonic())),
+            FrontTimer::Again { id, attempt } => {
+                let partition = self.under_way.get(id.0).copied();
+                let is_due =
+                    |part: &&Part| part.attempt == attempt && part.call.is_none() && !part.is_processing;
+                let part = partition.and_then(|partition| self.parts.get(partition.into())).filter(is_due);
+                if let Some(partition) = part.map(|part| part.partition) {
+                    self.write(partition, ctx);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    pub fn on_token<P: FrontHost>(&mut self, token: FrontToken, ctx: &mut Context<P>) {
+        match token {
+            FrontToken::Processed { partition, generation } => {
+                let own = self.parts.get_mut(partition.into()).filter(|part| part.generation == generation);
+                if own.is_some_and(|part| std::mem::take(&mut part.is_processing)) {
+                    self.write(partition, ctx);
+                }
+            }
+            FrontToken::QuestionsExpire(at) => self.questions_time_out(at, ctx),
+            FrontToken::CallsExpire(at) => self.calls_time_out(at, ctx),
+        }
+    }
+
+    pub fn on_log_message<P: FrontHost>(&mut self, message: LogMessage, ctx: &mut Context<P>) {
+        match message {
+            LogMessage::Assigned { epoch, target } => self.on_assigned(epoch, &target, ctx),
+            LogMessage::NotCoordinator { hint } if self.member.is_sent_on(&self.settings.log, hint) => {
+                self.say_alive(ctx);
+            }
+            LogMessage::Fetched { ticket, outcome } => {
+                let Some(asked) = self.asked.remove(ticket) else { return };
+                match outcome {
+                    Ok(fetched) => self.on_fetched(&asked, &fetched, ctx),
+                    Err(refusal) => self.on_refused(&asked, refusal, ctx),
+                }
+            }
+            LogMessage::Produced { ticket, outcome } => {
+                let Some(asked) = self.asked.remove(ticket) else { return };
+                match outcome {
+                    Ok(_) => self.on_told(&asked, ctx),
+                    Err(refusal) => self.on_refused(&asked, refusal, ctx),
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn numbers(&self, is_wanted: impl Fn(&Part) -> bool) -> Vec<u16> {
+        self.parts.iter().filter(|(_, part)| is_wanted(part)).map(|(_, part)| part.partition).collect()
+    }
+
+    // Its stores change.
+
+    /// A person has pointed callers to another primary.
+    pub fn on_arranged(&mut self, primary: NodeId, servers: (NodeId, NodeId)) {
+        self.routes.iter_mut().for_each(|route| route.arrange(primary, servers));
+    }
+
+    /// A node has answered a heartbeat.
+    pub fn on_heartbeat(&mut self, from: NodeId) {
+        self.routes.iter_mut().for_each(|route| route.mark_up(from));
+    }
+
+    pub fn on_topology(&mut self, from: NodeId, topology: &Rc<Topology>) {
+        for (route, store) in self.routes.iter_mut().zip(&self.settings.stores) {
+            if store.told_by.contains(&from) {
+                route.learn(Rc::clone(topology));
+            }
+        }
+    }
+}
+
+impl Part {
+    fn new(assigned: Assignment, brokers: usize) -> Part {
+        let Assignment { partition, generation } = assigned;
+        Part {
+            partition,
+            generation,
+            stage: Stage::Idle,
+            leader: usize::from(partition) % brokers,
+            next: None,
+            end: 0,
+            events: VecDeque::new(),
+            fetched_at: SimTime::ZERO,
+            told: 0,
+            is_telling: false,
+            is_leaving: false,
+            store: 0,
+            attempt: 0,
+            call: None,
+            is_processing: false,
+        }
+    }
+}

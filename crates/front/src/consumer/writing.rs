@@ -1,0 +1,132 @@
+//! The events of a partition are written to the stores, one after the other, until each store has taken each.
+
+use super::{Consumer, Stage, TROUBLE_AFTER};
+use crate::message::{FrontEvent, FrontHost, FrontTimer, FrontToken};
+use crate::settings::Telling;
+use faultline_engine::{Context, NodeId, SimDuration, SimTime};
+use faultline_workload::operation::Response;
+
+impl Consumer {
+    /// The first event of a partition is done next.
+    pub(super) fn begin<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
+        let Some(part) = self.parts.get_mut(partition.into()) else { return };
+        (part.stage, part.store, part.attempt) = (Stage::Writing, 0, 0);
+        let (Some(event), Some(next)) = (part.events.front().copied(), part.next) else { return };
+        ctx.output(FrontEvent::Logged { key: event.key, content: crate::application::logged(&event, next) });
+        self.under_way.entry(event.id.0, || partition);
+        self.keys_begun.add(event.key, 1);
+        part.is_processing = true;
+        let core_time = self.settings.service.sample(ctx.random());
+        ctx.submit_work(core_time, FrontToken::Processed { partition, generation: part.generation });
+    }
+
+    /// Writes the first event of a partition to the store whose turn it is, or to the next that is for it.
+    pub(super) fn write<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
+        let Some(part) = self.parts.get_mut(partition.into()) else { return };
+        let Some(event) = part.events.front().copied() else { return };
+        let kind = self.settings.data.of(event.key);
+        let mut stores = self.settings.stores.iter().enumerate().skip(part.store);
+        let Some((place, _)) = stores.find(|(_, store)| store.written.has(kind)) else {
+            return self.is_done(partition, ctx);
+        };
+        part.store = place;
+        let endpoint = self.routes[place].pick(event.key, true, ctx.monotonic());
+        // There is room for one call of each partition.
+        let Ok(ticket) = self.calls.insert(ctx.monotonic(), (partition, part.generation)) else { return };
+        part.call = Some((ticket, endpoint));
+        self.routes[place].send(endpoint, event, ctx);
+        if let Some(at) = self.calls.arm() {
+            ctx.set_timer_at(at, FrontTimer::Calls);
+        }
+    }
+
+    pub fn on_response<P: FrontHost>(&mut self, from: NodeId, response: &Response, ctx: &mut Context<P>) {
+        let Some(partition) = self.under_way.get(response.id.0).copied() else { return };
+        let Some(part) = self.parts.get_mut(partition.into()) else { return };
+        let is_first = part.events.front().is_some_and(|event| event.id == response.id);
+        let Some((ticket, endpoint)) = part.call.filter(|_| is_first) else { return };
+        if self.routes[part.store].node(endpoint) != from || self.calls.remove(ticket).is_none() {
+            return;
+        }
+        part.call = None;
+        if !response.outcome.is_ok() {
+            return self.store_failed(partition, ctx);
+        }
+        (part.store, part.attempt) = (part.store + 1, 0);
+        if self.is_in_trouble() {
+            ctx.output(FrontEvent::StoreBack { worker: ctx.id() });
+        }
+        self.failures = 0;
+        self.write(partition, ctx);
+    }
+
+    /// It is asked again later.
+    fn store_failed<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
+        let Some(part) = self.parts.get_mut(partition.into()) else { return };
+        let Some(id) = part.events.front().map(|event| event.id) else { return };
+        let doublings = part.attempt.min(20);
+        part.attempt = part.attempt.wrapping_add(1);
+        let attempt = part.attempt;
+        self.failures = self.failures.saturating_add(1);
+        if self.failures == TROUBLE_AFTER {
+            ctx.output(FrontEvent::StoreGone { worker: ctx.id() });
+        }
+        if part.is_leaving && self.settings.telling != Telling::First {
+            // It gives the event up, and so does not keep an evicted worker from returning.
+            if self.member.is_evicted() {
+                part.stage = Stage::Idle;
+            }
+            return self.let_go(partition, ctx);
+        }
+        let full = SimDuration(self.settings.backoff_first.0.saturating_mul(1 << doublings));
+        // Between half of it and all of it, so that workers do not come back together.
+        let wait = full.min(self.settings.backoff_max).scaled(0.5 + 0.5 * ctx.random().unit());
+        ctx.set_timer(wait, FrontTimer::Again { id, attempt });
+    }
+
+    pub(super) fn calls_time_out<P: FrontHost>(&mut self, at: SimTime, ctx: &mut Context<P>) {
+        self.calls.timer_fired();
+        while let Some((partition, generation)) = self.calls.pop_expired(at) {
+            let own = self.parts.get_mut(partition.into()).filter(|part| part.generation == generation);
+            let Some(part) = own else { continue };
+            if let Some((_, endpoint)) = part.call.take() {
+                self.routes[part.store].avoid(endpoint, ctx.monotonic());
+                self.store_failed(partition, ctx);
+            }
+        }
+        if let Some(at) = self.calls.arm() {
+            ctx.set_timer_at(at, FrontTimer::Calls);
+        }
+    }
+
+    /// All stores have the first event of a partition.
+    fn is_done<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
+        self.forget_event(partition);
+        let Some(part) = self.parts.get_mut(partition.into()) else { return };
+        part.events.pop_front();
+        part.next = part.next.map(|next| next + 1);
+        self.done += 1;
+        if self.settings.telling == Telling::Each {
+            part.stage = Stage::Telling;
+            self.tell(partition, ctx);
+        } else {
+            self.go_on(partition, ctx);
+        }
+    }
+
+    /// The next event of a partition, or the next fetch, or it is given up.
+    pub(super) fn go_on<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
+        let is_first = self.settings.telling == Telling::First;
+        let Some(part) = self.parts.get_mut(partition.into()) else { return };
+        if part.is_leaving && (part.events.is_empty() || !is_first) {
+            (part.stage, part.store) = (Stage::Idle, 0);
+            part.events.clear();
+            self.let_go(partition, ctx);
+        } else if part.events.is_empty() {
+            part.stage = Stage::Idle;
+            self.fetch(partition, ctx);
+        } else {
+            self.begin(partition, ctx);
+        }
+    }
+}
