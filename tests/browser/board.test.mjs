@@ -138,6 +138,22 @@ test("a change says what it did, and is taken back and done again", async () => 
   await opened.close();
 });
 
+test("a change is still named where the run has too few requests to compare with", async () => {
+  const opened = await openBoard();
+  await add(opened, "Users", "Database");
+  await opened.page.getByText(/^It answers/).waitFor();
+  await button(opened, "Pause").click();
+  await opened.page.getByRole("slider", { name: "Time" }).press("Home");
+  await opened.page.locator('[role=slider][aria-valuetext^="0.000"]').waitFor();
+  await part(opened, "Database").click();
+  await side(opened).getByRole("button", { name: "More", exact: true }).click();
+  await button(opened, "Play").click();
+  const said = opened.page.getByText(/It answers \d+\/s/);
+  assert.match(await said.innerText(), /^Database has a copy, but only a person can make it the primary \(see Configuration service\)\. It answers/);
+  opened.assertNoProblems();
+  await opened.close();
+});
+
 test("a copy of a design is changed beside it, and each change is taken back where it was made", async () => {
   const opened = await openBoard();
   await add(opened, "Users", "Database");
@@ -147,7 +163,8 @@ test("a copy of a design is changed beside it, and each change is taken back whe
   // One change in each.
   await partOf(opened, "My design 2", "Database").click();
   await side(opened).getByRole("button", { name: "More", exact: true }).click();
-  await design(opened, "My design 2").getByText(/^Database has a copy, but only a person can make it the primary \(see Configuration service\): /).waitFor();
+  // The copy's run may not have caught up yet, and then there is nothing to compare with.
+  await design(opened, "My design 2").getByText(/^Database has a copy, but only a person .*\)(: 99 of 100 answers|\. It answers)/).waitFor();
   await partOf(opened, "My design", "Database").click();
   await side(opened).locator("output", { hasText: /^0$/ }).waitFor();
   await palette(opened).getByRole("button", { name: "Service", exact: true }).click();

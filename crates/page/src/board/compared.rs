@@ -34,6 +34,8 @@ impl Said {
 pub struct Before {
     pub cluster: u8,
     what: String,
+    /// The design had no users that ran. That it answers is then the whole news.
+    was_idle: bool,
     asked: u64,
     p99_ms: f64,
     failed: u64,
@@ -43,10 +45,11 @@ pub struct Before {
 }
 
 impl Before {
-    pub fn new(cluster: u8, what: String, figures: &Figures) -> Before {
+    pub fn new(cluster: u8, what: String, was_idle: bool, figures: &Figures) -> Before {
         Before {
             cluster,
             what,
+            was_idle,
             asked: figures.invoked,
             p99_ms: p99_ms(figures),
             failed: figures.unanswered(),
@@ -86,7 +89,8 @@ impl Before {
         if self.asked < ASKED_MIN {
             let rate = number::per_second(now.goodput_per_second);
             let answers = text!("board.answers", rate, p99 = number::milliseconds(after_ms));
-            return (now.ok > 0).then(|| Said::change(self.cluster, answers));
+            let words = if self.was_idle { answers } else { format!("{}. {answers}", self.what) };
+            return (now.ok > 0).then(|| Said::change(self.cluster, words));
         }
         let mut parts = vec![text!(
             "board.p99",

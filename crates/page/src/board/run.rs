@@ -44,7 +44,10 @@ impl Editor {
             // What the change before did may not be known yet.
             self.said = said.or(self.said.take().filter(|said| !said.is_refusal));
         } else {
-            self.before = said.is_some().then(|| Before::new(cluster, what, &props.figures));
+            // A copy whose run the worker has not begun yet is not idle.
+            let running = designs(&self.design.running).get(usize::from(cluster));
+            let was_idle = running.is_some_and(|design| !has_users(design));
+            self.before = said.is_some().then(|| Before::new(cluster, what, was_idle, &props.figures));
             self.said_ends = None;
             self.said = said;
         }
