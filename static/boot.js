@@ -78,9 +78,7 @@ async function start() {
  * page begins another one, and hears why that fails. Its name tells it how many workers it may start: see src/worker/crew.rs.
  */
 function beginWorker() {
-  // In Firefox, a run whose worker starts further workers sometimes never gets its first frame. Without a name it starts none.
-  const isFirefox = navigator.userAgent.includes("Firefox/");
-  const name = isFirefox ? "" : `playground, cores: ${navigator.hardwareConcurrency || 1}`;
+  const name = `playground, cores: ${navigator.hardwareConcurrency || 1}`;
   const worker = new Worker(siteUrl("worker-boot.js"), { type: "module", name });
   worker.onerror = () => delete globalThis.faultline_worker;
   globalThis.faultline_worker = worker;

@@ -1,8 +1,18 @@
-// Firefox as a `Driver` (visit.mjs), by puppeteer-core over WebDriver BiDi.
+// Firefox as a `Driver` (visit.mjs), by Marionette, its own form of plain WebDriver.
+//
+// Not by WebDriver BiDi, which Puppeteer and Playwright speak: such a session attaches a debugger to every worker, and in
+// Firefox 153 `new Worker` inside a worker then never returns in about one of thirty tries.
 
-import { launch } from "puppeteer-core";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { connect } from "node:net";
+import path from "node:path";
 
-/** Firefox's own network traffic, all off. Puppeteer's defaults only point some of it at a host that does not exist. */
+import { until } from "./until.mjs";
+import { clickAt, keystrokes, resize } from "./webdriver.mjs";
+
+/** Firefox's own network traffic, all off. */
 const NO_TRAFFIC = {
   // Updates of Firefox, its add-ons and its media plug-ins.
   "app.update.disabledForTesting": true,
@@ -45,34 +55,92 @@ const NO_TRAFFIC = {
 
 /** @type {import("./visit.mjs").Launch} */
 export async function launchFirefox({ folder, viewport }) {
-  const executablePath = process.env.FAULTLINE_FIREFOX;
-  if (!executablePath) throw new Error("FAULTLINE_FIREFOX is not set; run the browser's tests by `cargo xtask test`");
-  const browser = await launch({
-    browser: "firefox",
-    executablePath,
-    headless: true,
-    // A slow machine is no failure: run.mjs limits the whole file.
-    timeout: 0,
+  const program = process.env.FAULTLINE_FIREFOX;
+  if (!program) throw new Error("FAULTLINE_FIREFOX is not set; run the browser's tests by `cargo xtask test`");
+  const profile = await makeProfile(folder);
+  const child = spawn(program, ["--headless", "--marionette", "--no-remote", "--profile", profile], {
     // Without the second, a released Firefox ignores "services.settings.server".
     env: { ...process.env, HOME: folder, MOZ_REMOTE_SETTINGS_DEVTOOLS: "1" },
-    extraPrefsFirefox: {
-      ...NO_TRAFFIC,
-      "browser.download.folderList": 2,
-      "browser.download.dir": folder,
-      "browser.download.alwaysOpenPanel": false,
-      // As in Chromium's tests: moving messages keep a core busy, and a site that installs itself downloads all of it.
-      "ui.prefersReducedMotion": 1,
-      "dom.serviceWorkers.enabled": false,
-    },
+    stdio: "ignore",
   });
-  const [page] = await browser.pages();
-  await page.setViewport(viewport);
-  return {
-    goto: (url) => page.goto(url),
-    evaluate: (expression) => page.evaluate(expression),
-    click: ({ x, y }) => page.mouse.click(x, y),
-    type: (text) => page.keyboard.type(text),
-    screenshot: () => page.screenshot(),
-    close: () => browser.close(),
+  const closed = once(child, "close");
+  const kill = () => child.kill();
+  process.once("exit", kill);
+  const close = () => (process.off("exit", kill), kill(), closed);
+  try {
+    const port = await until("Firefox to name its port", () => {
+      if (child.exitCode !== null) throw new Error(`${program} ended with ${child.exitCode}`);
+      return readFile(path.join(profile, "MarionetteActivePort"), "utf8").then(Number, () => undefined);
+    });
+    const send = await connectMarionette(port);
+    // With `null`, which should mean no limit, every script gives null.
+    await send("WebDriver:NewSession", { timeouts: { script: 600_000 } });
+    const evaluate = (expression) => send("WebDriver:ExecuteScript", { script: `return ${expression}`, args: [] });
+    const perform = (source) => send("WebDriver:PerformActions", { actions: [source] });
+    await resize(viewport, evaluate, (size) => send("WebDriver:SetWindowRect", size));
+    return {
+      goto: (url) => send("WebDriver:Navigate", { url }),
+      evaluate,
+      click: (point) => perform(clickAt(point)),
+      type: (text) => perform(keystrokes(text)),
+      screenshot: async () => Buffer.from(await send("WebDriver:TakeScreenshot", { full: false }), "base64"),
+      close,
+    };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
+
+async function makeProfile(folder) {
+  const profile = path.join(folder, ".profile-of-firefox");
+  const preferences = {
+    ...NO_TRAFFIC,
+    // Any free port, which Firefox then writes into the profile.
+    "marionette.port": 0,
+    "browser.startup.page": 0,
+    "browser.download.folderList": 2,
+    "browser.download.dir": folder,
+    "browser.download.alwaysOpenPanel": false,
+    // As in Chromium's tests: moving messages keep a core busy, and a site that installs itself downloads all of it.
+    "ui.prefersReducedMotion": 1,
+    "dom.serviceWorkers.enabled": false,
   };
+  const lines = Object.entries(preferences).map(([name, value]) => `user_pref("${name}", ${JSON.stringify(value)});\n`);
+  await mkdir(profile, { recursive: true });
+  await writeFile(path.join(profile, "user.js"), lines.join(""));
+  return profile;
+}
+
+/** Gives a function that sends a command and awaits its value. A packet is its length in bytes, a colon, and JSON. */
+async function connectMarionette(port) {
+  const socket = connect(port, "127.0.0.1");
+  const awaited = new Map();
+  let [unread, sent] = [Buffer.alloc(0), 0];
+  socket.on("data", (bytes) => {
+    unread = Buffer.concat([unread, bytes]);
+    for (let colon; (colon = unread.indexOf(":")) > 0; ) {
+      const end = colon + 1 + Number(unread.subarray(0, colon).toString());
+      if (unread.length < end) return;
+      const packet = JSON.parse(unread.subarray(colon + 1, end).toString());
+      unread = unread.subarray(end);
+      // The first packet is a greeting; all others are [1, id, error, result].
+      if (Array.isArray(packet)) awaited.get(packet[1])(packet[2], packet[3]);
+    }
+  });
+  socket.on("close", () => awaited.forEach((settle) => settle({ error: "closed", message: "Firefox has ended" })));
+  // Closing follows every error.
+  socket.on("error", () => {});
+  await once(socket, "data");
+  return (command, parameters) =>
+    new Promise((resolve, reject) => {
+      const id = ++sent;
+      awaited.set(id, (error, result) => {
+        awaited.delete(id);
+        if (error) reject(new Error(`${command}: ${error.error}: ${error.message}`));
+        else resolve(result?.value);
+      });
+      const packet = JSON.stringify([0, id, command, parameters]);
+      socket.write(`${Buffer.byteLength(packet)}:${packet}`);
+    });
 }

@@ -9,9 +9,7 @@ import { createServer } from "node:net";
 import path from "node:path";
 
 import { until } from "./until.mjs";
-
-/** WebDriver's code of the key. */
-const ENTER = "\uE007";
+import { clickAt, keystrokes, resize } from "./webdriver.mjs";
 
 /** @type {import("./visit.mjs").Launch} */
 export async function launchWebKit({ folder, viewport }) {
@@ -26,13 +24,7 @@ export async function launchWebKit({ folder, viewport }) {
     const send = (method, command, body) => server.send(method, `/session/${sessionId}${command}`, body);
     const evaluate = (expression) => send("POST", "/execute/sync", { script: `return ${expression}`, args: [] });
     const perform = (source) => send("POST", "/actions", { actions: [source] });
-    // The window's size includes its toolbar, whose height is not known until the window is laid out.
-    await until("the window to have its size", async () => {
-      const [width, height, toolbarHeight] = await evaluate("[innerWidth, innerHeight, outerHeight - innerHeight]");
-      if (width === viewport.width && height === viewport.height) return true;
-      await send("POST", "/window/rect", { width: viewport.width, height: viewport.height + Math.max(toolbarHeight, 0) });
-      return false;
-    });
+    await resize(viewport, evaluate, (size) => send("POST", "/window/rect", size));
     return {
       goto: (url) => send("POST", "/url", { url }),
       evaluate,
@@ -45,16 +37,6 @@ export async function launchWebKit({ folder, viewport }) {
     await server.stop();
     throw error;
   }
-}
-
-function clickAt({ x, y }) {
-  const actions = [{ type: "pointerMove", x, y }, { type: "pointerDown", button: 0 }, { type: "pointerUp", button: 0 }];
-  return { type: "pointer", id: "mouse", actions };
-}
-
-function keystrokes(text) {
-  const stroke = (value) => [{ type: "keyDown", value }, { type: "keyUp", value }];
-  return { type: "key", id: "keyboard", actions: [...text.replaceAll("\n", ENTER)].flatMap(stroke) };
 }
 
 /** Without a graphics card, moving messages keep a core busy. WebKit takes the preference from GTK. */
