@@ -1,14 +1,11 @@
 //! The one enum of roles: what a node can be.
 //!
-//! Dispatch is static. A message that a role does not know is dropped, as a server drops a packet that it cannot parse.
+//! Dispatch is static. `dispatch` names the receivers of every message. A timer or a job that its own node cannot take is a bug.
 
 mod dispatch;
 
 use super::message::{Control, Image, Message, Output, Timer, Token};
-use dispatch::{
-    on_backup_message, on_balancer_message, on_cache_message, on_mysql_message, on_ring_message,
-    on_service_message,
-};
+use dispatch::deliver;
 use faultline_engine::{Context, Message as EngineMessage, NodeId, Process, SimDuration, Stream};
 use faultline_event_log::broker::Broker;
 use faultline_event_log::record::LogDisk;
@@ -169,87 +166,7 @@ impl Process for Role {
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Context<Self>) {
-        match (self, message) {
-            (Role::Ring(node), Message::Request(request) | Message::Put(Put { request, .. }))
-                if node.is_replaying() =>
-            {
-                ctx.send(from, Response::failed(request.id, Cause::Restoring));
-            }
-            (Role::Ring(node), _) if node.is_replaying() => {}
-            (Role::Ring(node), Message::Ring(message)) => on_ring_message(node, from, message, ctx),
-            (Role::Ring(_), Message::Heartbeat(_)) => ctx.send(from, Heartbeat::Reply),
-            (Role::Client(client), Message::Heartbeat(_)) => client.on_heartbeat(from),
-            (Role::Service(service), Message::Heartbeat(_)) => service.on_heartbeat(from),
-            (Role::Cache(cache), Message::Heartbeat(_)) => cache.on_heartbeat(from),
-            (Role::Consumer(consumer), Message::Heartbeat(_)) => consumer.on_heartbeat(from),
-            (Role::Worker(worker), Message::Heartbeat(_)) => worker.on_heartbeat(from),
-            (Role::Reader(reader), Message::Heartbeat(_)) => reader.on_heartbeat(from),
-            (Role::Ring(node), Message::Request(request)) => node.on_request(from, request, ctx),
-            (Role::Ring(node), Message::Put(put)) => {
-                node.on_update(from, put.request, Some(put.context), ctx)
-            }
-            (Role::MySql(server), Message::Sql(message)) => on_mysql_message(server, from, message, ctx),
-            (Role::MySql(server), Message::Request(request)) => server.on_request(from, request, ctx),
-            (Role::ShardProxy(proxy), Message::Request(request)) => proxy.on_request(from, request, ctx),
-            // Whoever has a driver of its own logs in where a server asks for it.
-            (
-                Role::Client(_) | Role::Service(_) | Role::Cache(_) | Role::Consumer(_),
-                Message::Sql(SqlMessage::Greeting { ticket }),
-            ) => {
-                ctx.send(from, SqlMessage::Login { ticket });
-            }
-            (Role::Client(client), Message::Response(response)) => client.on_response(response, ctx),
-            (Role::Client(client), Message::Got(got)) => client.on_got(&got, ctx),
-            (Role::Client(client), Message::Stepped(stepped)) => client.on_stepped(&stepped, ctx),
-            (Role::Client(client), Message::Topology(topology)) => client.on_topology(topology),
-            (Role::QueryProxy(proxy), Message::Request(request)) => proxy.on_request(from, request, ctx),
-            (Role::QueryProxy(proxy), Message::Sql(message)) => match message {
-                SqlMessage::QueryReply { ticket, response }
-                | SqlMessage::ExecuteReply { ticket, response, .. } => proxy.on_reply(ticket, response, ctx),
-                SqlMessage::Rows { ticket, response, rows } => proxy.on_rows(ticket, response, &rows, ctx),
-                SqlMessage::Map(map) => proxy.on_map(map, ctx),
-                _ => {}
-            },
-            (Role::ShardProxy(proxy), Message::Sql(message)) => match message {
-                SqlMessage::Query { ticket, request, stamp, remaining } => {
-                    proxy.on_query(from, ticket, request, stamp, remaining, ctx);
-                }
-                SqlMessage::ExecuteReply { ticket, response, executed } => {
-                    proxy.on_reply(ticket, response, executed, ctx);
-                }
-                SqlMessage::Rows { ticket, response, rows } => proxy.on_rows(ticket, response, rows, ctx),
-                SqlMessage::Lag { executed, lag } => proxy.on_lag(from, executed, lag),
-                SqlMessage::Map(map) => proxy.on_map(map),
-                _ => {}
-            },
-            (Role::Config(config), Message::Sql(message)) => config.on_message(from, message, ctx),
-            (Role::BackupStore(store), Message::Sql(message)) => {
-                on_backup_message(store, from, message, ctx);
-            }
-            (Role::LoadBalancer(balancer), message) => on_balancer_message(balancer, from, message, ctx),
-            (Role::Service(service), message) => on_service_message(service, from, message, ctx),
-            (Role::Cache(cache), message) => on_cache_message(cache, from, message, ctx),
-            (Role::Collector(collector), Message::Request(request)) => {
-                collector.on_request(from, request, ctx)
-            }
-            (Role::Collector(collector), Message::Log(message)) => collector.on_message(message, ctx),
-            (Role::Broker(broker), Message::Log(message)) => broker.on_message(from, message, ctx),
-            (Role::Worker(worker), Message::Log(message)) => worker.on_log_message(message, ctx),
-            (Role::Worker(worker), Message::Service(message)) => worker.on_message(message, ctx),
-            (Role::Worker(worker), Message::Response(response)) => worker.on_response(&response, ctx),
-            (Role::Reader(reader), Message::Request(request)) => reader.on_request(from, request, ctx),
-            (Role::Reader(reader), Message::Response(response)) => reader.on_response(&response, ctx),
-            (Role::Reader(reader), Message::Service(message)) => reader.on_message(&message, ctx),
-            (Role::Reader(reader), Message::Selected(selected)) => reader.on_selected(&selected, ctx),
-            (Role::ObjectStore(store), Message::Service(message)) => store.on_message(from, message, ctx),
-            (Role::ObjectStore(store), Message::Request(request)) => store.on_request(from, request, ctx),
-            (Role::Consumer(consumer), Message::Log(message)) => consumer.on_log_message(message, ctx),
-            (Role::Consumer(consumer), Message::Response(response)) => {
-                consumer.on_response(from, &response, ctx)
-            }
-            (Role::Consumer(consumer), Message::Topology(topology)) => consumer.on_topology(from, &topology),
-            _ => {}
-        }
+        deliver(self, from, message, ctx);
     }
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Self>) {
@@ -271,7 +188,7 @@ impl Process for Role {
             (Role::Service(service), Timer::Log(timer)) => service.on_log_timer(timer, ctx),
             (Role::Consumer(consumer), Timer::Front(timer)) => consumer.on_timer(timer, ctx),
             (Role::Cache(cache), Timer::Front(timer)) => cache.on_timer(timer, ctx),
-            _ => {}
+            (_, timer) => unreachable!("a node has set {timer:?}, and its role has no handler for it"),
         }
     }
 
@@ -283,7 +200,7 @@ impl Process for Role {
             (Role::Broker(broker), Token::Log(token)) => broker.on_token(token, ctx),
             (Role::Consumer(consumer), Token::Front(token)) => consumer.on_token(token, ctx),
             (Role::Worker(worker), Token::Service(token)) => worker.on_token(token, ctx),
-            _ => {}
+            (_, token) => unreachable!("a node has asked for {token:?}, and its role has no handler for it"),
         }
     }
 

@@ -1,24 +1,178 @@
-//! Hands each message of a protocol to the handler of the node that receives it.
+//! Hands each message to the handler of the node that receives it.
+//!
+//! The matches name every message, so that the compiler asks who receives a new one. A role that is not named for a message
+//! drops it, as a server drops a packet that it cannot parse.
 
 use super::Role;
 use crate::message::Message;
 use faultline_engine::{Context, NodeId};
-use faultline_front::application::Application;
-use faultline_front::balancer::Balancer;
-use faultline_front::cache::CacheNode;
 use faultline_front::message::FrontMessage;
 use faultline_ring::message::RingMessage;
 use faultline_ring::ring_node::RingNode;
-use faultline_sql::backup_store::BackupStore;
 use faultline_sql::message::SqlMessage;
 use faultline_sql::mysql::{CopiedRows, Execute, MySql, Replayed};
+use faultline_workload::heartbeat::Heartbeat;
+use faultline_workload::operation::{Cause, Put, Request, Response};
 
-pub(super) fn on_ring_message(
-    node: &mut RingNode,
-    from: NodeId,
-    message: RingMessage,
-    ctx: &mut Context<Role>,
-) {
+pub(super) fn deliver(role: &mut Role, from: NodeId, message: Message, ctx: &mut Context<Role>) {
+    if role.as_ring().is_some_and(RingNode::is_replaying) {
+        if let Message::Request(request) | Message::Put(Put { request, .. }) = message {
+            ctx.send(from, Response::failed(request.id, Cause::Restoring));
+        }
+        return;
+    }
+    match message {
+        Message::Request(request) => on_request(role, from, request, ctx),
+        Message::Response(response) => match role {
+            Role::Client(client) => client.on_response(response, ctx),
+            Role::LoadBalancer(balancer) => balancer.on_response(from, response, ctx),
+            Role::Service(service) => service.on_response(from, response, ctx),
+            Role::Cache(cache) => cache.on_response(from, response, ctx),
+            Role::Consumer(consumer) => consumer.on_response(from, &response, ctx),
+            Role::Worker(worker) => worker.on_response(&response, ctx),
+            Role::Reader(reader) => reader.on_response(&response, ctx),
+            _ => {}
+        },
+        Message::Put(put) => {
+            if let Role::Ring(node) = role {
+                node.on_update(from, put.request, Some(put.context), ctx);
+            }
+        }
+        Message::Got(got) => {
+            if let Role::Client(client) = role {
+                client.on_got(&got, ctx);
+            }
+        }
+        Message::Topology(topology) => match role {
+            Role::Client(client) => client.on_topology(topology),
+            Role::Service(service) => service.on_topology(from, &topology),
+            Role::Cache(cache) => cache.on_topology(topology),
+            Role::Consumer(consumer) => consumer.on_topology(from, &topology),
+            _ => {}
+        },
+        Message::Heartbeat(_) => match role {
+            Role::Ring(_) => ctx.send(from, Heartbeat::Reply),
+            Role::Client(client) => client.on_heartbeat(from),
+            Role::Service(service) => service.on_heartbeat(from),
+            Role::Cache(cache) => cache.on_heartbeat(from),
+            Role::Consumer(consumer) => consumer.on_heartbeat(from),
+            Role::Worker(worker) => worker.on_heartbeat(from),
+            Role::Reader(reader) => reader.on_heartbeat(from),
+            _ => {}
+        },
+        Message::Steps(steps) => match role {
+            Role::LoadBalancer(balancer) => balancer.on_steps(from, steps, ctx),
+            Role::Service(service) => service.on_steps(from, steps, ctx),
+            _ => {}
+        },
+        Message::Stepped(stepped) => match role {
+            Role::Client(client) => client.on_stepped(&stepped, ctx),
+            Role::LoadBalancer(balancer) => balancer.on_stepped(from, stepped, ctx),
+            _ => {}
+        },
+        Message::Selected(selected) => {
+            if let Role::Reader(reader) = role {
+                reader.on_selected(&selected, ctx);
+            }
+        }
+        Message::Sql(message) => on_sql_message(role, from, message, ctx),
+        Message::Ring(message) => {
+            if let Role::Ring(node) = role {
+                on_ring_message(node, from, message, ctx);
+            }
+        }
+        Message::Log(message) => match role {
+            Role::Broker(broker) => broker.on_message(from, message, ctx),
+            Role::Collector(collector) => collector.on_message(message, ctx),
+            Role::Worker(worker) => worker.on_log_message(message, ctx),
+            Role::Service(service) => service.on_log_message(message, ctx),
+            Role::Consumer(consumer) => consumer.on_log_message(message, ctx),
+            _ => {}
+        },
+        Message::Service(message) => match role {
+            Role::Worker(worker) => worker.on_message(message, ctx),
+            Role::Reader(reader) => reader.on_message(&message, ctx),
+            Role::ObjectStore(store) => store.on_message(from, message, ctx),
+            _ => {}
+        },
+        Message::Front(message) => match (role, message) {
+            (Role::LoadBalancer(balancer), FrontMessage::Healthy { round }) => {
+                balancer.on_healthy(from, round, ctx);
+            }
+            (Role::Service(service), message) => service.on_message(from, message, ctx),
+            (Role::Cache(cache), message) => cache.on_message(from, message, ctx),
+            _ => {}
+        },
+    }
+}
+
+/// It names every role, so that the compiler leads whoever adds one to this file.
+fn on_request(role: &mut Role, from: NodeId, request: Request, ctx: &mut Context<Role>) {
+    match role {
+        Role::Ring(node) => node.on_request(from, request, ctx),
+        Role::MySql(server) => server.on_request(from, request, ctx),
+        Role::ShardProxy(proxy) => proxy.on_request(from, request, ctx),
+        Role::QueryProxy(proxy) => proxy.on_request(from, request, ctx),
+        Role::LoadBalancer(balancer) => balancer.on_request(from, request, ctx),
+        Role::Service(service) => service.on_request(from, request, ctx),
+        Role::Cache(cache) => cache.on_request(from, request, ctx),
+        Role::Collector(collector) => collector.on_request(from, request, ctx),
+        Role::Reader(reader) => reader.on_request(from, request, ctx),
+        Role::ObjectStore(store) => store.on_request(from, request, ctx),
+        Role::Client(_)
+        | Role::Config(_)
+        | Role::BackupStore(_)
+        | Role::Broker(_)
+        | Role::Worker(_)
+        | Role::Consumer(_) => {}
+    }
+}
+
+fn on_sql_message(role: &mut Role, from: NodeId, message: SqlMessage, ctx: &mut Context<Role>) {
+    match (role, message) {
+        (Role::MySql(server), message) => on_mysql_message(server, from, message, ctx),
+        (Role::Config(config), message) => config.on_message(from, message, ctx),
+        // Whoever has a driver of its own logs in where a server asks for it.
+        (
+            Role::Client(_) | Role::Service(_) | Role::Cache(_) | Role::Consumer(_),
+            SqlMessage::Greeting { ticket },
+        ) => ctx.send(from, SqlMessage::Login { ticket }),
+        (
+            Role::QueryProxy(proxy),
+            SqlMessage::QueryReply { ticket, response } | SqlMessage::ExecuteReply { ticket, response, .. },
+        ) => proxy.on_reply(ticket, response, ctx),
+        (Role::QueryProxy(proxy), SqlMessage::Rows { ticket, response, rows }) => {
+            proxy.on_rows(ticket, response, &rows, ctx);
+        }
+        (Role::QueryProxy(proxy), SqlMessage::Map(map)) => proxy.on_map(map, ctx),
+        (Role::ShardProxy(proxy), SqlMessage::Query { ticket, request, stamp, remaining }) => {
+            proxy.on_query(from, ticket, request, stamp, remaining, ctx);
+        }
+        (Role::ShardProxy(proxy), SqlMessage::ExecuteReply { ticket, response, executed }) => {
+            proxy.on_reply(ticket, response, executed, ctx);
+        }
+        (Role::ShardProxy(proxy), SqlMessage::Rows { ticket, response, rows }) => {
+            proxy.on_rows(ticket, response, rows, ctx);
+        }
+        (Role::ShardProxy(proxy), SqlMessage::Lag { executed, lag }) => proxy.on_lag(from, executed, lag),
+        (Role::ShardProxy(proxy), SqlMessage::Map(map)) => proxy.on_map(map),
+        (Role::BackupStore(store), SqlMessage::BackupEntries { entries, end }) => {
+            store.on_entries(from, entries, end, ctx);
+        }
+        (Role::BackupStore(store), SqlMessage::SnapshotOffer { position, taken, epochs, outline }) => {
+            store.on_snapshot_offer(from, (position, taken), epochs, outline, ctx);
+        }
+        (Role::BackupStore(store), SqlMessage::SnapshotPage { page, rows }) => {
+            store.on_snapshot_page(from, page, rows, ctx);
+        }
+        (Role::BackupStore(store), SqlMessage::Fetch { shard, taken, to, fetch }) => {
+            store.on_fetch(from, shard, (taken, to), fetch, ctx);
+        }
+        _ => {}
+    }
+}
+
+fn on_ring_message(node: &mut RingNode, from: NodeId, message: RingMessage, ctx: &mut Context<Role>) {
     match message {
         RingMessage::Write { ticket, key, row, owner, view } => {
             node.on_write(from, ticket, (key, &row), (owner, view), ctx);
@@ -62,12 +216,8 @@ pub(super) fn on_ring_message(
     }
 }
 
-pub(super) fn on_mysql_message(
-    server: &mut MySql,
-    from: NodeId,
-    message: SqlMessage,
-    ctx: &mut Context<Role>,
-) {
+/// It names every SQL message, also those of other roles, so that a new one does not compile without a receiver.
+fn on_mysql_message(server: &mut MySql, from: NodeId, message: SqlMessage, ctx: &mut Context<Role>) {
     match message {
         SqlMessage::Login { ticket } => server.on_login(ticket, ctx),
         SqlMessage::Execute { ticket, request, epoch, remaining, wait } => {
@@ -122,71 +272,27 @@ pub(super) fn on_mysql_message(
         SqlMessage::Replay { id, after, entries, upto, end } => {
             server.on_replay(from, id, Replayed { after, entries: entries.as_deref(), upto, end }, ctx);
         }
-        _ => {}
-    }
-}
-
-pub(super) fn on_backup_message(
-    store: &mut BackupStore,
-    from: NodeId,
-    message: SqlMessage,
-    ctx: &mut Context<Role>,
-) {
-    match message {
-        SqlMessage::BackupEntries { entries, end } => store.on_entries(from, entries, end, ctx),
-        SqlMessage::SnapshotOffer { position, taken, epochs, outline } => {
-            store.on_snapshot_offer(from, (position, taken), epochs, outline, ctx);
-        }
-        SqlMessage::SnapshotPage { page, rows } => store.on_snapshot_page(from, page, rows, ctx),
-        SqlMessage::Fetch { shard, taken, to, fetch } => store.on_fetch(from, shard, (taken, to), fetch, ctx),
-        _ => {}
-    }
-}
-
-pub(super) fn on_balancer_message(
-    balancer: &mut Balancer,
-    from: NodeId,
-    message: Message,
-    ctx: &mut Context<Role>,
-) {
-    match message {
-        Message::Request(request) => balancer.on_request(from, request, ctx),
-        Message::Steps(steps) => balancer.on_steps(from, steps, ctx),
-        Message::Response(response) => balancer.on_response(from, response, ctx),
-        Message::Stepped(stepped) => balancer.on_stepped(from, stepped, ctx),
-        Message::Front(FrontMessage::Healthy { round }) => balancer.on_healthy(from, round, ctx),
-        _ => {}
-    }
-}
-
-pub(super) fn on_service_message(
-    service: &mut Application,
-    from: NodeId,
-    message: Message,
-    ctx: &mut Context<Role>,
-) {
-    match message {
-        Message::Request(request) => service.on_request(from, request, ctx),
-        Message::Steps(steps) => service.on_steps(from, steps, ctx),
-        Message::Response(response) => service.on_response(from, response, ctx),
-        Message::Front(message) => service.on_message(from, message, ctx),
-        Message::Log(message) => service.on_log_message(message, ctx),
-        Message::Topology(topology) => service.on_topology(from, &topology),
-        _ => {}
-    }
-}
-
-pub(super) fn on_cache_message(
-    cache: &mut CacheNode,
-    from: NodeId,
-    message: Message,
-    ctx: &mut Context<Role>,
-) {
-    match message {
-        Message::Request(request) => cache.on_request(from, request, ctx),
-        Message::Response(response) => cache.on_response(from, response, ctx),
-        Message::Front(message) => cache.on_message(from, message, ctx),
-        Message::Topology(topology) => cache.on_topology(topology),
-        _ => {}
+        // For proxies and drivers.
+        SqlMessage::Query { .. }
+        | SqlMessage::QueryReply { .. }
+        | SqlMessage::ExecuteReply { .. }
+        | SqlMessage::Rows { .. }
+        | SqlMessage::Greeting { .. }
+        | SqlMessage::Map(_)
+        // For the backup store.
+        | SqlMessage::BackupEntries { .. }
+        | SqlMessage::Fetch { .. }
+        // For the configuration service.
+        | SqlMessage::Agreement(_)
+        | SqlMessage::MapRequest { .. }
+        | SqlMessage::Pong(_)
+        | SqlMessage::Held { .. }
+        | SqlMessage::Promoted { .. }
+        | SqlMessage::LeaseRequest { .. }
+        | SqlMessage::Importing { .. }
+        | SqlMessage::Frozen { .. }
+        | SqlMessage::Altered { .. }
+        | SqlMessage::Restored { .. }
+        | SqlMessage::NothingToRestore { .. } => {}
     }
 }
