@@ -1,8 +1,4 @@
-//! Sorting, compiled once.
-//!
-//! The standard library's sort is several kilobytes for every type that it
-//! sorts, and the page is downloaded. Everything large is sorted here, by a
-//! number: keys with their places.
+//! Sorting by a number, without moving what is sorted. Equal keys keep their order, so a run does not depend on the algorithm.
 
 /// The places 0 to `count` in order of their keys; equal keys stay in order of place.
 pub fn places_by(count: usize, key: impl Fn(usize) -> u64) -> Vec<u32> {

@@ -1,7 +1,6 @@
 //! A small map in one sorted list.
 //!
-//! The standard library's tree is five kilobytes of download for every pair of
-//! types; these maps hold a few hundred entries.
+//! These maps hold a few hundred entries, and are cloned with every checkpoint: one allocation, where a tree has many.
 
 /// Values by number, in order.
 #[derive(Clone, Debug)]

@@ -421,7 +421,7 @@ fn float(whole: &str, fraction: &str, tens: i32) -> Option<f64> {
     let whole = whole.trim_start_matches('0');
     let whole = if whole.is_empty() { "0" } else { whole };
     let fraction = if fraction.is_empty() { "0" } else { fraction };
-    // As JSON: what reads that is downloaded anyway, and the standard library's reader is 15 KB.
+    // As JSON, so that a number is the same to its last bit whether it is typed or stands in a file.
     serde_json::from_str(&format!("{whole}.{fraction}e{tens}")).ok()
 }
 

@@ -32,7 +32,7 @@ pub enum PathError {
     NoSuchField(Box<UnknownName>),
 }
 
-/// A scenario as a tree, with every field. By its text: the code that writes and reads that is downloaded anyway.
+/// A scenario as a tree, with every field. By its text, so that its numbers are those of its file.
 pub fn tree_of(scenario: &Scenario) -> Value {
     let text = serde_json::to_string(scenario).expect("a scenario is JSON");
     parse_tree(&text).expect("what was just written is JSON")

@@ -53,7 +53,7 @@ pub(super) fn number(text: &str, marks: Marks) -> Result<f64, NoValue> {
         (None, Some(two)) => two,
         (None, None) => return Err(NoValue::NoNumber),
     };
-    // By serde_json's reader of numbers, the only one that is compiled into the page.
+    // As JSON, so that a number is the same to its last bit in a table and in JSON lines.
     serde_json::from_str(&format!("{sign}{digits}{exponent}")).map_err(|_| NoValue::NoNumber)
 }
 

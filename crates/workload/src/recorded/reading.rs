@@ -8,8 +8,8 @@ use super::{
     SkippedLine, TEXT_BYTES_MAX, access_log, address, csv,
 };
 use faultline_engine::order::{key_of, places_by};
-use serde_json::{Map, Value};
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 
 /// First lines by which a file's format is told.
 const FIRST_LINES: usize = 1_000;
@@ -34,8 +34,8 @@ pub(super) struct Reading {
     manner: Option<(Manner, Vec<String>)>,
     operations: Vec<Taken>,
     keys: Vec<String>,
-    /// Each key's place. The map of JSON trees: the page has it anyway, and another one is kilobytes of download.
-    key_places: Map<String, Value>,
+    /// Each key's place.
+    key_places: BTreeMap<String, u32>,
     host: Option<String>,
     has_several_hosts: bool,
     is_finer_than_seconds: bool,
@@ -216,7 +216,7 @@ impl Reading {
                 self.keys.iter_mut().for_each(|key| *key = key.replacen(AFTER_HOST, "", 1));
             } else {
                 notes.push(format!("every address is of {host}, which is left out of keys"));
-                let (mut keys, mut places) = (Vec::new(), Map::new());
+                let (mut keys, mut places) = (Vec::new(), BTreeMap::new());
                 let mut new_places = Vec::with_capacity(self.keys.len());
                 for key in &self.keys {
                     let path = key.split_once(AFTER_HOST).map_or(key.as_str(), |(_, path)| path).to_string();
@@ -259,16 +259,16 @@ impl Reading {
 }
 
 /// The place of a key, which is a new one if there is none.
-fn place_of(key: String, keys: &mut Vec<String>, places: &mut Map<String, Value>) -> Result<u32, String> {
-    if let Some(place) = places.get(&key).and_then(Value::as_u64) {
-        return Ok(place as u32);
+fn place_of(key: String, keys: &mut Vec<String>, places: &mut BTreeMap<String, u32>) -> Result<u32, String> {
+    if let Some(place) = places.get(&key) {
+        return Ok(*place);
     }
     if keys.len() >= KEYS_MAX {
         return Err(format!("a new key beyond the first {KEYS_MAX}"));
     }
     let place = keys.len() as u32;
     keys.push(key.clone());
-    places.insert(key, place.into());
+    places.insert(key, place);
     Ok(place)
 }
 
