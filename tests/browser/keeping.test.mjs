@@ -63,7 +63,9 @@ test("an unfinished drawing comes back after a reload, from its link and from it
   await page.keyboard.press("Enter");
   await part(page, "Checkout").press("ArrowDown");
   await press(page, "Add a note");
-  await isKept(page, "faultline-board", '"notes"');
+  await page.locator("input[aria-label='Note 1']:focus").waitFor();
+  await page.keyboard.type("to be wired\n");
+  await isKept(page, "faultline-board", '"text":"to be wired"');
   const place = (page) => page.locator(".grip", { has: part(page, "Checkout") }).getAttribute("transform");
   const where = await place(page);
   const isTheSame = async (page) => {
@@ -109,12 +111,41 @@ test("an unfinished drawing comes back after a reload, from its link and from it
   opened.assertNoProblems();
 });
 
+test("one's own board is the same one after sharing, and in a second tab", async () => {
+  const opened = await open("#/build");
+  const { page } = opened;
+  await add(page, "Users", "Database");
+  await press(page, "Share");
+  await page.waitForFunction(() => location.hash.startsWith("#1."));
+  await page.reload();
+  await shows(page, ["Database", "Users"], 0);
+  await addAlone(page, "Service");
+  await page.waitForURL(/#\/build$/);
+
+  const second = await page.context().newPage();
+  await second.goto(`${settings.url}#/build`);
+  await shows(second, ["Database", "Service", "Users"], 1);
+  await part(second, "Service").press("Delete");
+  await shows(page, ["Database", "Users"], 0);
+  await page.getByText(/^Changed in another tab/).waitFor();
+  await press(page, "Duplicate the design");
+  await page.getByText("Parts go to My design 2").waitFor();
+  await addAlone(page, "Service");
+  const both = ["Database", "Database", "Service", "Users", "Users"];
+  await shows(second, both, 1);
+  await second.reload();
+  await shows(second, both, 1);
+  await shows(page, both, 1);
+  opened.assertNoProblems();
+});
+
 test("a board on which nothing runs is kept, and undo brings back an unfinished design", long, async () => {
   const opened = await open("#/build");
   const { page } = opened;
   await addAlone(page, "Users");
   await page.reload();
   await page.getByRole("alert").filter({ hasText: "Users reach nothing" }).waitFor();
+  assert.ok(await page.getByRole("button", { name: "Undo", exact: true }).isDisabled(), "undo would empty the board");
   await part(page, "Users").press("Enter");
   await add(page, "Database");
   await press(page, "Duplicate the design");
@@ -175,6 +206,9 @@ test("an interview keeps an unfinished drawing, also when an answer changes its 
   await page.getByRole("log").getByText("clicks and").waitFor();
   const parts = ["Database", "Load balancer", "Service", "Users"];
   await shows(page, parts, 1);
+  // Sharing does not end the interview.
+  await press(page, "Share");
+  await page.waitForFunction(() => location.hash.startsWith("#1."));
   await page.reload();
   await shows(page, parts, 1);
   await press(page, "Hand in the design");

@@ -17,25 +17,36 @@ pub struct NameField {
 /// The field of what `key` stands for. It is drawn anew only when the text is another one: each drawing writes it into the
 /// field, over what somebody is typing.
 pub fn name_field(key: String, field: NameField) -> Html {
-    draw_keyed(key, field)
+    draw_keyed(key.clone(), Keyed { key, field })
 }
 
-impl PartialEq for NameField {
-    fn eq(&self, other: &NameField) -> bool {
-        self.text == other.text && self.label == other.label
+/// The id of the field that was drawn with this key.
+pub fn field_id(key: &str) -> String {
+    format!("field-{}", key.replace(' ', "-"))
+}
+
+struct Keyed {
+    key: String,
+    field: NameField,
+}
+
+impl PartialEq for Keyed {
+    fn eq(&self, other: &Keyed) -> bool {
+        self.field.text == other.field.text && self.field.label == other.field.label
     }
 }
 
-impl View for NameField {
+impl View for Keyed {
     fn view(&self) -> Html {
+        let Keyed { key, field } = self;
         let typed =
-            self.done.reform(|event: Event| event.target_unchecked_into::<HtmlInputElement>().value());
+            field.done.reform(|event: Event| event.target_unchecked_into::<HtmlInputElement>().value());
         // What was refused does not stay.
-        let text = self.text.clone();
+        let text = field.text.clone();
         let leave =
             move |event: FocusEvent| event.target_unchecked_into::<HtmlInputElement>().set_value(&text);
         html! {
-            <input class={self.class} aria-label={self.label.clone()} placeholder={self.hint} value={self.text.clone()}
+            <input id={field_id(key)} class={field.class} aria-label={field.label.clone()} placeholder={field.hint} value={field.text.clone()}
                 onchange={typed} onblur={leave} />
         }
     }

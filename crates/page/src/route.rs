@@ -93,6 +93,25 @@ pub fn replace_with_link(link: &str) {
     }
 }
 
+/// Shows the link of a board that the browser keeps. The board's own address goes into the state of the history's entry and
+/// still counts as the [`hash`], so neither sharing nor a reload after it leaves an interview, a challenge or one's own board.
+pub fn show_link(link: &str) {
+    if let Some(history) = web_sys::window().and_then(|window| window.history().ok()) {
+        let _ = history.replace_state_with_url(&hash().into(), "", Some(&format!("#{link}")));
+    }
+}
+
+/// Takes away what [`show_link`] has shown, if it is still there.
+pub fn hide_link() {
+    if let Some(own) = behind_link() {
+        keep(own.trim_start_matches('#'));
+    }
+}
+
+fn behind_link() -> Option<String> {
+    web_sys::window()?.history().ok()?.state().ok()?.as_string()
+}
+
 /// Puts what has changed on a page into its address, without adding to the history.
 pub fn keep(hash: &str) {
     if let Some(history) = web_sys::window().and_then(|window| window.history().ok()) {
@@ -113,7 +132,7 @@ pub fn go_to_sizing() {
 
 /// Goes to another address of the page, so that Back leads to where we are. False where we are there already: then nothing happens.
 pub fn go_to(address: &str) -> bool {
-    let is_another = hash().strip_prefix('#') != Some(address);
+    let is_another = shown_hash().strip_prefix('#') != Some(address);
     if let Some(location) = location() {
         let _ = location.set_hash(address);
     }
@@ -125,8 +144,12 @@ pub fn traffic_over(link: &str) -> String {
     format!("{TRAFFIC}{link}")
 }
 
-/// The address as it is, from its `#` on.
+/// The address of what is open, from its `#` on.
 pub fn hash() -> String {
+    behind_link().unwrap_or_else(shown_hash)
+}
+
+fn shown_hash() -> String {
     location().and_then(|location| location.hash().ok()).unwrap_or_default()
 }
 

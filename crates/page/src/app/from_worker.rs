@@ -43,7 +43,10 @@ impl App {
                 if let Some(then) = self.then.take() {
                     return self.go_on(then, Some(link));
                 }
-                route::replace_with_link(&link);
+                match Route::current() {
+                    Route::Build | Route::Challenge(_) | Route::Interview(_) => route::show_link(&link),
+                    _ => route::replace_with_link(&link),
+                }
                 self.copy(Clip::Link, route::address());
                 false
             }

@@ -68,6 +68,8 @@ impl App {
 
     /// Lets a reload bring back a changed board whose address names a run. The browser's storage keeps all other boards.
     fn keep_in_address(&mut self, link: &str) {
+        // A link that was shared is of the board as it was.
+        route::hide_link();
         let names_run = matches!(Route::current(), Route::Start | Route::Scenario(_) | Route::Link(_));
         // Somebody may have gone elsewhere meanwhile.
         if names_run && self.redrawn_at == Some(route::hash()) {

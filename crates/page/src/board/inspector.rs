@@ -192,9 +192,17 @@ impl Editor {
             };
             name_field(format!("note-{number}"), field)
         };
+        // What is typed takes the place of a new note's words.
+        let onfocusin = |event: FocusEvent| {
+            let field = event.target_dyn_into::<web_sys::HtmlInputElement>();
+            field
+                .iter()
+                .filter(|field| field.value() == text!("board.new-note"))
+                .for_each(|field| field.select());
+        };
         html! {
             if !notes.is_empty() {
-                <section class="board-part" aria-label={text!("board.notes")}>
+                <section class="board-part" aria-label={text!("board.notes")} {onfocusin}>
                     <h3>{ text!("board.notes") }</h3>
                     { for notes.iter().enumerate().map(note) }
                 </section>

@@ -21,6 +21,8 @@ mod ground;
 mod hand;
 mod head;
 mod inspector;
+pub mod keeping;
+mod keys;
 mod layer;
 mod palette;
 mod requests;

@@ -3,7 +3,7 @@
 use super::compared::{Before, Said};
 use super::inspector::few;
 use super::state::{Editor, designs, text_of};
-use super::{BoardEditor, BoardEditors, start};
+use super::{BoardEditor, BoardEditors, keeping, start};
 use crate::app::Message;
 use crate::design::{self, Change, Design};
 use crate::route::Route;
@@ -25,6 +25,7 @@ impl Editor {
         self.say_change(props, &draft, what);
         let scenario = text_of(&draft);
         self.awaited += 1;
+        self.follows_other_tab = false;
         self.design = Shared::new(Design { draft: Rc::new(draft), refusal: None, ..(*self.design).clone() });
         let drawing = self.drawing(props);
         self.selected.take_if(|key| drawing.kind(key).is_none());
@@ -76,8 +77,10 @@ impl Editor {
             return;
         }
         // A challenge that was only looked at begins as its file says, also after that file has changed.
-        if is_changed || self.home == Route::Build {
-            start::keep(&self.home, &all.running.kept);
+        // What another tab has kept is not written back: it may have gone on since.
+        let is_own = !std::mem::take(&mut self.follows_other_tab);
+        if is_own && (is_changed || self.home == Route::Build) {
+            keeping::keep(&self.home, &all.running.kept);
         }
         self.read(all);
         // There may be fewer designs than before.
@@ -97,8 +100,8 @@ impl Editor {
         if !all.running.has_draft() || design.running_text == self.design.running_text {
             return self.know(&all.send, design);
         }
-        if self.design.draft.is_null() {
-            // Whoever opens a draft can go back to what runs.
+        if self.design.draft.is_null() && designs(&design.running).iter().any(has_users) {
+            // Whoever opens a draft can go back to what runs, unless that would only empty the board.
             self.history.keep(text_of(&design.running));
         }
         let draft = as_on_board(&parse_tree(&written_out(&all.running.kept)).unwrap_or_default());

@@ -1,5 +1,6 @@
-//! How somebody begins: with nothing, with a few parts, or with a scenario of the site. What was built is kept by the browser.
+//! How somebody begins: with nothing, with a few parts, or with a scenario of the site.
 
+use super::keeping::kept;
 use super::state::{Act, Editor};
 use crate::app::Message;
 use crate::route::Route;
@@ -11,13 +12,8 @@ use faultline_scenario::schema::ClusterSection;
 use faultline_session::protocol::ToWorker;
 use faultline_texts::text;
 use serde_json::{Value, json};
-use web_sys::{HtmlSelectElement, MouseEvent, Storage};
+use web_sys::{HtmlSelectElement, MouseEvent};
 use yew::prelude::*;
-
-/// Where the browser keeps what was built last.
-const KEPT: &str = "faultline-board";
-/// The longest text that is kept; what is larger can be saved as a file.
-const KEPT_BYTES_MAX: usize = 512 << 10;
 
 /// One server, and whoever asks it.
 const SERVER: &[Kind] = &[Kind::Users, Kind::Database];
@@ -28,30 +24,6 @@ const RING: &[Kind] = &[Kind::Users, Kind::Ring];
 /// Opens the board that was kept, or an empty one.
 pub fn begin(send: Callback<Message>) {
     open(&send, kept(&Route::Build).unwrap_or_else(|| empty().to_string()));
-}
-
-/// The entry of the browser's storage for the board at an address. An interview keeps its own, and the address all others.
-fn entry(route: &Route) -> Option<String> {
-    match route {
-        Route::Build => Some(KEPT.to_string()),
-        Route::Challenge(name) => Some(format!("{KEPT}-challenge-{name}")),
-        _ => None,
-    }
-}
-
-/// The scenario that was last on the board at an address.
-pub fn kept(route: &Route) -> Option<String> {
-    let text = storage()?.get_item(&entry(route)?).ok()??;
-    scenario::parse(&text).is_ok().then_some(text)
-}
-
-pub fn keep(route: &Route, scenario: &str) {
-    if scenario.len() <= KEPT_BYTES_MAX
-        && let Some((storage, entry)) = storage().zip(entry(route))
-    {
-        // Where there is no room, the last one stays.
-        let _ = storage.set_item(&entry, scenario);
-    }
 }
 
 /// A scenario of the site, as it is changed here.
@@ -109,10 +81,6 @@ fn empty() -> Value {
         "workload": {"rate_per_s": 200, "reads": 0.9, "keys": 1_000},
         "clusters": [{"design": {"name": text!("board.mine"), "parts": {}}}],
     })
-}
-
-fn storage() -> Option<Storage> {
-    web_sys::window()?.local_storage().ok().flatten()
 }
 
 impl Editor {

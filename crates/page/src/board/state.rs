@@ -4,9 +4,10 @@ use super::compared::{Before, Said};
 use super::ground::{Ground, Watch};
 use super::hand::{Hand, Held};
 use super::layer::Layer;
-use super::{BoardEditor, BoardEditors, Boards, saving, scenario, start};
+use super::{BoardEditor, BoardEditors, Boards, keeping, saving, scenario, start};
 use crate::app::Message;
 use crate::design::{self, Change, Design, SwitchPlace};
+use crate::name_field::field_id;
 use crate::picture::boxes;
 use crate::shared::Shared;
 use crate::{gallery, instance, route};
@@ -22,7 +23,7 @@ use gloo::events::{EventListener, EventListenerOptions};
 use gloo::timers::callback::Timeout;
 use serde_json::Value;
 use wasm_bindgen::JsCast;
-use web_sys::{Element, KeyboardEvent, PointerEvent};
+use web_sys::{KeyboardEvent, PointerEvent};
 use yew::prelude::*;
 
 /// How long it is to be read what a change did.
@@ -69,6 +70,8 @@ pub enum Act {
     /// A scenario of the site does, by its name.
     Fetch(String),
     Fetched(Result<String, String>),
+    /// Another tab has changed the same board.
+    KeptElsewhere,
     /// The names of those that there are.
     Named(Vec<String>),
     /// A pointer was pressed on something, moved, and let go.
@@ -105,6 +108,7 @@ impl Act {
                 | Act::RenameDesign(_)
                 | Act::Begin(_)
                 | Act::Fetched(Ok(_))
+                | Act::KeptElsewhere
         )
     }
 }
@@ -136,8 +140,11 @@ pub struct Editor {
     pub scenarios: Vec<String>,
     /// Whether it runs like the scenario that was opened.
     pub is_as_opened: bool,
-    /// Where the board was opened: that decides where it is kept. Sharing changes the address, and not this.
+    /// Where the board was opened: that decides where it is kept.
     pub home: route::Route,
+    /// The last change was made in another tab.
+    pub follows_other_tab: bool,
+    _on_storage: Option<EventListener>,
     _on_key: Option<EventListener>,
 }
 
@@ -167,6 +174,8 @@ impl Component for Editor {
         let mut editor = Editor {
             change: act.reform(Act::Set),
             watch: Watch::begin(&act),
+            follows_other_tab: false,
+            _on_storage: keeping::watch_other_tabs(&route::Route::current(), &act),
             act,
             grounds: Vec::new(),
             touched: props.boards.open.unwrap_or_default(),
@@ -276,11 +285,17 @@ impl Component for Editor {
                 drawing.tidy();
                 Ok(text!("board.tidied").to_string())
             }),
-            Act::AddNote => self.draw(props, "", |drawing| {
-                let at = (20.0, BOARD.1 - 30.0 - 24.0 * drawing.notes().len() as f32);
-                drawing.add_note(Note { at, text: text!("board.new-note").to_string() })?;
-                Ok(String::new())
-            }),
+            Act::AddNote => {
+                // The notes' fields stand where the settings of a selected part would.
+                self.selected = None;
+                self.draw(props, "", |drawing| {
+                    let number = drawing.notes().len();
+                    let at = (20.0, BOARD.1 - 30.0 - 24.0 * number as f32);
+                    drawing.add_note(Note { at, text: text!("board.new-note").to_string() })?;
+                    design::focus(field_id(&format!("note-{number}")));
+                    Ok(String::new())
+                });
+            }
             Act::ChangeNote(number, text) => self.draw(props, "", |drawing| {
                 drawing.change_note(number, |note| note.text = text);
                 Ok(String::new())
@@ -317,6 +332,7 @@ impl Component for Editor {
             }
             Act::Fetched(Ok(text)) => self.apply(props, parse_tree(&text).unwrap_or_default(), String::new()),
             Act::Fetched(Err(why)) => self.said = Some(Said::refusal(self.touched, "", why)),
+            Act::KeptElsewhere => return self.follow_other_tab(all).is_some(),
             Act::Named(names) => self.scenarios = names,
             Act::Press(held, event) => self.press(held, &event),
             Act::Move(event) => return self.move_hand(&event),
@@ -541,57 +557,6 @@ impl Editor {
             all.send.emit(Message::ShowBoards(Boards::one(Some(cluster), None)));
         }
     }
-
-    /// Keys of a part that has the focus, and of the page: Ctrl+Z and Ctrl+Y.
-    fn hear_key(&mut self, props: &BoardEditor, key: Option<String>, event: &KeyboardEvent) -> bool {
-        // What is open above the page closes first.
-        let document = web_sys::window().and_then(|window| window.document());
-        let has_dialog =
-            document.is_some_and(|page| matches!(page.query_selector("dialog[open]"), Ok(Some(_))));
-        if !props.is_open() || has_dialog {
-            return false;
-        }
-        let is_command = event.ctrl_key() || event.meta_key();
-        let act = match (event.key().as_str(), key) {
-            ("z" | "Z", None) if is_command && !is_typing(event) => {
-                if event.shift_key() {
-                    Act::Redo
-                } else {
-                    Act::Undo
-                }
-            }
-            ("y", None) if is_command && !is_typing(event) => Act::Redo,
-            ("Escape", _) if self.selected.is_some() => Act::Select(None),
-            ("Enter" | " ", Some(key)) => Act::Select(Some(key)),
-            ("Delete" | "Backspace", Some(key)) => Act::Remove(key),
-            ("+", Some(key)) => Act::Count(key, 1),
-            ("-", Some(key)) => Act::Count(key, -1),
-            ("ArrowLeft" | "ArrowRight" | "ArrowUp" | "ArrowDown", Some(key)) => {
-                const STEP: f32 = 24.0;
-                let (x, y) = match event.key().as_str() {
-                    "ArrowLeft" => (-STEP, 0.0),
-                    "ArrowRight" => (STEP, 0.0),
-                    "ArrowUp" => (0.0, -STEP),
-                    _ => (0.0, STEP),
-                };
-                event.prevent_default();
-                if let Some(place) = self.place_of(props, &key) {
-                    self.move_part(props, &key, (place.0 + x, place.1 + y));
-                }
-                return true;
-            }
-            _ => return false,
-        };
-        event.prevent_default();
-        self.act.emit(act);
-        false
-    }
-
-    fn place_of(&self, props: &BoardEditor, key: &str) -> Option<Pair> {
-        let cluster = self.cluster(props)?;
-        let number = cluster.parts.iter().position(|part| part.key == key)?;
-        Some(boxes(cluster, self.size(props.cluster)).get(number)?.at)
-    }
 }
 
 /// The clusters of a scenario.
@@ -607,9 +572,4 @@ fn changed(old: &Value, new: &Value) -> Option<u8> {
 
 pub(super) fn text_of(scenario: &Value) -> String {
     serde_json::to_string(scenario).unwrap_or_default()
-}
-
-fn is_typing(event: &KeyboardEvent) -> bool {
-    let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-    target.is_some_and(|element| element.matches("input, textarea, select").unwrap_or(false))
 }

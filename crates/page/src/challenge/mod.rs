@@ -9,7 +9,7 @@ mod panel;
 mod won;
 
 use super::app::Message;
-use super::board::start::kept;
+use super::board::keeping::kept;
 use super::route::Route;
 use super::running::Running;
 use super::shared::Shared;

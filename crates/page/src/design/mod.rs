@@ -1,7 +1,7 @@
 //! Settings of a scenario: each is a switch, which is changed where it stands.
 //!
 //! What can be changed is data: a list of switches, `static/switches.json`, which is made from what is written
-//! at the settings (`scenario/switches.rs`), and loaded when the first of them is shown. Here stands how a switch finds its
+//! at the settings (`crates/scenario/src/switches.rs`), and loaded when the first of them is shown. Here stands how a switch finds its
 //! value in a scenario ([`scope`], [`switch`]), what was changed and does not run yet ([`state`]), and how a row of it
 //! looks ([`row`]). Boards show them ([`board`](super::board)), and so do live figures. The worker says whether a
 //! scenario can be run.
