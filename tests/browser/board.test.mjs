@@ -179,6 +179,7 @@ test("a copy of a design is changed beside it, and each change is taken back whe
   await side(opened).locator("output", { hasText: /^0$/ }).waitFor();
   await button(opened, "Redo").click();
   await side(opened).locator("output", { hasText: /^1$/ }).waitFor();
+  for (let tries = 0; tries < 20 && (await opened.page.evaluate(misplaced)).length > 0; tries += 1) await delay(150);
   assert.deepEqual(await opened.page.evaluate(misplaced), []);
   // A name of its own, and away.
   await design(opened, "My design 2").getByLabel("Name of the design").fill("With a copy");

@@ -19,8 +19,20 @@ test("three workers find the faults and the run that the command line finds, als
   await press("Can it be broken?");
   await page.getByText("What the search leaves out").click();
   await page.getByText("Nobody promotes a replica by hand").waitFor();
+  // The search is short: its workers hear nothing until it is stopped.
+  await page.evaluate(() => {
+    const [post, held] = [Worker.prototype.postMessage, []];
+    Worker.prototype.postMessage = function (...given) {
+      held.push(() => post.apply(this, given));
+    };
+    globalThis.deliver = () => {
+      Worker.prototype.postMessage = post;
+      held.forEach((send) => send());
+    };
+  });
   await press("Try to break it");
   await press("Stop");
+  await page.evaluate(() => deliver());
   await page.keyboard.press("Escape");
   await press("Can it be broken?");
   await press("Go on");

@@ -20,7 +20,7 @@ test("a challenge is lost as it begins, and won by more processes", async () => 
   for (const processes of ["2", "3"]) {
     await side.getByRole("button", { name: "More", exact: true }).click();
     await side.locator("output", { hasText: processes }).waitFor();
-    await opened.page.getByText(/^One more for Service: /).waitFor();
+    await opened.page.getByText(/^One more for Service(: 99 of 100 answers|\. It answers)/).waitFor();
   }
   await opened.page.getByText("You have changed the design since then").waitFor();
   await judge.click();

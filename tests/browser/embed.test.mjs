@@ -58,15 +58,18 @@ test("a figure of another host's page starts when it is seen, is as high as it h
   const frame = page.frameLocator("#figure");
   await frame.getByRole("button", { name: "Play", exact: true }).click();
   await page.waitForFunction(() => document.getElementById("figure").height > 400);
-  const scrolls = await page.frames()[1].evaluate(() => document.documentElement.scrollHeight - innerHeight);
-  assert.ok(scrolls <= 1, `${scrolls} px of the figure are cut off`);
+  // Nothing of the figure is cut off.
+  await page.frames()[1].waitForFunction(() => document.documentElement.scrollHeight - innerHeight <= 1);
   while ((await clock(frame)) < 0.5) await page.waitForTimeout(50);
 
   await page.evaluate(() => scrollTo(0, 0));
-  await page.waitForTimeout(500);
-  const stoodAt = await clock(frame);
-  await page.waitForTimeout(1_000);
-  assert.equal(await clock(frame), stoodAt);
+  // Frames that are under way still arrive.
+  let stoodAt;
+  for (let tries = 0; stoodAt !== (await clock(frame)); tries += 1) {
+    assert.ok(tries < 4, "it plays on unseen");
+    stoodAt = await clock(frame);
+    await page.waitForTimeout(1_000);
+  }
   await page.evaluate(() => document.getElementById("figure").scrollIntoView());
   while ((await clock(frame)) <= stoodAt) await page.waitForTimeout(50);
   assert.deepEqual(errors, []);

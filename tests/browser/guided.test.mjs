@@ -207,6 +207,7 @@ test("Back leads to the step before and keeps what was answered since", async ()
   await page.goBack();
   await page.getByRole("heading", { name: "Clarify" }).waitFor();
   await page.goForward();
+  await page.getByRole("heading", { name: "The simplest design that works" }).waitFor();
   assert.equal(await page.getByRole("textbox").inputValue(), "0.3");
   await page.reload();
   await page.getByRole("heading", { name: "The simplest design that works" }).waitFor();

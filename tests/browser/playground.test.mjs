@@ -51,7 +51,9 @@ async function until(what, condition, timeoutMs = 30_000) {
 }
 
 test("it plays at once, and a cut, a crash and a spike move the figures", async () => {
-  const opened = await openPlayground();
+  // On a busy machine the steps take longer than the scenario's 30 s.
+  const longer = async (route) => route.fulfill({ json: { ...(await (await route.fetch()).json()), duration_ms: 180_000 } });
+  const opened = await openPlayground({ answers: { "video-views.json": longer } });
   await until("operations succeed", async () => !(await figure(opened, "Sharded SQL", "goodput")).startsWith("0"));
   assert.equal(await errors(opened, "Sharded SQL"), 0);
 

@@ -36,16 +36,17 @@ const fullest = (opened) =>
   opened.page.locator(".strip .lag").evaluateAll((bars) => Math.max(...bars.map((bar) => Number(bar.getAttribute("width")))));
 
 test("in an outage of the database the partitions fill, and drain when it is over", async () => {
+  // A run that ends in the middle of the outage, which lasts from second 15 to second 45.
+  const cutShort = async (route) => route.fulfill({ json: { ...(await (await route.fetch()).json()), duration_ms: 30_000 } });
+  const during = await open("database-down", { answers: { "database-down.json": cutShort } });
+  assert.equal(await during.page.locator(".strip .bar").count(), 8);
+  await runToTheEnd(during);
+  await until("views wait in the log", async () => (await fullest(during)) > 25);
+  await during.page.getByText("it fetches nothing more").first().waitFor();
+  await during.close();
+
   const opened = await open("database-down");
-  assert.equal(await opened.page.locator(".strip .bar").count(), 8);
-  await opened.page.locator(".speed input").evaluate((slider) => {
-    slider.value = slider.max;
-    slider.dispatchEvent(new Event("input", { bubbles: true }));
-  });
-  const time = opened.page.getByRole("slider", { name: "Time" });
-  const seconds = async () => Number.parseFloat(await time.getAttribute("aria-valuetext"));
-  await until("views wait in the log", async () => (await seconds()) > 20 && (await fullest(opened)) > 25);
-  await opened.page.getByText("it fetches nothing more").first().waitFor();
+  await runToTheEnd(opened);
   await until("the log is drained", async () => (await fullest(opened)) < 10);
   await opened.takeScreenshot("database-down");
   opened.assertNoProblems();
