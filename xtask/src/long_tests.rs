@@ -9,8 +9,8 @@ use crate::quick_tests::{CHECKED, native_tests};
 use crate::steps::Steps;
 use crate::{browser_tests, browsers, installing, process, site, trunk};
 
-/// How the names of ignored tests begin that play every bundled file of a kind.
-const ALL_CONTENT: &str = "all_content_";
+/// What stands in the names of tests that play every bundled file of a kind, or that check what a bundled scenario claims.
+const CONTENT: [&str; 2] = ["all_content_", "_scenarios::"];
 
 /// A part of the long tests.
 #[derive(Debug)]
@@ -27,22 +27,21 @@ impl PartialEq for Part {
     }
 }
 
-/// The first two divide the ignored native tests between them, so that none is left out.
+/// The first two divide the native tests between them, so that none is left out.
 pub static PARTS: [Part; 8] = [
     Part {
         name: "content",
         about: "every lesson, challenge, incident, interview and scenario is played",
         needs_browser: false,
-        run: || process::run(native_tests().args(["--", "--ignored", ALL_CONTENT])),
+        run: || process::run(native_tests().args(["--", "--include-ignored"]).args(CONTENT).envs([long()])),
     },
     Part {
         name: "seeds",
         about: "all other native tests, the slow ones too, with many seeds",
         needs_browser: false,
         run: || {
-            process::run(
-                native_tests().args(["--", "--include-ignored", "--skip", ALL_CONTENT]).envs([long()]),
-            )
+            let skipped = CONTENT.into_iter().flat_map(|name| ["--skip", name]);
+            process::run(native_tests().args(["--", "--include-ignored"]).args(skipped).envs([long()]))
         },
     },
     Part {

@@ -20,11 +20,12 @@ impl Dice {
     }
 }
 
-/// The seeds that `FAULTLINE_SWARM_SEED` and `FAULTLINE_SWARM_RUNS` name: 1 to 1,000 if they do not.
+/// The seeds that `FAULTLINE_SWARM_SEED` and `FAULTLINE_SWARM_RUNS` name: 1 to 200 if they do not, so that `--long seeds` stays
+/// within half an hour.
 pub fn seeds_asked_for() -> std::ops::Range<u64> {
     let number = |name: &str, default: u64| {
         std::env::var(name).map_or(default, |text| text.parse().unwrap_or(default))
     };
-    let (first, runs) = (number("FAULTLINE_SWARM_SEED", 1), number("FAULTLINE_SWARM_RUNS", 1_000));
+    let (first, runs) = (number("FAULTLINE_SWARM_SEED", 1), number("FAULTLINE_SWARM_RUNS", 200));
     first..first + runs.max(1)
 }

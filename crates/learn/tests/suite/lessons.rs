@@ -122,7 +122,7 @@ fn words_of_the_glossary_are_found_in_a_text_once_whole_and_the_longest() {
 }
 
 #[test]
-fn every_lesson_is_won_by_its_idea_and_lost_without_and_its_numbers_are_true() {
+fn all_content_every_lesson_is_won_by_its_idea_and_lost_without_and_its_numbers_are_true() {
     for (name, lesson) in every_lesson() {
         let findings: Vec<String> =
             examine(&lesson, PRESETS, 2, None).iter().map(ToString::to_string).collect();

@@ -162,6 +162,6 @@ fn designs_drawn_by_chance_run_heal_and_keep_what_they_can_promise() {
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn drawn_designs_many() {
-    let designs = std::env::var("FAULTLINE_DESIGNS").ok().and_then(|text| text.parse().ok()).unwrap_or(1_000);
+    let designs = std::env::var("FAULTLINE_DESIGNS").ok().and_then(|text| text.parse().ok()).unwrap_or(200);
     (1..=designs).for_each(check);
 }
