@@ -84,7 +84,7 @@ function beginWorker() {
   globalThis.faultline_worker = worker;
 }
 
-/** Asks for what the page will read first, by name: see src/ui/site.rs, which asks again where this fails. */
+/** Asks for what the page will read first, by name: see crates/page/src/site.rs, which asks again where this fails. */
 async function askForFirstScenario() {
   const asked = (globalThis.faultline_asked = {});
   const ask = (name) => (asked[name] = fetch(siteUrl(name), { cache: "no-cache" }));

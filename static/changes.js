@@ -1,6 +1,6 @@
 // Offers the new text of a lesson or scenario that a teacher changes on the host while somebody has it open.
 //
-// The page notes each file that it reads in `faultline_read` (src/ui/site.rs), and boot.js empties that at each new address. Here
+// The page notes each file that it reads in `faultline_read` (crates/page/src/site.rs), and boot.js empties that at each new address. Here
 // the host is asked whether it still has the same. A file that did not change is not sent again.
 
 /** How often a page that is in sight asks, in ms. */

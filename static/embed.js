@@ -3,7 +3,7 @@
 
 const root = document.documentElement;
 
-/** Every message has the height: pages that know only figures take it from each. src/ui/learn/framed.rs writes the progress. */
+/** Every message has the height: pages that know only figures take it from each. crates/page/src/learn/framed.rs writes the progress. */
 function tell() {
   const faultline = { height: Math.ceil(root.getBoundingClientRect().height) };
   if (root.dataset.progress) faultline.progress = JSON.parse(root.dataset.progress);

@@ -1,9 +1,9 @@
-// Connects the lesson of a SCORM 1.2 package (src/learn/scorm.rs) to the learning management system (LMS) that shows it.
+// Connects the lesson of a SCORM 1.2 package (crates/learn/src/scorm.rs) to the learning management system (LMS) that shows it.
 //
 // The LMS hears status, score and time, and it keeps the student's work. For that, this page gets another `localStorage`, whose
 // entries are in `cmi.suspend_data`. So the work follows a student to any computer, and the next student at this one sees none of it.
 //
-// src/ui/learn/framed.rs writes `data-progress`, and puts `data-course` into words.
+// crates/page/src/learn/framed.rs writes `data-progress`, and puts `data-course` into words.
 
 /** The characters that SCORM 1.2 allows in `cmi.suspend_data`. */
 const SUSPENDED_CHARS_MAX = 4_096;

@@ -1,4 +1,4 @@
-//! What a cluster has, held against what it had promised: for checkers, which may look where no node can.
+//! What a cluster has, held against what it had promised: for the ledgers of `measure`, which may look where no node can.
 
 use super::blueprint::Blueprint;
 use super::losses::left_of;

@@ -1,6 +1,9 @@
 //! What a run is measured by: [`recorder`] counts, [`latency`] keeps histograms,
 //! [`cost`] applies a sheet of [`prices`](faultline_scenario::prices), [`forecast`] says what more load would need, [`effort`] what
 //! people have to do, [`summary`] is what comes of it.
+//!
+//! Three ledgers look into the stores: [`durability`] for lost writes of SQL, [`updates`] for lost updates of a ring, and
+//! [`convergence`] for replicas that have to agree again. [`load`] says how full a node is, and [`growth`] what would help.
 
 pub mod cause;
 pub mod convergence;

@@ -1,4 +1,9 @@
 //! What a run says when it ends, and its plots.
+//!
+//! Begin with [`run_report`], the object that `--json` prints; [`truth`], [`service`] and [`storage`] are parts of it. [`table`],
+//! [`markdown`], [`page`] and [`plots`] write it for people, and [`files`] lists all that can be saved. [`promises`], [`bound`] and
+//! [`verdict`] judge a run. [`outcome`], [`expression`] and [`sentence`] let lessons and interviews ask about one, and [`questions`]
+//! lets the page. [`space_time`] draws the evidence for one violation.
 
 pub mod bound;
 pub mod chart;

@@ -4,8 +4,7 @@
 //! the clusters and `cost_schema` for money; [`design`] is what every cluster is made of, [`fault`] what can be done to a run. What is right for a setting
 //! stands at its field, [`limits`] has what several share. [`parse::parse`] reads a file and [`validate`]
 //! checks what settings have to do with each other; what is wrong is an [`error::ScenarioError`]. [`names`]
-//! says what the nodes are called that faults name, [`presets`] holds the scenarios that come with the
-//! program, [`prices`] what machines cost, [`requests`] reads what requests are made of, and [`alike`] tells a design that runs otherwise from one that is only drawn otherwise.
+//! says what the nodes are called that faults name, [`prices`] what machines cost, [`requests`] reads what requests are made of, and [`alike`] tells a design that runs otherwise from one that is only drawn otherwise.
 //! [`draft`] keeps what is drawn and does not run yet. [`file_checker`] checks the other JSON files, such as challenges.
 
 pub mod alike;

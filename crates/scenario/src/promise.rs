@@ -1,9 +1,9 @@
 //! What a design promises. One list serves the checks of scenarios, the search, challenges, lessons and interviews.
 //!
 //! A promise is written as a name, with its limit behind a colon: `linearizable`, `p99-below:50ms`.
-//! `report/promises.rs` says how each is measured.
+//! `crates/report/src/promises.rs` says how each is measured.
 //!
-//! **To add a promise.** Its name in this file; the compiler then asks how it is measured (`crates/report/src/promises.rs`),
+//! **To add a promise.** Its variant in this file, also in `Promise::ALL`; the compiler then asks how it is measured (`crates/report/src/promises.rs`),
 //! which guesses attack it (`crates/search/src/guesses.rs`) and what it means (`crates/page/src/breaking/form.rs`). Test: a
 //! design in each file of `tests/search/`.
 

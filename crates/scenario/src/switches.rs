@@ -1,7 +1,7 @@
 //! The page's switches, `static/switches.json`, from what is written at the settings.
 //!
 //! The page loads the file when its panel of settings is opened, so that no word of it is in a program that
-//! is downloaded. What an entry can say stands in `ui/design/switch.rs`. A setting with a label has a control:
+//! is downloaded. What an entry can say stands in `crates/page/src/design/switch.rs`. A setting with a label has a control:
 //!
 //! | setting | control |
 //! |---|---|

@@ -246,7 +246,7 @@ impl<T: Settings> Settings for Box<T> {
     }
 }
 
-/// What can be anything: a switch, or a name that `scenario/validate` looks up.
+/// What can be anything: a switch, or a name that `crates/scenario/src/validate/` looks up.
 macro_rules! free {
     ($($free:ty: $shape:ident)*) => {
         $(impl Settings for $free {

@@ -11,10 +11,10 @@
 //! - its default, and that of the section that it stands in;
 //! - the check of a scenario, with the field, its value and what would be right ([`Check`]);
 //! - its range in the JSON Schema, and what a sweep may make of it ([`described`](Settings::described));
-//! - its control in the page's panel (`scenario/switches.rs`).
+//! - its control in the page's panel (`crates/scenario/src/switches.rs`).
 //!
 //! `#[derive(Settings)]` (`setting_derive/`) reads the line. A number without a range does not compile.
-//! What one setting has to do with another (`r` is at most `n`) cannot stand at a field: `scenario/validate` holds it.
+//! What one setting has to do with another (`r` is at most `n`) cannot stand at a field: `crates/scenario/src/validate/` holds it.
 
 mod check;
 #[cfg(not(target_arch = "wasm32"))]

@@ -1,4 +1,7 @@
 //! What clients ask for: operations, keys and their popularity, arrivals, recorded traffic.
+//!
+//! Begin with [`operation`]: the requests and responses that all protocols share. [`generator`] says what is asked next, from [`keys`],
+//! [`zipf`] and [`data`] or from [`recorded`] traffic. The [`client`] sends it by a [`route`], and reports a [`client_event`].
 
 pub mod client;
 pub mod client_event;

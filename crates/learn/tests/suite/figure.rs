@@ -98,7 +98,10 @@ fn every_fault_of_scenarios_has_a_row_on_the_page() {
     assert!(faults.len() > 25, "only {} faults are known", faults.len());
     let source = include_str!("../../../../crates/page/src/faults/kind.rs");
     for fault in faults {
-        assert!(source.contains(&format!("s, \"{fault}\", ")), "{fault} has no row in ui/faults/kind.rs");
+        assert!(
+            source.contains(&format!("s, \"{fault}\", ")),
+            "{fault} has no row in crates/page/src/faults/kind.rs"
+        );
     }
 }
 
