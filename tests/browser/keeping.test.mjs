@@ -64,7 +64,7 @@ test("an unfinished drawing comes back after a reload, from its link and from it
   await part(page, "Checkout").press("ArrowDown");
   await press(page, "Add a note");
   await page.locator("input[aria-label='Note 1']:focus").waitFor();
-  await page.keyboard.type("to be wired\n");
+  await page.keyboard.type("to be wired");
   await isKept(page, "faultline-board", '"text":"to be wired"');
   const place = (page) => page.locator(".grip", { has: part(page, "Checkout") }).getAttribute("transform");
   const where = await place(page);
@@ -76,6 +76,7 @@ test("an unfinished drawing comes back after a reload, from its link and from it
 
   await page.reload();
   await isTheSame(page);
+  assert.ok(await page.getByRole("button", { name: "Undo", exact: true }).isDisabled(), "undo would drop all that does not run");
   assert.equal(await place(page), where);
   await opened.takeScreenshot("keeping-laptop");
   await page.locator(".board-folded > summary").click();
@@ -89,6 +90,7 @@ test("an unfinished drawing comes back after a reload, from its link and from it
   const other = await open(new URL(page.url()).hash, screens.phone);
   await isTheSame(other.page);
   await other.takeScreenshot("keeping-phone");
+  assert.equal(await other.page.getByText("were changed since it was opened").count(), 0);
   await press(other.page, "Undo");
   await shows(other.page, ["Database", "Users"], 0);
   other.assertNoProblems();
@@ -145,7 +147,6 @@ test("a board on which nothing runs is kept, and undo brings back an unfinished 
   await addAlone(page, "Users");
   await page.reload();
   await page.getByRole("alert").filter({ hasText: "Users reach nothing" }).waitFor();
-  assert.ok(await page.getByRole("button", { name: "Undo", exact: true }).isDisabled(), "undo would empty the board");
   await part(page, "Users").press("Enter");
   await add(page, "Database");
   await press(page, "Duplicate the design");
@@ -211,6 +212,12 @@ test("an interview keeps an unfinished drawing, also when an answer changes its 
   await page.waitForFunction(() => location.hash.startsWith("#1."));
   await page.reload();
   await shows(page, parts, 1);
+  const second = await page.context().newPage();
+  await second.goto(`${settings.url}#/interview/url-shortener`);
+  await shows(second, parts, 1);
+  await addAlone(second, "Object store");
+  await shows(page, [...parts, "Object store"].sort(), 2);
+  await second.close();
   await press(page, "Hand in the design");
   await page.getByText("Your last change cannot run").waitFor();
   await opened.takeScreenshot("keeping-interview");

@@ -47,6 +47,11 @@ impl Route {
         Route::parse(&hash())
     }
 
+    /// Whether the browser's storage keeps the board here. Elsewhere the address does.
+    pub fn keeps_board(&self) -> bool {
+        matches!(self, Route::Build | Route::Challenge(_) | Route::Interview(_))
+    }
+
     /// Of a hash, with or without its `#`.
     pub fn parse(hash: &str) -> Route {
         let hash = hash.strip_prefix('#').unwrap_or(hash);

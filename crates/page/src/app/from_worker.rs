@@ -43,9 +43,10 @@ impl App {
                 if let Some(then) = self.then.take() {
                     return self.go_on(then, Some(link));
                 }
-                match Route::current() {
-                    Route::Build | Route::Challenge(_) | Route::Interview(_) => route::show_link(&link),
-                    _ => route::replace_with_link(&link),
+                if Route::current().keeps_board() {
+                    route::show_link(&link);
+                } else {
+                    route::replace_with_link(&link);
                 }
                 self.copy(Clip::Link, route::address());
                 false

@@ -200,9 +200,21 @@ impl Editor {
                 .filter(|field| field.value() == text!("board.new-note"))
                 .for_each(|field| field.select());
         };
+        // A note is often the last thing that is typed, so it is taken over in each pause, too.
+        let oninput = |event: InputEvent| {
+            const PAUSE_MS: u32 = 600;
+            let Some(field) = event.target_dyn_into::<web_sys::HtmlInputElement>() else { return };
+            let typed = field.value();
+            let take_over = move || {
+                if field.value() == typed && !typed.trim().is_empty() {
+                    let _ = Event::new("change").map(|change| field.dispatch_event(&change));
+                }
+            };
+            gloo::timers::callback::Timeout::new(PAUSE_MS, take_over).forget();
+        };
         html! {
             if !notes.is_empty() {
-                <section class="board-part" aria-label={text!("board.notes")} {onfocusin}>
+                <section class="board-part" aria-label={text!("board.notes")} {onfocusin} {oninput}>
                     <h3>{ text!("board.notes") }</h3>
                     { for notes.iter().enumerate().map(note) }
                 </section>

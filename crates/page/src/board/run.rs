@@ -100,11 +100,14 @@ impl Editor {
         if !all.running.has_draft() || design.running_text == self.design.running_text {
             return self.know(&all.send, design);
         }
-        if self.design.draft.is_null() && designs(&design.running).iter().any(has_users) {
-            // Whoever opens a draft can go back to what runs, unless that would only empty the board.
-            self.history.keep(text_of(&design.running));
-        }
         let draft = as_on_board(&parse_tree(&written_out(&all.running.kept)).unwrap_or_default());
+        if self.design.draft.is_null() {
+            self.opened_draft = Some(draft.clone());
+            // Whoever was sent a draft can go back to what runs. On one's own board, that one step would drop many.
+            if !self.home.keeps_board() && designs(&design.running).iter().any(has_users) {
+                self.history.keep(text_of(&design.running));
+            }
+        }
         design.change(Change::Drafted(draft.clone()));
         self.know(&all.send, design);
         // Its file was mended by hand, or the traffic is another one by now.

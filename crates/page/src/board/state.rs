@@ -16,6 +16,7 @@ use faultline_board::layout::{Pair, place_seen};
 use faultline_board::{BOARD, Drawing, History, Kind, Note, Place};
 use faultline_scenario::alike::run_alike;
 use faultline_scenario::document::parse_tree;
+use faultline_scenario::draft::as_on_board;
 use faultline_scenario::parse;
 use faultline_session::frame::ClusterLayout;
 use faultline_texts::text;
@@ -138,6 +139,8 @@ pub struct Editor {
     pub said_ends: Option<Timeout>,
     /// Scenarios of the site, to begin with.
     pub scenarios: Vec<String>,
+    /// The drawing that it was opened with, if that did not run.
+    pub opened_draft: Option<Value>,
     /// Whether it runs like the scenario that was opened.
     pub is_as_opened: bool,
     /// Where the board was opened: that decides where it is kept.
@@ -190,6 +193,7 @@ impl Component for Editor {
             said: None,
             said_ends: None,
             scenarios: Vec::new(),
+            opened_draft: None,
             is_as_opened: true,
             home: route::Route::current(),
             _on_key: on_key,
@@ -320,7 +324,8 @@ impl Component for Editor {
                 }
             }
             Act::StartOver => {
-                self.apply(props, (*self.design.as_opened).clone(), text!("board.started-over").to_string());
+                let opened = self.opened_draft.as_ref().unwrap_or(&self.design.as_opened).clone();
+                self.apply(props, opened, text!("board.started-over").to_string());
             }
             Act::Begin(kinds) => self.draw(props, "", |drawing| {
                 start::put(drawing, kinds);
@@ -330,7 +335,9 @@ impl Component for Editor {
                 let act = self.act.clone();
                 yew::platform::spawn_local(async move { act.emit(Act::Fetched(start::read(&name).await)) });
             }
-            Act::Fetched(Ok(text)) => self.apply(props, parse_tree(&text).unwrap_or_default(), String::new()),
+            Act::Fetched(Ok(text)) => {
+                self.apply(props, as_on_board(&parse_tree(&text).unwrap_or_default()), String::new());
+            }
             Act::Fetched(Err(why)) => self.said = Some(Said::refusal(self.touched, "", why)),
             Act::KeptElsewhere => return self.follow_other_tab(all).is_some(),
             Act::Named(names) => self.scenarios = names,
@@ -518,7 +525,7 @@ impl Editor {
 
     pub(super) fn know(&mut self, send: &Callback<Message>, design: Design) {
         send.emit(Message::Changed(design.changed));
-        self.is_as_opened = run_alike(&design.draft, &design.as_opened);
+        self.is_as_opened = run_alike(&design.draft, self.opened_draft.as_ref().unwrap_or(&design.as_opened));
         self.design = Shared::new(design);
     }
 

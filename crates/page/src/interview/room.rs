@@ -4,6 +4,7 @@
 
 use super::kept;
 use crate::app::Message;
+use crate::board::Boards;
 use crate::errand::Errand;
 use crate::route;
 use crate::running::Running;
@@ -148,9 +149,12 @@ impl Component for Room {
         if let Some(scenario) = drawn.and_then(|text| parse_tree(&text).ok())
             && let Some(sitting) = &mut self.sitting
         {
-            let before = sitting.last_drawing();
+            let (before, unchanged) = (sitting.last_drawing(), sitting.clone());
             sitting.keep_board(scenario);
-            self.is_kept = kept::keep(sitting);
+            // What came from another tab is not written back: that tab may have gone on since.
+            if *sitting != unchanged {
+                self.is_kept = kept::keep(sitting);
+            }
             let is_another = sitting.last_drawing() != before;
             // The board's first drawing is the one that was objected to, written out.
             self.refusal.take_if(|_| text(old).is_some_and(|text| !text.is_empty()));
@@ -168,8 +172,7 @@ impl Component for Room {
         };
         let before = step(self);
         if !self.is_shared {
-            // Another tab may have gone on with it.
-            self.sitting = kept::read(&self.question.name).or(self.sitting.take());
+            self.follow_other_tab(context.props());
         }
         let unchanged = self.sitting.clone();
         let judges = matches!(act, Act::Check | Act::TryAgain | Act::Ask(_) | Act::Tick(..));
@@ -213,6 +216,23 @@ impl Component for Room {
 }
 
 impl Room {
+    /// Another tab may have gone on with the interview, or drawn on its board.
+    fn follow_other_tab(&mut self, props: &Props) {
+        let Some(kept) = kept::read(&self.question.name).filter(|kept| Some(kept) != self.sitting.as_ref())
+        else {
+            return;
+        };
+        let board = |sitting: &Sitting| sitting.on_board(&self.question).ok();
+        if props.board.is_some()
+            && let Some(scenario) = board(&kept)
+            && self.sitting.as_ref().and_then(board).as_ref() != Some(&scenario)
+        {
+            let proposed = Some(json_of(&scenario).into());
+            props.send.emit(Message::ShowBoards(Boards { proposed, ..Boards::one(Some(0), None) }));
+        }
+        self.sitting = Some(kept);
+    }
+
     fn carry_out(&mut self, act: Act, props: &Props) {
         match (act, &mut self.sitting) {
             (Act::Begin { is_mock }, earlier) => {
