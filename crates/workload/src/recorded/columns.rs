@@ -212,6 +212,8 @@ pub(super) struct Columns {
     /// In place of operation and key.
     pub request: Option<usize>,
     pub bytes: Option<usize>,
+    /// Of JMeter: a sample's label, its thread, and how long it took.
+    pub sample: Option<[usize; 3]>,
 }
 
 impl Columns {
@@ -236,8 +238,40 @@ impl Columns {
             is_address: key.is_some() && key == address,
             host: first(&HOSTS),
             request: first(&REQUESTS),
+            sample: match [first(&["label"]), first(&["thread_name"]), first(&["elapsed"])] {
+                [Some(label), Some(thread), Some(elapsed)] => Some([label, thread, elapsed]),
+                _ => None,
+            },
             bytes: first(&SIZES).or_else(|| names.iter().position(|name| name.ends_with("_bytes"))),
         }
+    }
+
+    /// A name can mislead: a firewall's `action` is `ALLOW`. If few values of the operation's column are operations, and most of
+    /// another column's are, that one takes its place. Returns a note on it.
+    pub(super) fn choose_by_values(&mut self, names: &[String], rows: &[Vec<String>]) -> Option<String> {
+        let count = |place: usize, fits: fn(&str) -> bool| {
+            rows.iter().filter(|row| row.get(place).is_some_and(|value| fits(value))).count()
+        };
+        let operations = |place: usize| count(place, |value| is_write(value).is_ok());
+        let named = self.operation?;
+        let least = 2 * operations(named) + rows.len().div_ceil(4);
+        let is_request = |value: &str| super::access_log::split_request(value).is_ok();
+        let chosen = match self.request.filter(|request| count(*request, is_request) >= least) {
+            Some(request) => {
+                self.operation = None;
+                request
+            }
+            None => {
+                let others = (0..names.len()).rev().filter(|place| Some(*place) != self.key);
+                let best = others
+                    .max_by_key(|place| operations(*place))
+                    .filter(|best| operations(*best) >= least)?;
+                self.operation = Some(best);
+                best
+            }
+        };
+        let (chosen, named) = (quoted(names.get(chosen)?), quoted(names.get(named)?));
+        Some(format!("{chosen} says what reads and what writes; the values of {named} are no operations"))
     }
 
     /// What no column says, with a name for one that would; nothing if operations can be read.
@@ -266,7 +300,7 @@ impl Columns {
         field: &dyn Fn(Option<usize>) -> String,
     ) -> Result<Entry<'a>, Refusal> {
         if self.metric.is_some() && (field(self.metric) != K6_REQUEST || field(self.time).is_empty()) {
-            return Err(Refusal { reason: String::new(), kind: Kind::Aside });
+            return Err(Refusal::aside(""));
         }
         let request = field(self.request);
         let (kind, target) = match self.operation {
@@ -311,7 +345,11 @@ impl Columns {
     }
 
     /// In ms, and whether it is known to the second only.
-    fn time(&self, marks: Marks, field: &dyn Fn(Option<usize>) -> String) -> Result<(f64, bool), String> {
+    pub(super) fn time(
+        &self,
+        marks: Marks,
+        field: &dyn Fn(Option<usize>) -> String,
+    ) -> Result<(f64, bool), String> {
         let text = field(self.time);
         let wrong = || format!("the time is {}; it must be a number of milliseconds", quoted(&text));
         match number(&text, marks) {

@@ -6,6 +6,7 @@
 //! spoils one line, not the file.
 
 use super::columns::{Columns, unit_since_1970};
+use super::jmeter::{Parents, Sample};
 use super::number::{Mark, Marks, is_shortened, number, shows};
 use super::{Entry, Refusal, quoted};
 use std::borrow::Cow;
@@ -50,6 +51,7 @@ pub(super) struct Lines {
     header: Option<String>,
     reader: csv_core::Reader,
     text: Vec<u8>,
+    parents: Parents,
 }
 
 impl Lines {
@@ -57,7 +59,16 @@ impl Lines {
         let fraction = if separator == ';' { Mark::Comma } else { Mark::Point };
         let reader = csv_core::ReaderBuilder::new().delimiter(separator as u8).build();
         let marks = Marks { fraction, is_shown: false };
-        Lines { separator, columns, marks, most, header: None, reader, text: Vec::new() }
+        Lines {
+            separator,
+            columns,
+            marks,
+            most,
+            header: None,
+            reader,
+            text: Vec::new(),
+            parents: Parents::default(),
+        }
     }
 
     /// With columns that a line names, if it names enough.
@@ -96,7 +107,7 @@ impl Lines {
     /// Looks how the numbers of the first lines are written. Says what was found out that is not usual.
     pub(super) fn learn(&mut self, lines: &[Cow<str>]) -> Vec<String> {
         let (mut points, mut commas) = (0u32, 0u32);
-        let mut times = Vec::new();
+        let (mut times, mut rows) = (Vec::new(), Vec::new());
         for line in lines {
             let Ok(fields) = self.fields(line) else { continue };
             let field =
@@ -106,8 +117,10 @@ impl Lines {
                 commas += u32::from(shows(text) == Some(Mark::Comma));
             }
             times.extend(number(field(self.columns.time), self.marks));
+            rows.extend((!self.is_header(line)).then_some(fields));
         }
-        let mut found = Vec::new();
+        let names = self.header.clone().and_then(|header| self.fields(&header).ok());
+        let mut found = Vec::from_iter(names.and_then(|names| self.columns.choose_by_values(&names, &rows)));
         match (points, commas) {
             (0, 1..) => self.marks = Marks { fraction: Mark::Comma, is_shown: true },
             (1.., 0) => self.marks = Marks { fraction: Mark::Point, is_shown: true },
@@ -188,7 +201,23 @@ impl Lines {
                 .into());
             }
         }
+        if let Some([label, thread, elapsed]) =
+            self.columns.sample.map(|places| places.map(|at| field(Some(at))))
+            && let (Ok((time_ms, _)), Ok(elapsed_ms)) =
+                (self.columns.time(self.marks, &field), number(&elapsed, self.marks))
+        {
+            let follows = self.parents.check(line, thread, Sample { label, time_ms, elapsed_ms })?;
+            let entry = self.columns.entry(self.marks, &field)?;
+            // A column of methods knows better than a label.
+            let is_by_label = operation == self.columns.sample.map(|[label, ..]| label);
+            return Ok(Entry { is_write: entry.is_write && !(follows && is_by_label), ..entry });
+        }
         self.columns.entry(self.marks, &field)
+    }
+
+    /// Whether what a line means depends on later ones.
+    pub(super) fn looks_ahead(&self) -> bool {
+        self.columns.sample.is_some()
     }
 
     /// The fields of one line, without quotes and the blanks around them.

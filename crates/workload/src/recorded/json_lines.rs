@@ -19,17 +19,19 @@ pub(super) struct Lines {
 
 impl Lines {
     /// With the fields that the first lines have; the error says why they do not do.
-    pub(super) fn learn(lines: &[Cow<str>]) -> Result<Lines, String> {
+    pub(super) fn learn(lines: &[Cow<str>], notes: &mut Vec<String>) -> Result<Lines, String> {
         let mut paths = Vec::new();
-        let objects = lines.iter().filter_map(|line| serde_json::from_str::<Value>(line).ok());
-        objects.for_each(|object| add_paths(&object, &mut Vec::new(), &mut paths));
+        let objects: Vec<Value> = lines.iter().filter_map(|line| serde_json::from_str(line).ok()).collect();
+        objects.iter().for_each(|object| add_paths(object, &mut Vec::new(), &mut paths));
         if paths.is_empty() {
             return Err("in JSON over several lines; write one object a line, as `jq -c .` does".to_string());
         }
         let names: Vec<String> = paths.iter().map(|path| path.join(".")).collect();
-        let columns = Columns::named(names.iter().map(String::as_str));
+        let mut columns = Columns::named(names.iter().map(String::as_str));
         let missing = columns.missing();
         if missing.is_empty() {
+            let row = |object: &Value| paths.iter().map(|path| text_at(object, path)).collect();
+            notes.extend(columns.choose_by_values(&names, &objects.iter().map(row).collect::<Vec<_>>()));
             return Ok(Lines { paths, columns });
         }
         Err(format!(
@@ -41,15 +43,16 @@ impl Lines {
 
     pub(super) fn read<'a>(&self, line: &str) -> Result<Entry<'a>, Refusal> {
         let object: Value = serde_json::from_str(line).map_err(|error| format!("is no JSON: {error}"))?;
-        let field = |place: Option<usize>| {
-            let path = place.map_or(&[][..], |place| &self.paths[place]);
-            match path.iter().fold(&object, |value, name| &value[name.as_str()]) {
-                Value::String(text) => text.clone(),
-                Value::Number(number) => number.to_string(),
-                _ => String::new(),
-            }
-        };
+        let field = |place: Option<usize>| text_at(&object, place.map_or(&[], |place| &self.paths[place]));
         self.columns.entry(Marks::PLAIN, &field)
+    }
+}
+
+fn text_at(object: &Value, path: &[String]) -> String {
+    match path.iter().fold(object, |value, name| &value[name.as_str()]) {
+        Value::String(text) => text.clone(),
+        Value::Number(number) => number.to_string(),
+        _ => String::new(),
     }
 }
 

@@ -1,6 +1,7 @@
 //! How a file is written: what most of its first lines can be read as.
 
 use super::columns::Columns;
+use super::container_log::Printed;
 use super::csv::{LAYOUTS, SEPARATORS, unknown_header};
 use super::proxy_log::Proxy;
 use super::{Entry, Format, RecordingError, Refusal, access_log, csv, json_lines};
@@ -16,12 +17,18 @@ pub(super) enum Manner {
     W3c(Box<csv::Lines>),
     AccessLog(access_log::Lines),
     Proxy(Proxy),
-    Json(json_lines::Lines),
+    Json(Box<json_lines::Lines>),
+    /// Any of the others, each line wrapped by a container runtime.
+    Container(Box<Manner>),
 }
 
 impl Manner {
     /// Of the first lines that are not blank; none if nothing reads any of them. Adds what was found out about them.
     pub(super) fn of(lines: &[Cow<str>], notes: &mut Vec<String>) -> Result<Option<Manner>, RecordingError> {
+        let printed: Vec<Printed> = lines.iter().filter_map(|line| Printed::of(line)).collect();
+        if 2 * printed.len() > lines.len() {
+            return Manner::of_container(&printed, notes).map(Some);
+        }
         let mut manner = Manner::by_lines(lines, notes);
         let Some(known) = lines.first().and_then(|line| known_name(line)) else { return manner };
         let reads = match &mut manner {
@@ -31,12 +38,23 @@ impl Manner {
         if reads { manner } else { Err(RecordingError::Known(known)) }
     }
 
+    fn of_container(printed: &[Printed], notes: &mut Vec<String>) -> Result<Manner, RecordingError> {
+        let lines: Vec<Cow<str>> = printed.iter().map(|printed| printed.line.as_str().into()).collect();
+        // A server that logs JSON may greet in plain text.
+        let (objects, others): (Vec<_>, Vec<_>) = lines.into_iter().partition(|line| line.starts_with('{'));
+        let lines = if objects.len() > others.len() { objects } else { others };
+        let refusal = "the log of a container whose program prints no requests; let it print its access log";
+        let inner = Manner::by_lines(&lines, notes)?.ok_or(RecordingError::Known(refusal))?;
+        notes.push("it is read as the log of a container, by what its program printed".to_string());
+        Ok(Manner::Container(Box::new(inner)))
+    }
+
     fn by_lines(lines: &[Cow<str>], notes: &mut Vec<String>) -> Result<Option<Manner>, RecordingError> {
         let Some(first) = lines.first().map(|line| line.trim()) else { return Ok(None) };
         let next = lines.get(1).map(|line| line.trim());
         if first.starts_with('{') {
-            let lines = json_lines::Lines::learn(lines).map_err(RecordingError::Refused)?;
-            return Ok(Some(Manner::Json(lines)));
+            let lines = json_lines::Lines::learn(lines, notes).map_err(RecordingError::Refused)?;
+            return Ok(Some(Manner::Json(Box::new(lines))));
         }
         if first.starts_with("[{") || first == "[" && next.is_some_and(|next| next.starts_with('{')) {
             let remedy = "a list in JSON; write one object a line, as `jq -c .[]` does";
@@ -103,6 +121,7 @@ impl Manner {
             Manner::W3c(_) => Format::W3cLog,
             Manner::AccessLog(_) | Manner::Proxy(_) => Format::AccessLog,
             Manner::Json(_) => Format::JsonLines,
+            Manner::Container(inner) => inner.format(),
         }
     }
 
@@ -121,6 +140,11 @@ impl Manner {
             Manner::AccessLog(log) => log.read(line).map(Some),
             Manner::Proxy(proxy) => proxy.read(line).map(Some),
             Manner::Json(lines) => lines.read(line).map(Some),
+            Manner::Container(inner) => {
+                let printed =
+                    Printed::of(line).ok_or_else(|| "is no line of a container's log".to_string())?;
+                printed.finish(inner.read(&printed.line))
+            }
         }
     }
 }

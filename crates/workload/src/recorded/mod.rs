@@ -32,8 +32,10 @@
 mod access_log;
 mod address;
 mod columns;
+mod container_log;
 mod csv;
 pub mod encoding;
+mod jmeter;
 mod json_lines;
 mod manner;
 mod moment;
@@ -289,6 +291,13 @@ enum Kind {
     None,
     /// A line that its format has beside requests, and that nobody misses.
     Aside,
+}
+
+impl Refusal {
+    /// A line that is no request. `what` names such lines for a note; it is empty where nobody would look for them.
+    fn aside(what: &str) -> Refusal {
+        Refusal { reason: what.to_string(), kind: Kind::Aside }
+    }
 }
 
 impl From<String> for Refusal {

@@ -4,10 +4,11 @@
 //! HAProxy  … client [06/Feb/2009:12:14:14.655] front back/server 10/0/30/69/109 200 2750 … "GET /path HTTP/1.1"
 //! ALB      https 2024-03-12T22:23:00.186641Z name client target 0.1 0.1 0.1 200 200 34 366 "GET https://site:443/path HTTP/1.1" …
 //! S3       owner bucket [06/Feb/2019:00:00:38 +0000] client user id REST.GET.OBJECT key "GET /key HTTP/1.1" 200 - 113 113 …
+//! Envoy    [2016-04-15T20:17:00.310Z] "POST /path HTTP/2" 204 - 154 0 226 100 "client" "agent" "id" "site" "upstream"
 //! ```
 //!
-//! AWS's classic load balancer writes the line of an ALB without its first field. Both of them and S3 know how much a write
-//! brought, which is then its size.
+//! AWS's classic load balancer writes the line of an ALB without its first field. Istio writes Envoy's with three more fields before
+//! the sizes. All but HAProxy know how much a write brought, which is then its size.
 
 use super::access_log::{request, time};
 use super::address::address;
@@ -21,16 +22,18 @@ pub(super) enum Proxy {
     Haproxy,
     AwsBalancer,
     S3,
+    Envoy,
 }
 
 impl Proxy {
-    pub(super) const ALL: [Proxy; 3] = [Proxy::Haproxy, Proxy::AwsBalancer, Proxy::S3];
+    pub(super) const ALL: [Proxy; 4] = [Proxy::Haproxy, Proxy::AwsBalancer, Proxy::S3, Proxy::Envoy];
 
     pub(super) fn name(self) -> &'static str {
         match self {
             Proxy::Haproxy => "a log of HAProxy",
             Proxy::AwsBalancer => "the log of an AWS load balancer",
             Proxy::S3 => "an access log of S3",
+            Proxy::Envoy => "a log of Envoy or Istio",
         }
     }
 
@@ -38,14 +41,14 @@ impl Proxy {
     pub(super) fn read(self, line: &str) -> Result<Entry<'_>, Refusal> {
         let (before, ((is_write, target), after)) = request(line)?;
         let refusal = |reason| Refusal { reason, kind: if is_write { Kind::Write } else { Kind::Read } };
-        let fields = self.time_size_and_bucket(before, after, is_write);
-        let (time_ms, bytes, bucket) =
+        let fields = self.time_size_and_host(before, after, is_write);
+        let (time_ms, bytes, host) =
             fields.ok_or_else(|| refusal(format!("is no line of {}", self.name())))?;
         let address = address(target).map_err(refusal)?;
         Ok(Entry {
             time_ms,
             is_to_second: time_ms % 1e3 == 0.0,
-            host: bucket.or(address.host).map(str::to_string),
+            host: host.or(address.host).map(str::to_string),
             key: address.path.into(),
             query: Some(address.query.into()),
             is_write,
@@ -54,7 +57,7 @@ impl Proxy {
     }
 
     /// From what stands before and after the request.
-    fn time_size_and_bucket<'a>(
+    fn time_size_and_host<'a>(
         self,
         before: &'a str,
         after: &'a str,
@@ -80,6 +83,20 @@ impl Proxy {
                     .iter()
                     .any(|api| fields(rest).get(3).is_some_and(|name| name.starts_with(api)));
                 is_s3.then(|| (time_ms, if is_write { object } else { sent }, fields(first).last().copied()))
+            }
+            Proxy::Envoy => {
+                let (time_ms, first, rest) = time(before).ok()?;
+                // Cut at quotes, fields without and with them stand by turns.
+                let pieces: Vec<&str> = after.split('"').collect();
+                let (numbers, later) = match fields(pieces[0])[..] {
+                    [_status, _flags, _details, _termination] => (fields(pieces.get(2)?), &pieces[2..]),
+                    [_status, _flags, ref numbers @ ..] => (numbers.to_vec(), &pieces[..]),
+                    _ => return None,
+                };
+                let [received, sent, _duration, _upstream_time] = numbers[..] else { return None };
+                let authority = later.get(7).copied().filter(|authority| *authority != "-");
+                let is_alone = first.trim().is_empty() && rest.trim().is_empty();
+                is_alone.then_some((time_ms, if is_write { received } else { sent }, authority))
             }
         }
     }

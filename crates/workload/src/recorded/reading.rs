@@ -49,11 +49,19 @@ pub(super) struct Reading {
     reasons: Vec<(String, SkippedFor)>,
     /// Lines that could not be read, by what they would have been: reads, writes, unknown operations, anything else.
     unread: [u64; 4],
+    /// Lines that are no requests, by what they are.
+    aside: BTreeMap<String, u64>,
 }
 
 impl Reading {
     pub(super) fn of(text: &Text, key_parts: KeyParts) -> Result<Reading, RecordingError> {
         let mut reading = Reading { manner: manner_of(text)?, key_parts, ..Reading::default() };
+        if let Some((Manner::Table(table), _)) = &mut reading.manner
+            && table.looks_ahead()
+        {
+            let lines = text.lines().filter(|line| line.len() <= LINE_BYTES_MAX).take(2 * OPERATIONS_MAX);
+            lines.for_each(|line| drop(table.read(&text.decoded(line))));
+        }
         let mut read = 0;
         for (index, line) in text.lines().enumerate() {
             read += line.len() + 1;
@@ -86,7 +94,9 @@ impl Reading {
                 }
             }
             Ok(None) => {}
-            Err(refusal) if refusal.kind == Kind::Aside => {}
+            Err(refusal) if refusal.kind == Kind::Aside => {
+                *self.aside.entry(refusal.reason).or_default() += 1
+            }
             Err(refusal) => {
                 self.unread[refusal.kind as usize] += 1;
                 self.skip(number, bytes, text, refusal.reason);
@@ -168,6 +178,8 @@ impl Reading {
                 "the file has bytes that are no text; keys that differ only in them are one".to_string(),
             ),
         }
+        let aside = self.aside.iter().filter(|(what, _)| !what.is_empty());
+        notes.extend(aside.map(|(what, lines)| format!("left out: {what} ({lines} lines)")));
         self.name_keys(&mut notes);
         let lost = self.lost();
         let order = places_by(self.operations.len(), |at| key_of(self.operations[at].time_ms));

@@ -752,3 +752,67 @@ proptest! {
         }
     }
 }
+
+// ---- Proxies, containers, and names that mislead ----
+
+#[test]
+fn istio_gives_a_write_the_size_that_was_sent() {
+    let line = |time: &str, request: &str, site: &str| {
+        format!(
+            "[2026-03-02T10:00:{time}Z] \"{request} HTTP/1.1\" 200 - via_upstream - \"-\" 900 77 5 4 \"-\" \"curl/8 (x)\" \"id\" \"{site}\" \"10.0.0.1:80\" outbound|80||shop 10.0.0.2:1 10.0.0.3:80 10.0.0.2:2 - default\n"
+        )
+    };
+    let recording =
+        read(&(line("00.000", "POST /a", "shop.example") + &line("00.250", "GET /a", "blog.example")));
+    assert_eq!(rows(&recording), [(0, true, "shop.example/a", 900), (250, false, "blog.example/a", 77)]);
+}
+
+#[test]
+fn a_container_log_is_read_by_what_its_program_printed() {
+    let printed = [
+        ("36.100", "stderr", "2000/10/10 20:55:36 [notice] 1#1: start worker processes".to_string()),
+        ("36.200", "stdout", log_line("13:55:36", "GET /a HTTP/1.1")),
+        ("36.900", "stdout", log_line("13:55:36", "PUT /b HTTP/1.1")),
+    ];
+    let docker = printed.iter().map(|(time, stream, log)| {
+        format!(
+            "{}\n",
+            serde_json::json!({"log": log, "stream": stream, "time": format!("2000-10-10T20:55:{time}Z")})
+        )
+    });
+    let kubernetes = printed
+        .iter()
+        .map(|(time, stream, log)| format!("2000-10-10T20:55:{time}Z {stream} F {}\n", log.trim_end()));
+    for text in [docker.collect::<String>(), kubernetes.collect()] {
+        let recording = read(&text);
+        assert_eq!(rows(&recording), [(0, false, "/a", 2326), (700, true, "/b", 2326)]);
+        assert_eq!(recording.skipped, 0);
+    }
+    let silent = r#"{"log": "ready\n", "stream": "stdout", "time": "2000-10-10T20:55:36Z"}"#;
+    assert!(parse(silent, 1.0).is_err_and(|error| error.to_string().contains("prints no requests")));
+}
+
+#[test]
+fn a_sampler_that_is_only_named_like_a_sub_result_counts() {
+    let recording = read(
+        "timeStamp,elapsed,label,responseMessage,threadName,URL\n\
+         1772445600000,30,GET item,OK,T 1,http://s.test/a\n\
+         1772445600000,10,GET item-0,Found,T 1,http://s.test/old\n\
+         1772445600005,10,GET item-1,OK,T 2,http://s.test/b\n\
+         1772445600030,10,GET item-1,OK,T 1,http://s.test/c\n\
+         1772445600000,40,Checkout,\"Number of samples in transaction : 2, number of failing samples : 0\",T 1,null\n",
+    );
+    assert_eq!(recording.keys, ["/old", "/b", "/c"]);
+    assert_eq!(recording.skipped, 0);
+}
+
+#[test]
+fn the_column_of_the_operation_is_chosen_by_its_values_too() {
+    let table = read("time_ms,action,kind,key\n0,ALLOW,get,a\n5,BLOCK,put,b\n");
+    assert_eq!(rows(&table), [(0, false, "a", 0), (5, true, "b", 0)]);
+    let line = |ms: u64, request: &str| {
+        format!(r#"{{"time_ms": {ms}, "type": "access", "request": "{request} HTTP/1.1"}}"#)
+    };
+    let objects = read(&[line(0, "GET /a"), line(5, "POST /b")].join("\n"));
+    assert_eq!(rows(&objects), [(0, false, "/a", 0), (5, true, "/b", 0)]);
+}
