@@ -48,7 +48,7 @@ test("everything that is kept is small, and is all of the site", async (context)
   // The development build is larger.
   assert.ok(long.skip || total <= BYTES_MAX, `${total} bytes`);
   const there = (await readdir(SITE, { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile());
-  assert.equal(files.length + 2, there.length, "all but service-worker.js and version.txt");
+  assert.equal(files.length + 3, there.length, "all but service-worker.js, version.txt and .nojekyll");
 });
 
 test("a host that isolates its pages has workers that start once the site is kept, too", long, async () => {

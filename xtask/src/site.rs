@@ -72,6 +72,8 @@ fn finish(site: &Path, compression: Compression) -> Result<String> {
     pages::write(site)?;
     let version = content_version::stamp(site)?;
     offline::write(site, &version)?;
+    // Without it, GitHub Pages runs Jekyll over the lessons. It is written last: other hosts hide such files, so no list may name it.
+    std::fs::write(site.join(".nojekyll"), "")?;
     Ok(version)
 }
 

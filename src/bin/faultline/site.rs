@@ -78,7 +78,9 @@ pub fn write(SiteOptions { folder, json }: &SiteOptions) -> Result<ExitCode, Unu
             "{shown} is not empty, and your own lessons may be listed there; name a new folder"
         )));
     }
-    let files = files(None)?;
+    let mut files = files(None)?;
+    // Without it, GitHub Pages runs Jekyll over the lessons.
+    files.insert(".nojekyll".to_string(), Vec::new());
     for (name, content) in &files {
         let path = folder.join(name);
         let written =
