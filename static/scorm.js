@@ -3,6 +3,10 @@
 // The LMS hears status, score and time, and it keeps the student's work. For that, this page gets another `localStorage`, whose
 // entries are in `cmi.suspend_data`. So the work follows a student to any computer, and the next student at this one sees none of it.
 //
+// Moodle posts only the values that have changed since its last post, counts them as sent beforehand, and may answer "true" without a
+// connection (mod/scorm/datamodels/scorm_12.js, request.js). So "true" proves nothing, and a lost value is sent again only after another
+// one has taken its place: see `repeat`.
+//
 // crates/page/src/learn/framed.rs writes `data-progress`, and puts `data-course` into words.
 
 /** The characters that SCORM 1.2 allows in `cmi.suspend_data`. */
@@ -11,6 +15,12 @@ const SUSPENDED_CHARS_MAX = 4_096;
 const FRAMES_MAX = 50;
 /** How often the time is reported, and a report that failed is repeated, in ms. */
 const REPORT_AGAIN = 60_000;
+/** The time between the two posts of a repeated report, in ms: Moodle's beacons could overtake each other. */
+const POSTS_APART = 1_000;
+/** How often a status is repeated without any sign that it was lost. */
+const STATUS_REPEATS = 2;
+/** A file of the package that costs next to nothing to ask for. */
+const SMALL_FILE = "worker-boot.js";
 /** The fields of tasks and written answers that are left out where the work is too long, the least needed first. The score needs none. */
 const DISPENSABLE = ["told", "text", "commands", "changes"];
 /** The key of an entry with a random name for this attempt. The browser's copy of long work stands under that name. */
@@ -30,6 +40,12 @@ let suspended = { text: "", isWhole: true };
 /** Ends when `suspended` is up to date. */
 let packing = Promise.resolve();
 let isFinished = false;
+/** The status that was last reported, and how often it is still to be repeated. */
+let status = { value: "incomplete", repeats: 0 };
+/** Whether a report may have been lost since the last one that was repeated with a connection. */
+let isInDoubt = false;
+/** Counts reports, so that only the latest one is spoken of. */
+let reports = 0;
 /** The time in sight before `seenSince`, in ms. */
 let seenMs = 0;
 /** The moment since which the page is in sight; nothing while it is hidden. */
@@ -48,14 +64,19 @@ async function begin() {
     return say("review");
   }
   new MutationObserver(save).observe(root, { attributeFilter: ["data-progress"] });
-  setInterval(() => packing.then(report), REPORT_AGAIN);
-  addEventListener("online", () => packing.then(report));
+  setInterval(() => packing.then(repeat), REPORT_AGAIN);
+  addEventListener("online", () => {
+    isInDoubt = true;
+    packing.then(repeat);
+  });
   document.addEventListener("visibilitychange", () => {
     seenMs = timeSeenMs();
     seenSince = document.hidden ? undefined : performance.now();
     report();
   });
   addEventListener("pagehide", () => {
+    // There is no time to keep the two posts apart, so the status is left alone unless it is probably lost.
+    displace(isInDoubt);
     report();
     isFinished = true;
     call("LMSFinish", "");
@@ -129,11 +150,11 @@ async function suspend() {
   try {
     let text = await packed([...kept]);
     for (const field of DISPENSABLE) {
-      if (text.length <= SUSPENDED_CHARS_MAX) break;
+      if (text.length < SUSPENDED_CHARS_MAX) break;
       tried(() => ofBrowser.setItem(copyName(), whole));
       text = await packed([...kept.set(LESSON, without(field, kept.get(LESSON))).set(SHORTENED, "yes")]);
     }
-    suspended = { text: text.length <= SUSPENDED_CHARS_MAX ? text : suspended.text, isWhole: !kept.has(SHORTENED) };
+    suspended = { text: text.length < SUSPENDED_CHARS_MAX ? text : suspended.text, isWhole: !kept.has(SHORTENED) };
   } catch {
     // A browser that cannot compress leaves what the LMS has. boot.js has said that it is too old.
   }
@@ -163,22 +184,76 @@ function copyName() {
   return `faultline-course-${entries.get(ATTEMPT)}`;
 }
 
-function report() {
-  if (isFinished || !root.dataset.progress || root.dataset.course === "review") return;
+/** What the LMS is to have; nothing while there is nothing to report. */
+function current() {
+  if (isFinished || !root.dataset.progress || root.dataset.course === "review") return undefined;
   const { done, parts, percent, is_complete: isComplete } = JSON.parse(root.dataset.progress);
   const score = done > 0 && percent !== null ? percent : undefined;
-  const values = {
+  return { score, location: `${done}/${parts}`, status: isComplete ? finalStatus(score) : "incomplete" };
+}
+
+/** Resolves to whether the LMS took the report and its host can be reached. */
+async function report() {
+  const now = current();
+  if (!now) return false;
+  if (now.status !== status.value) status = { value: now.status, repeats: STATUS_REPEATS };
+  const isTaken = commit({
     "cmi.suspend_data": suspended.text,
-    "cmi.core.lesson_location": `${done}/${parts}`,
-    ...(score !== undefined && { "cmi.core.score.min": 0, "cmi.core.score.max": 100, "cmi.core.score.raw": score }),
-    "cmi.core.lesson_status": isComplete ? finalStatus(score) : "incomplete",
+    "cmi.core.lesson_location": now.location,
+    ...(now.score !== undefined && { "cmi.core.score.min": 0, "cmi.core.score.max": 100, "cmi.core.score.raw": now.score }),
+    "cmi.core.lesson_status": now.status,
     "cmi.core.session_time": timespan(timeSeenMs()),
     // A student who has finished finds the answers again, too.
     "cmi.core.exit": "suspend",
-  };
+  });
+  const number = (reports += 1);
+  const isWell = isTaken && (await isReachable());
+  if (!isWell) isInDoubt = true;
+  if (number === reports && !isFinished) say(isInDoubt ? "refused" : suspended.isWhole ? "connected" : "full");
+  return isWell;
+}
+
+/** Reports everything again, in a way that makes Moodle post it. */
+async function repeat() {
+  const wasInDoubt = isInDoubt;
+  if (!(await isReachable())) return void report();
+  displace(wasInDoubt || status.repeats > 0);
+  await new Promise((resolve) => setTimeout(resolve, POSTS_APART));
+  // A report that failed meanwhile is not covered by this one.
+  if (wasInDoubt) isInDoubt = false;
+  if ((await report()) && status.repeats > 0) status.repeats -= 1;
+}
+
+/**
+ * Commits values that differ from the true ones, and that do no harm if the true ones do not follow: a blank that Base64 ignores, and
+ * a millionth of a point. A status has no such twin; `withStatus` takes it back for the moment.
+ */
+function displace(withStatus) {
+  const now = current();
+  if (!now) return;
+  commit({
+    "cmi.suspend_data": `${suspended.text} `,
+    "cmi.core.lesson_location": `${now.location} `,
+    ...(now.score !== undefined && { "cmi.core.score.raw": (now.score + (now.score < 100 ? 1e-6 : -1e-6)).toFixed(6) }),
+    ...(withStatus && { "cmi.core.lesson_status": "incomplete" }),
+  });
+}
+
+function commit(values) {
   const taken = Object.entries(values).map(([name, value]) => call("LMSSetValue", name, String(value)));
-  if (!call("LMSCommit", "") || taken.includes(false)) say("refused");
-  else say(suspended.isWhole ? "connected" : "full");
+  return call("LMSCommit", "") && !taken.includes(false);
+}
+
+/** Whether the host of this page answers. One that sends the student to its login takes no report either. */
+async function isReachable() {
+  const asked = { cache: "no-store", redirect: "manual", signal: AbortSignal.timeout(15_000) };
+  try {
+    const answer = await fetch(new URL(SMALL_FILE, import.meta.url), asked);
+    await answer.arrayBuffer();
+    return answer.ok;
+  } catch {
+    return false;
+  }
 }
 
 /** A lesson is passed or failed only where the course has a pass mark. */

@@ -10,6 +10,7 @@ import { inflateRawSync } from "node:zlib";
 
 import { launchBrowser, long, openPage, runCommandLine, settings } from "./harness.mjs";
 import { SITE, serve } from "./host.mjs";
+import { installMoodle } from "./moodle.mjs";
 import { predict, seeImage, writeOwnLesson } from "./own-lesson.mjs";
 
 const SCORM_AGAIN = fileURLToPath(new URL("node_modules/scorm-again/dist/scorm12.min.js", import.meta.url));
@@ -114,6 +115,54 @@ test("a package reports progress, score and time, and each student goes on with 
   });
   await frame.getByRole("alert").filter({ hasText: "did not take your latest answers" }).waitFor();
   await opened.close();
+});
+
+test("a grade that Moodle lost in an outage arrives afterwards, and the student is told meanwhile", async () => {
+  const opened = await openPage(browser, { url: `${host.url}lms`, keepsFiles: true });
+  const { page } = opened;
+  const open = async () => {
+    await page.evaluate(() => (document.body.innerHTML = '<iframe width="100%" height="860" src="content/lesson.html"></iframe>'));
+    await page.frameLocator("iframe").getByText("Your course keeps your answers").waitFor();
+    return page.frameLocator("iframe");
+  };
+  const stored = (name) => page.evaluate((name) => moodle.stored[name], name);
+  await page.evaluate(installMoodle, { "cmi.core.student_id": "ada", "cmi.core.student_name": "Lovelace, Ada" });
+  let frame = await open();
+
+  // The server alone is away, so nothing in the browser shows it.
+  await page.evaluate(() => (moodle.isDown = true));
+  await predict(frame);
+  await page.waitForFunction(() => API.LMSGetValue("cmi.core.lesson_location") === "2/3");
+  assert.notEqual(await stored("cmi.core.score.raw"), 75);
+  await page.evaluate(() => ((moodle.isDown = false), (document.querySelector("iframe").src = "about:blank")));
+  await page.waitForFunction(() => moodle.stored["cmi.core.score.raw"] === 75);
+
+  frame = await open();
+  const isProbe = (url) => url.pathname.endsWith("/worker-boot.js") && !url.search;
+  await page.route(isProbe, (route) => route.abort());
+  await page.evaluate(() => (moodle.isDown = true));
+  await frame.getByRole("textbox", { name: "Why?" }).fill("Every node is up.");
+  await frame.locator(".own-words").getByRole("button").click();
+  await frame.getByRole("alert").filter({ hasText: "did not take your latest answers" }).waitFor();
+  await page.waitForFunction(() => API.LMSGetValue("cmi.core.lesson_status") === "completed");
+  assert.equal(await stored("cmi.core.lesson_status"), "incomplete");
+
+  await page.unroute(isProbe);
+  await page.evaluate(() => ((moodle.isDown = false), frames[0].dispatchEvent(new Event("online"))));
+  await frame.getByText("Your course keeps your answers").waitFor();
+  const names = ["cmi.core.lesson_status", "cmi.core.score.raw", "cmi.core.lesson_location"];
+  assert.deepEqual(await Promise.all(names.map(stored)), ["completed", 75, "3/3"]);
+  assert.equal(await stored("cmi.suspend_data"), await page.evaluate(() => API.LMSGetValue("cmi.suspend_data")));
+  await opened.close();
+});
+
+test("a package can carry a pass mark", async () => {
+  const file = path.join(folder, "with-mark.zip");
+  await runCommandLine("lesson", "pack", files[0], "--scorm", "--pass-mark", "60", "--site", SITE, "--out", file);
+  await unzip(await readFile(file), path.join(folder, "with-mark"));
+  const manifest = (name) => readFile(path.join(folder, name, "imsmanifest.xml"), "utf8");
+  assert.match(await manifest("with-mark"), /<\/title>\s*<adlcp:masteryscore>60<\/adlcp:masteryscore>\s*<\/item>/);
+  assert.doesNotMatch(await manifest("content"), /masteryscore/);
 });
 
 test("a package says when nobody hears the score", async () => {

@@ -80,12 +80,27 @@ test("what students hand in is graded from a dropped folder, with the tables of 
     assert.match(native, /Jörg Müller;.*;3,5;4,5;/);
     assert.equal(await saved(page, button), native.replaceAll(`${scratch}/`, ""));
   }
+
+  // Points for a written answer.
+  await page.locator("summary", { hasText: "Why does nothing fail?" }).click();
+  const points = role("textbox", /^Points for Jörg Müller/);
+  const [field, answer] = await Promise.all([points, page.getByText("Alle Knoten laufen").last()].map((each) => each.boundingBox()));
+  assert.ok(Math.abs(field.y - answer.y) < 200, "the field stands at its answer");
+  await points.fill("99");
+  await points.press("Enter");
+  await role("alert").filter({ hasText: /^Enter a number from 0 to/ }).waitFor();
+  await points.fill("0,5");
+  await points.press("Enter");
+  await role("row", /Jörg.*0\.5 of \d.* 4 of /).waitFor();
+  assert.match(await saved(page, "Save CSV by student"), /;all_percent\s[^]*Jörg Müller;.*;0,5;[\d,]+;0;4;/);
+  await opened.takeScreenshot("teach-marks", { fullPage: true });
   assert.deepEqual(await opened.accessibilityViolations(), []);
   await role("button", "3.5 of 4.5").click();
   await role("dialog", "Hand-in of Jörg Müller").getByText("Alle Knoten laufen; größtenteils.").waitFor();
   await role("link", "Open the run").click();
   await page.locator("code[data-trace]").waitFor({ state: "attached" });
   await page.goBack();
+  await role("row", /Jörg.*0\.5 of \d.* 4 of /).waitFor();
   await page.getByRole("listitem").filter({ hasText: "This file graded 2 hand-ins." }).getByRole("button", { name: "Remove" }).click();
   await page.getByText("The lesson is missing for 2 hand-ins.").waitFor();
   opened.assertNoProblems();

@@ -44,6 +44,8 @@ pub enum PackError {
     Name(String),
     #[error("the package would hold more than {} MB; take smaller images", PACKAGE_BYTES_MAX >> 20)]
     TooLarge,
+    #[error("the pass mark is {0}; it must be from 0 to 100 per cent")]
+    PassMark(u8),
     #[error("the lesson needs the file {0}, which is missing; put it with the lesson")]
     Missing(String),
     #[error("{name}.json: {why}")]
@@ -85,7 +87,20 @@ pub fn site_files(list: &[u8]) -> Result<Vec<String>, PackError> {
 }
 
 /// Makes the zip file. `site` has the lesson's file and all that it names, besides its own files.
-pub fn pack(name: &str, lesson: &Lesson, mut site: Files) -> Result<Vec<u8>, PackError> {
+pub fn pack(name: &str, lesson: &Lesson, site: Files) -> Result<Vec<u8>, PackError> {
+    pack_with_pass_mark(name, lesson, site, None)
+}
+
+/// The same, with the score from which on the lesson is passed, in per cent.
+pub fn pack_with_pass_mark(
+    name: &str,
+    lesson: &Lesson,
+    mut site: Files,
+    pass_mark: Option<u8>,
+) -> Result<Vec<u8>, PackError> {
+    if let Some(mark) = pass_mark.filter(|mark| *mark > 100) {
+        return Err(PackError::PassMark(mark));
+    }
     if !is_name(name) || name == "glossary" {
         return Err(PackError::Name(name.to_string()));
     }
@@ -101,7 +116,7 @@ pub fn pack(name: &str, lesson: &Lesson, mut site: Files) -> Result<Vec<u8>, Pac
     for folder in LISTING {
         shorten_index(folder, name, &mut files);
     }
-    let manifest = manifest(name, &lesson.title, &files);
+    let manifest = manifest(name, &lesson.title, pass_mark, &files);
     files.insert("imsmanifest.xml".to_string(), manifest.into_bytes());
     zipped(&files)
 }
@@ -156,7 +171,9 @@ fn shorten_index(folder: &str, lesson: &str, files: &mut Files) {
 }
 
 /// Identifiers follow from the name alone: by them an LMS keeps students' attempts when a package is replaced.
-fn manifest(name: &str, title: &str, files: &Files) -> String {
+fn manifest(name: &str, title: &str, pass_mark: Option<u8>, files: &Files) -> String {
+    let mastery = pass_mark.map(|mark| format!("\n        <adlcp:masteryscore>{mark}</adlcp:masteryscore>"));
+    let mastery = mastery.unwrap_or_default();
     let title: String = title.chars().filter(|letter| !letter.is_control()).take(TITLE_CHARS_MAX).collect();
     let title = title.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
     let files: String =
@@ -174,7 +191,7 @@ fn manifest(name: &str, title: &str, files: &Files) -> String {
     <organization identifier="course">
       <title>{title}</title>
       <item identifier="lesson-{name}" identifierref="site" isvisible="true">
-        <title>{title}</title>
+        <title>{title}</title>{mastery}
       </item>
     </organization>
   </organizations>

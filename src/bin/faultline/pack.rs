@@ -22,6 +22,9 @@ pub struct PackOptions {
     /// Makes a SCORM 1.2 package, as Moodle and Canvas take it.
     #[arg(long, required = true)]
     scorm: bool,
+    /// The score from which on the course counts the lesson as passed. Without it, the lesson is only completed.
+    #[arg(long, value_name = "PERCENT", value_parser = clap::value_parser!(u8).range(0..=100))]
+    pass_mark: Option<u8>,
     /// The zip file, or `-` for standard output; NAME-scorm.zip if not given.
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
@@ -57,7 +60,7 @@ pub fn pack(options: &PackOptions) -> Result<(), Unusable> {
         site.append(&mut files_near(path, &lesson)?);
     }
     site.insert(scorm::lesson_path(&name), text.into_bytes());
-    let zip = scorm::pack(&name, &lesson, site)
+    let zip = scorm::pack_with_pass_mark(&name, &lesson, site, options.pass_mark)
         .map_err(|error| Unusable::Site(format!("{}: {error}", path.display())))?;
     output::check_not_input(&out)?;
     output::write(&out, &zip)?;

@@ -1,6 +1,6 @@
 //! All sheets of a course together: which are copies, and what each student has over all lessons.
 
-use super::sheet::{Scores, Sheet};
+use super::sheet::{Marks, Scores, Sheet};
 use crate::score::Score;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -46,6 +46,28 @@ impl Book {
             by_student(&sheets).iter().map(|own| student(own, &sheets, &missed)).collect();
         students.sort_by_key(|student| folded(&student.name));
         Book { sheets, lessons: missed.into_keys().collect(), students }
+    }
+
+    /// Whether the teacher has given points to any written answer.
+    pub fn has_marks(&self) -> bool {
+        self.sheets.iter().any(|sheet| !sheet.marks.is_empty())
+    }
+
+    /// Of the sheets that count. A lesson without a grade counts with 0 of what its questions are worth.
+    pub fn marks_of(&self, student: &Student) -> Marks {
+        let of_lesson = |(lesson, counted): (&String, &Option<usize>)| match counted {
+            Some(place) => self.sheets[*place].written(),
+            None => {
+                let any = self.sheets.iter().find(|sheet| sheet.is_graded() && sheet.lesson == *lesson);
+                let score = any.map(|sheet| sheet.written().score).unwrap_or_default();
+                Marks { score: Score { points: 0.0, ..score }, open: 0 }
+            }
+        };
+        let all: Vec<Marks> = self.lessons.iter().zip(&student.counted).map(of_lesson).collect();
+        Marks {
+            score: all.iter().map(|marks| marks.score).sum(),
+            open: all.iter().map(|marks| marks.open).sum(),
+        }
     }
 }
 

@@ -8,6 +8,7 @@ use faultline_engine::SimTime;
 use faultline_engine::random::bytes_hash;
 use faultline_scenario::document::parse_tree;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// Two students may well give the same answer that is shorter than this.
 const OWN_WORDS_BYTES_MIN: usize = 60;
@@ -30,6 +31,8 @@ pub struct Sheet {
     pub notes: Vec<String>,
     /// Whether it is certain that it was made as it says, with a lesson that asked the same.
     pub is_proven: bool,
+    /// The teacher's points for written answers, by question.
+    pub marks: BTreeMap<String, f64>,
     pub(super) traits: Option<Traits>,
 }
 
@@ -118,6 +121,55 @@ impl Sheet {
             parts.map(|part| Score::of_part(part.weight, part.is_right == Some(true))).sum()
         };
         Scores::new(of(PartKind::Prediction), of(PartKind::Task))
+    }
+
+    /// The free-text questions that have an answer.
+    pub fn written_answers(&self) -> impl Iterator<Item = &Part> {
+        self.parts.iter().filter(|part| part.kind == PartKind::Question && part.answer.is_some())
+    }
+
+    /// Names one student's answer to one question, in whichever of their files it stands.
+    pub fn answer_key(&self, part: &Part) -> String {
+        let named = serde_json::to_string(&(&self.student, &self.student_id, &part.id, &part.answer));
+        format!("{:016x}", bytes_hash(named.unwrap_or_default().as_bytes()))
+    }
+
+    /// Gives a written answer its points, or takes them back. False if there is no such answer, or its question is worth less.
+    pub fn mark(&mut self, question: &str, points: Option<f64>) -> bool {
+        let fits = |part: &Part| points.is_none_or(|points| (0.0..=part.weight).contains(&points));
+        let is_right = self.written_answers().any(|part| part.id == question && fits(part));
+        match points {
+            _ if !is_right => None,
+            Some(points) => self.marks.insert(question.to_string(), points),
+            None => self.marks.remove(question),
+        };
+        is_right
+    }
+
+    pub fn written(&self) -> Marks {
+        let questions = self.parts.iter().filter(|part| part.kind == PartKind::Question);
+        let points = |part: &Part| self.marks.get(&part.id).copied().unwrap_or(0.0);
+        Marks {
+            score: questions
+                .map(|part| Score { points: points(part), ..Score::of_part(part.weight, false) })
+                .sum(),
+            open: self.written_answers().filter(|part| !self.marks.contains_key(&part.id)).count(),
+        }
+    }
+}
+
+/// What free-text questions have earned.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct Marks {
+    pub score: Score,
+    /// Answers that have no points yet. They count as 0.
+    pub open: usize,
+}
+
+impl Marks {
+    /// Together with predictions and tasks.
+    pub fn with(self, scores: Scores) -> Score {
+        [scores.total, self.score].into_iter().sum()
     }
 }
 

@@ -1,7 +1,7 @@
 //! The grades as CSV: a row per file, or a row per student.
 
 use super::book::Book;
-use super::sheet::{Scores, Sheet};
+use super::sheet::{Marks, Scores, Sheet};
 use crate::grading::{Given, Part};
 use faultline_report::csv::Style;
 
@@ -20,6 +20,10 @@ const SCORES: [&str; 11] = [
     "tasks_points_max",
 ];
 
+/// The columns of [`marks`]. A table has them once any written answer has points.
+const MARKS: [&str; 6] =
+    ["written_points", "written_points_max", "written_open", "all_points", "all_points_max", "all_percent"];
+
 /// A row per file. Scripts read the first columns by their places, so new ones go to the end.
 pub fn files(book: &Book, style: Style) -> String {
     let (judged, all) = (part_names(book, |part| part.is_right.is_some()), part_names(book, |_| true));
@@ -27,6 +31,7 @@ pub fn files(book: &Book, style: Style) -> String {
     let names = [&first[..], &judged, &["student_id"], &SCORES, &["graded_by"]].concat();
     let mut head: Vec<String> = names.into_iter().map(String::from).collect();
     head.extend(all.iter().map(|name| format!("{name}_answer")));
+    head.extend(MARKS.into_iter().filter(|_| book.has_marks()).map(String::from));
     let row = |sheet: &Sheet| {
         let part = |name: &str| sheet.parts.iter().find(|part| part.id == name);
         let if_graded = |cell: String| if sheet.is_graded() { cell } else { String::new() };
@@ -47,6 +52,9 @@ pub fn files(book: &Book, style: Style) -> String {
             Some(Given::Text(text)) => text.clone(),
             None => String::new(),
         }));
+        if book.has_marks() {
+            cells.extend(marks(sheet.written(), sheet.scores(), style).map(if_graded));
+        }
         cells
     };
     style.table(&head, book.sheets.iter().map(row))
@@ -55,7 +63,8 @@ pub fn files(book: &Book, style: Style) -> String {
 /// A row per student, with the points in each lesson at its end.
 pub fn students(book: &Book, style: Style) -> String {
     let names = [&["student", "student_id", "lessons"][..], &SCORES, &["notes"]].concat();
-    let head: Vec<String> = names.into_iter().map(String::from).chain(book.lessons.clone()).collect();
+    let mut head: Vec<String> = names.into_iter().map(String::from).chain(book.lessons.clone()).collect();
+    head.extend(MARKS.into_iter().filter(|_| book.has_marks()).map(String::from));
     let rows = book.students.iter().map(|student| {
         let lessons = student.counted.iter().flatten().count();
         let mut cells = vec![student.name.clone(), student.id.clone(), lessons.to_string()];
@@ -63,6 +72,9 @@ pub fn students(book: &Book, style: Style) -> String {
         cells.push(student.notes.join("; "));
         let points = |place: usize| style.number(book.sheets[place].scores().total.points);
         cells.extend(student.counted.iter().map(|place| place.map(points).unwrap_or_default()));
+        if book.has_marks() {
+            cells.extend(marks(book.marks_of(student), student.scores, style));
+        }
         cells
     });
     style.table(&head, rows)
@@ -79,6 +91,13 @@ fn scores(Scores { predictions, tasks, total }: Scores, style: Style) -> Vec<Str
         numbers.extend([score.right.into(), score.of.into(), score.points, score.points_max].map(Some));
     }
     numbers.into_iter().map(|number| number.map_or(String::new(), |number| style.number(number))).collect()
+}
+
+fn marks(marks: Marks, scores: Scores, style: Style) -> [String; 6] {
+    let (written, all) = (marks.score, marks.with(scores));
+    let percent = all.percent().unwrap_or(0.0);
+    [written.points, written.points_max, marks.open as f64, all.points, all.points_max, percent]
+        .map(|number| style.number(number))
 }
 
 /// The names of such parts in any lesson, each once.

@@ -12,20 +12,23 @@ use yew::prelude::*;
 
 impl Teach {
     pub fn looked_at(&self) -> Html {
-        let Some(sheet) = self.looked_at.and_then(|place| self.book.as_ref()?.sheets.get(place)) else {
+        let Some((place, sheet)) =
+            self.looked_at.and_then(|place| Some((place, self.book.as_ref()?.sheets.get(place)?)))
+        else {
             return Html::default();
         };
         html! {
             <Dialog title={text!("hand-in.title", student = sheet.student)} on_close={self.send.reform(|()| Message::Look(None))}>
                 <p class="hint">{ text!("teach.graded-by", file = sheet.file, lesson = sheet.graded_by) }</p>
                 { notes(&sheet.notes) }
-                <ul class="handed-in">{ for sheet.parts.iter().map(part) }</ul>
+                <ul class="handed-in">{ for sheet.parts.iter().map(|one| part(one, self.mark_field(place, sheet, one))) }</ul>
             </Dialog>
         }
     }
 }
 
-fn part(part: &Part) -> Html {
+/// `mark_field` is shown for a written answer.
+fn part(part: &Part, mark_field: Html) -> Html {
     let most = part.weight;
     let verdict = match part.is_right {
         Some(is_right) => html! {
@@ -34,7 +37,10 @@ fn part(part: &Part) -> Html {
                 { text!("teach.earned", points = if is_right { most } else { 0.0 }, most) }
             </p>
         },
-        None => html! { <p class="hint">{ text!("teach.yours-to-judge", most) }</p> },
+        None if part.answer.is_some() => mark_field,
+        None => {
+            html! { <p class="verdict">{ icon("close") }{ text!("teach.earned", points = 0.0, most) }</p> }
+        }
     };
     html! {
         <li>
@@ -65,28 +71,28 @@ fn expected(part: &Part) -> Option<Html> {
 }
 
 /// Each free-text question with the answers of all students, to be read in one go.
-pub fn written(book: &Book) -> Html {
-    let mut questions: Vec<Vec<(&Sheet, &Part)>> = Vec::new();
-    for sheet in &book.sheets {
-        for part in sheet.parts.iter().filter(|part| part.kind == PartKind::Question && part.answer.is_some())
-        {
-            let is_same =
-                |(other, asked): (&Sheet, &Part)| other.lesson == sheet.lesson && asked.asked == part.asked;
+pub fn written(page: &Teach, book: &Book) -> Html {
+    let mut questions: Vec<Vec<(usize, &Sheet, &Part)>> = Vec::new();
+    for (place, sheet) in book.sheets.iter().enumerate() {
+        for part in sheet.written_answers() {
+            let is_same = |(_, other, asked): (usize, &Sheet, &Part)| {
+                other.lesson == sheet.lesson && asked.asked == part.asked
+            };
             match questions.iter_mut().find(|answers| is_same(answers[0])) {
-                Some(answers) => answers.push((sheet, part)),
-                None => questions.push(vec![(sheet, part)]),
+                Some(answers) => answers.push((place, sheet, part)),
+                None => questions.push(vec![(place, sheet, part)]),
             }
         }
     }
-    let question = |answers: &Vec<(&Sheet, &Part)>| {
-        let (sheet, asked) = answers[0];
+    let question = |answers: &Vec<(usize, &Sheet, &Part)>| {
+        let (_, sheet, asked) = answers[0];
         html! {
             <details>
                 <summary><b>{ asked.asked.clone() }</b>{ " " }{ text!("teach.answers", lesson = sheet.lesson, answers = answers.len()) }</summary>
                 { expected(asked) }
                 <p class="hint">{ text!("teach.yours-to-judge", most = asked.weight) }</p>
-                <ul class="handed-in">{ for answers.iter().map(|(sheet, part)| html! {
-                    <li><p><b><bdi>{ sheet.student.clone() }</bdi></b>{ " " }{ sheet.student_id.clone() }</p>{ answer(part) }</li>
+                <ul class="handed-in">{ for answers.iter().map(|(place, sheet, part)| html! {
+                    <li><p><b><bdi>{ sheet.student.clone() }</bdi></b>{ " " }{ sheet.student_id.clone() }</p>{ answer(part) }{ page.mark_field(*place, sheet, part) }</li>
                 }) }</ul>
             </details>
         }

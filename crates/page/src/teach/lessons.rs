@@ -64,13 +64,33 @@ impl Teach {
                     <section>
                         <h2>{ text!("teach.own-lessons") }</h2>
                         <label class="in-a-row">{ text!("teach.seeds") }<select {onchange}>{ for STUDENTS.map(option) }</select></label>
+                        { self.pass_mark_field() }
                         <ul class="reviews">{ for given }</ul>
                     </section>
                 }
                 if !self.plan.listed.is_empty() {
-                    <section><h2>{ text!("teach.site-lessons") }</h2><ul class="listed">{ for listed }</ul></section>
+                    <section><h2>{ text!("teach.site-lessons") }</h2>{ self.pass_mark_field() }<ul class="listed">{ for listed }</ul></section>
                 }
             </>
+        }
+    }
+
+    /// For every package, so it stands above each list of lessons.
+    fn pass_mark_field(&self) -> Html {
+        let pass_mark = self.send.reform(|event: Event| {
+            Message::PassMark(event.target_unchecked_into::<HtmlSelectElement>().value().parse().ok())
+        });
+        let mark = |mark: u8| {
+            html! { <option value={mark.to_string()} selected={self.pass_mark == Some(mark)}>{ format!("{mark} %") }</option> }
+        };
+        html! {
+            <label class="in-a-row">
+                { text!("teach.pass-mark") }
+                <select onchange={pass_mark}>
+                    <option value="" selected={self.pass_mark.is_none()}>{ text!("teach.pass-mark-none") }</option>
+                    { for (5..=100).step_by(5).map(mark) }
+                </select>
+            </label>
         }
     }
 

@@ -7,6 +7,7 @@
 mod answers;
 pub mod folders;
 mod lessons;
+mod marks;
 mod package;
 pub mod pile;
 mod plan;

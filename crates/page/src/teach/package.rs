@@ -7,7 +7,7 @@ use faultline_learn::scorm::{self, Files};
 use faultline_texts::text;
 
 /// `own` has the files that were given for the lesson, by their paths in a site. The error is for users.
-pub async fn save(name: &str, mut own: Files) -> Result<(), String> {
+pub async fn save(name: &str, mut own: Files, pass_mark: Option<u8>) -> Result<(), String> {
     let path = scorm::lesson_path(name);
     fetch(&mut own, vec![path.clone(), scorm::LIST.to_string()]).await?;
     let content = |path: &str| own.get(path).ok_or_else(|| text!("page.file-failed", name = path));
@@ -18,7 +18,7 @@ pub async fn save(name: &str, mut own: Files) -> Result<(), String> {
     paths.extend(named.images.into_iter().map(scorm::image_path));
     paths.extend(named.scenarios.into_iter().map(scorm::scenario_path));
     fetch(&mut own, paths).await?;
-    let zip = scorm::pack(name, &lesson, own).map_err(|error| error.to_string())?;
+    let zip = scorm::pack_with_pass_mark(name, &lesson, own, pass_mark).map_err(|error| error.to_string())?;
     download_bytes(&scorm::file_name(name), &zip).ok_or_else(|| text!("learn.not_saved").to_string())
 }
 

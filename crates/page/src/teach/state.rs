@@ -41,6 +41,10 @@ pub enum Message {
         file: String,
     },
     Packed(Result<(), String>),
+    /// The pass mark of packages from now on.
+    PassMark(Option<u8>),
+    /// The points for a written answer, as they were typed: by the place of its sheet, and its question.
+    Mark(usize, String, String),
     /// Shows the answers of the sheet at this place, or of none.
     Look(Option<usize>),
 }
@@ -62,6 +66,9 @@ pub struct Teach {
     pub is_reading: bool,
     pub refusal: Option<String>,
     pub packing: Option<Packing>,
+    pub pass_mark: Option<u8>,
+    /// Points that could not be taken: the place of their sheet, their question, and why.
+    pub wrong_mark: Option<(usize, String, String)>,
     /// The pile's round that the work is for.
     round: u32,
     /// The paths of the files that wait for a worker; the last is next.
@@ -85,6 +92,8 @@ impl Component for Teach {
             is_reading: false,
             refusal: None,
             packing: None,
+            pass_mark: None,
+            wrong_mark: None,
             round: 0,
             waiting: Vec::new(),
             workers: WorkerPool::new(),
@@ -135,16 +144,20 @@ impl Component for Teach {
                 self.save(split(&path).1, mended);
             }
             Message::Pack { name, file } => {
-                let (send, own) = (self.send.clone(), self.plan.files_of(&file));
+                let (send, own, pass_mark) = (self.send.clone(), self.plan.files_of(&file), self.pass_mark);
                 self.packing = Some(Packing { name: name.clone(), file, outcome: None });
                 yew::platform::spawn_local(async move {
-                    send.emit(Message::Packed(super::package::save(&name, own).await))
+                    send.emit(Message::Packed(super::package::save(&name, own, pass_mark).await))
                 });
             }
             Message::Packed(outcome) => {
                 if let Some(packing) = &mut self.packing {
                     packing.outcome = Some(outcome);
                 }
+            }
+            Message::PassMark(mark) => self.pass_mark = mark,
+            Message::Mark(place, question, typed) => {
+                self.wrong_mark = self.mark(place, &question, &typed).err().map(|why| (place, question, why));
             }
             Message::Look(place) => self.looked_at = place,
         }
@@ -247,6 +260,8 @@ impl Teach {
             let is_whole = !pile.sheets.is_empty() && pile.sheets.len() == pile.hand_ins().count();
             is_whole.then(|| Book::new(pile.sheets.values().cloned().collect()))
         });
+        self.wrong_mark = None;
+        self.book.iter_mut().for_each(super::marks::recall);
     }
 
     fn save(&mut self, name: &str, content: Option<String>) {

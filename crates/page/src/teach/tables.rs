@@ -4,8 +4,9 @@ use super::answers::written;
 use super::state::{Message, Teach};
 use crate::icon::icon;
 use faultline_learn::grades::book::{Book, Student};
-use faultline_learn::grades::sheet::{Scores, Sheet};
+use faultline_learn::grades::sheet::{Marks, Scores, Sheet};
 use faultline_learn::grades::tables::or_unknown;
+use faultline_learn::score::Score;
 use faultline_report::csv::Style;
 use faultline_texts::text;
 use web_sys::HtmlSelectElement;
@@ -16,7 +17,10 @@ impl Teach {
         let scores = [text!("teach.points"), text!("teach.predictions"), text!("teach.tasks")];
         let lessons: Vec<&str> = book.lessons.iter().map(String::as_str).collect();
         let (student, notes) = (text!("teach.student"), text!("teach.notes"));
-        let of_students = [&[student, text!("teach.student-id")][..], &scores, &lessons, &[notes]].concat();
+        let marked: &[&str] =
+            if book.has_marks() { &[text!("teach.written"), text!("teach.all-points")] } else { &[] };
+        let of_students =
+            [&[student, text!("teach.student-id")][..], &scores, marked, &lessons, &[notes]].concat();
         let of_files =
             [&[student, text!("teach.lesson")][..], &scores, &[text!("teach.file"), notes]].concat();
         let students = book.students.iter().map(|student| self.student(student, book)).collect();
@@ -26,7 +30,7 @@ impl Teach {
                 { self.saving() }
                 { table(text!("teach.by-student"), text!("teach.by-student-about"), &of_students, students) }
                 { table(text!("teach.by-file"), text!("teach.by-file-about"), &of_files, files) }
-                { written(book) }
+                { written(self, book) }
             </>
         }
     }
@@ -61,6 +65,7 @@ impl Teach {
                 <th scope="row"><bdi>{ student.name.clone() }</bdi></th>
                 <td>{ student.id.clone() }</td>
                 { counts(student.scores) }
+                if book.has_marks() { { marks(book.marks_of(student), student.scores) } }
                 { for student.counted.iter().map(lesson) }
                 <td class="noted">{ notes(&student.notes) }</td>
             </tr>
@@ -116,6 +121,19 @@ fn counts(scores: Scores) -> Html {
         <>
             <td><b>{ points(scores) }</b></td>
             { for right.into_iter().map(|right| html! { <td>{ right }</td> }) }
+        </>
+    }
+}
+
+fn marks(marks: Marks, scores: Scores) -> Html {
+    let of = |score: Score| text!("teach.of", some = score.points, all = score.points_max);
+    html! {
+        <>
+            <td>
+                { of(marks.score) }
+                if marks.open > 0 { <p class="hint">{ text!("teach.marks-open", answers = marks.open) }</p> }
+            </td>
+            <td><b>{ of(marks.with(scores)) }</b></td>
         </>
     }
 }

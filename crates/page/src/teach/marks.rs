@@ -1,0 +1,81 @@
+//! Points for written answers. The teacher enters them, and the browser keeps them for when the same files are dropped again.
+
+use super::state::{Message, Teach};
+use crate::language;
+use faultline_learn::grades::book::Book;
+use faultline_learn::grades::sheet::Sheet;
+use faultline_learn::grading::Part;
+use faultline_texts::text;
+use std::collections::BTreeMap;
+use web_sys::{HtmlInputElement, Storage};
+use yew::prelude::*;
+
+/// The browser's entry: points by [`Sheet::answer_key`], which holds neither a name nor an answer.
+const KEPT: &str = "faultline-marks";
+
+fn storage() -> Option<Storage> {
+    web_sys::window()?.local_storage().ok().flatten()
+}
+
+fn kept() -> BTreeMap<String, f64> {
+    let text = storage().and_then(|storage| storage.get_item(KEPT).ok()?);
+    text.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default()
+}
+
+/// Gives each answer the points that it was given before, unless its question is worth less by now.
+pub fn recall(book: &mut Book) {
+    let kept = kept();
+    for sheet in &mut book.sheets {
+        let points = |part: &Part| Some((part.id.clone(), *kept.get(&sheet.answer_key(part))?));
+        for (question, points) in Vec::from_iter(sheet.written_answers().filter_map(points)) {
+            sheet.mark(&question, Some(points));
+        }
+    }
+}
+
+impl Teach {
+    /// Takes the points that were typed for an answer; nothing takes them back. The error is for the teacher.
+    pub fn mark(&mut self, place: usize, question: &str, typed: &str) -> Result<(), String> {
+        let Some(sheet) = self.book.as_mut().and_then(|book| book.sheets.get_mut(place)) else {
+            return Ok(());
+        };
+        let Some(part) = sheet.written_answers().find(|part| part.id == question) else { return Ok(()) };
+        let (key, wrong) = (sheet.answer_key(part), text!("teach.mark-wrong", most = part.weight));
+        let typed = typed.trim().replace(',', ".");
+        let points = (!typed.is_empty()).then(|| typed.parse().unwrap_or(f64::NAN));
+        if !sheet.mark(question, points) {
+            return Err(wrong);
+        }
+        let mut all = kept();
+        match points {
+            Some(points) => all.insert(key, points),
+            None => all.remove(&key),
+        };
+        let text = serde_json::to_string(&all).unwrap_or_default();
+        storage()
+            .and_then(|storage| storage.set_item(KEPT, &text).ok())
+            .ok_or_else(|| text!("teach.mark-not-kept").to_string())
+    }
+
+    /// The field for the points of one answer.
+    pub fn mark_field(&self, place: usize, sheet: &Sheet, part: &Part) -> Html {
+        let question = part.id.clone();
+        let onchange = self.send.reform(move |event: Event| {
+            Message::Mark(place, question.clone(), event.target_unchecked_into::<HtmlInputElement>().value())
+        });
+        let written = |points: &f64| points.to_string().replace('.', &language::decimal_mark().to_string());
+        let value = sheet.marks.get(&part.id).map(written).unwrap_or_default();
+        let wrong =
+            self.wrong_mark.as_ref().filter(|(sheet, question, _)| *sheet == place && *question == part.id);
+        html! {
+            <>
+                <label class="in-a-row">
+                    { text!("teach.mark", student = sheet.student) }
+                    <input type="text" inputmode="decimal" size="4" {value} {onchange} />
+                    { text!("teach.mark-of", most = part.weight) }
+                </label>
+                if let Some((.., why)) = wrong { <p class="refusal" role="alert">{ why.clone() }</p> }
+            </>
+        }
+    }
+}
