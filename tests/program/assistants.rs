@@ -147,12 +147,26 @@ fn the_format_is_learnt_in_small_pieces() {
         ("workload", "rate_per_s"),
         ("wires", "write_behind"),
         ("Kafka", "differs"),
+        ("redis", "a part of the kind cache"),
+        ("PostgreSQL 17", "a part of the kind database"),
+        ("nginx", "a part of the kind load_balancer"),
     ] {
         let text = assistant.text("describe_format", json!({"topic": topic})).expect("a topic");
         assert!(text.contains(told), "{topic}: {text}");
     }
     let listed = assistant.text("list_scenarios", json!({"about": "Cache"})).expect("a list");
     assert!(listed.contains("with-a-cache") && !listed.contains("one-server"), "{listed}");
+}
+
+#[test]
+fn numbers_and_lists_may_come_as_texts() {
+    let mut assistant = Assistant::new(&[]);
+    let plain = assistant.call("run_scenario", json!({"scenario": small(), "seed": 2, "more": ["cost"]}));
+    let quoted =
+        assistant.call("run_scenario", json!({"scenario": small(), "seed": "2", "more": "[\"cost\"]"}));
+    assert_eq!(quoted, plain);
+    let refusal = assistant.text("run_scenario", json!({"scenario": small(), "seed": "two"}));
+    assert!(refusal.is_err_and(|why| why.contains("seed")));
 }
 
 #[test]

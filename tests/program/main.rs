@@ -10,6 +10,7 @@ mod drafts;
 mod grades;
 mod hand_ins;
 mod histories;
+mod inputs;
 mod interface;
 mod labelled_histories;
 mod layers;

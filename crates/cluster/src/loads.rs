@@ -14,7 +14,17 @@ impl ClusterRun {
     /// What it would need under more load.
     pub fn forecast(&self, now: SimTime) -> Forecast {
         let (blueprint, counts) = (self.blueprint(), self.recorder().counts);
-        let (loads, loaded) = self.loads_until(now);
+        let (mut loads, loaded) = self.loads_until(now);
+        // Workers that leave a backlog are full, however idle their cores are: they may be down, or wait for a store.
+        for part in self.backlogs(now).into_iter().flat_map(|log| blueprint.design.callers_of(log)) {
+            let shares = loads
+                .iter_mut()
+                .filter(|load| usize::from(load.seat.part) == part)
+                .flat_map(|load| &mut load.shares);
+            shares
+                .filter(|(resource, _)| *resource == Resource::LogPartition)
+                .for_each(|(_, share)| *share = 1.0);
+        }
         let run = (loaded.0 as f64 / 1e9, counts.invoked, counts.ok);
         Forecast::of(&blueprint.design, &loads, &self.split(now), run, blueprint.tariff.hours_per_month)
     }

@@ -1,7 +1,7 @@
 //! What event logs have for stores that do not have it yet: looked at from outside, as none of their nodes could.
 
 use super::run::ClusterRun;
-use faultline_engine::NodeId;
+use faultline_engine::{NodeId, SimTime};
 use faultline_event_log::broker::Broker;
 use faultline_scenario::design::Content;
 use faultline_workload::operation::{KeyId, Versioned};
@@ -24,7 +24,26 @@ pub struct LogNow {
     pub done: u64,
 }
 
+impl LogNow {
+    /// Whether more events wait than came in an average second of so many: more than are merely on their way.
+    pub fn is_backlog(&self, seconds: f64) -> bool {
+        const EVENTS_MIN: f64 = 20.0;
+        (self.written - self.done) as f64 > (self.written as f64 / seconds.max(1.0)).max(EVENTS_MIN)
+    }
+}
+
 impl ClusterRun {
+    /// Acknowledged writes that wait in event logs for a worker; none without a log.
+    pub fn writes_waiting(&self) -> Option<u64> {
+        self.logs_now().iter().map(|(_, log)| log.written - log.done).reduce(|sum, waiting| sum + waiting)
+    }
+
+    /// The event logs that have a backlog, by their parts.
+    pub fn backlogs(&self, now: SimTime) -> Vec<usize> {
+        let logs = self.logs_now().into_iter();
+        logs.filter(|(_, log)| log.is_backlog(now.0 as f64 / 1e9)).map(|(part, _)| part).collect()
+    }
+
     /// Event logs on their own; that of a counting service has views.
     fn logs(&self) -> impl Iterator<Item = usize> + '_ {
         let design = &self.blueprint().design;

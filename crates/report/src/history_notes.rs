@@ -46,6 +46,17 @@ pub fn of_assumptions(
         let assumed = &assumed.initial;
         notes.push(format!("This hangs on the start value, which was taken to be {assumed}: if it was {initial}, {then} ({how})."));
     }
+    let is_nil_read = |call: &Call| call.function == Function::Read && call.seen() == Some(&Value::Nil);
+    if assumed.initial != Value::Nil && stuck.is_some_and(is_nil_read) {
+        let known: Vec<Call> = calls.iter().filter(|call| !is_nil_read(call)).cloned().collect();
+        let checked = linearizability::check(&assumed.applied(&known, object), object, limits);
+        let then = match checked.map(|checked| linearizability::verdict(&checked)) {
+            Ok(Verdict::Ok) => ": without such reads, it is linearizable",
+            Ok(Verdict::Violated) => ", but without such reads it is not linearizable either",
+            _ => "",
+        };
+        notes.push(format!("This read has the value nil, which was taken to mean that nothing was there. For Knossos it means that the value is not known{then}."));
+    }
     let failed_cas_compared = verdict == Verdict::Ok;
     let has_refused = calls.iter().any(|call| call.outcome == Outcome::Refused);
     if has_refused && turns(Assumptions { failed_cas_compared, ..assumed.clone() }) {

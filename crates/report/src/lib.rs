@@ -6,6 +6,7 @@
 //! lets the page. [`space_time`] draws the evidence for one violation.
 
 pub mod bound;
+pub mod brief;
 pub mod chart;
 pub mod csv;
 pub mod cut_ledger;

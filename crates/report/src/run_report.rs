@@ -117,6 +117,8 @@ pub struct ClusterReport {
     pub staleness: Staleness,
     pub sessions: SessionsReport,
     pub lost_acknowledged_writes: u64,
+    /// Acknowledged writes that wait in event logs for a worker; none without a log.
+    pub writes_waiting: Option<u64>,
     /// What became of every acknowledged write; none behind a service.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ledger: Option<LedgerReport>,
@@ -397,6 +399,7 @@ impl ClusterReport {
             staleness: staleness(session, run),
             sessions: SessionsReport::of(run),
             lost_acknowledged_writes: summary.lost_acknowledged_writes,
+            writes_waiting: run.writes_waiting(),
             ledger: LedgerReport::of(run),
             convergence_ms_max: run.convergence().longest().map(|longest| longest.as_ms_f64()),
             replicas_behind: run.convergence().open() as u64,

@@ -30,7 +30,7 @@ const PART: bool = true;
 /// The figures of every cluster, row by row. Causes follow in a list of their own. What no cluster has is left out.
 pub fn rows(report: &RunReport) -> Vec<Row> {
     type Figure = fn(&ClusterReport) -> String;
-    let figures: [(bool, &str, Figure); 66] = [
+    let figures: [(bool, &str, Figure); 67] = [
         (WHOLE, text!("report.figure.invoked"), |cluster| whole(cluster.operations.invoked)),
         (PART, text!("report.figure.ok"), |cluster| whole(cluster.operations.ok)),
         (PART, text!("report.figure.failed"), |cluster| whole(cluster.operations.failed)),
@@ -74,6 +74,9 @@ pub fn rows(report: &RunReport) -> Vec<Row> {
         }),
         (PART, text!("report.figure.lost_by_tombstone"), |cluster| lost(cluster, |lost| lost.tombstone)),
         (PART, text!("report.figure.lost_with_replicas"), |cluster| lost(cluster, |lost| lost.replicas)),
+        (WHOLE, text!("report.figure.writes_waiting"), |cluster| {
+            cluster.writes_waiting.map_or(NONE.to_string(), whole)
+        }),
         (WHOLE, text!("report.figure.conflicts"), |cluster| {
             some(cluster.ledger.map_or(0, |ledger| ledger.conflicted))
         }),

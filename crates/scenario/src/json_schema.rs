@@ -16,6 +16,8 @@ pub fn json_schema() -> Value {
     let mut schema = schema.to_value();
     let mut known = BTreeSet::new();
     add_ranges(&mut schema, &Scenario::described(), &mut known);
+    let description = "Where an editor finds this schema. Faultline does not read it.";
+    schema["properties"]["$schema"] = serde_json::json!({"type": "string", "description": description});
     schema
 }
 

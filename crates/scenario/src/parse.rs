@@ -40,6 +40,12 @@ pub fn from_tree(tree: &Value, json: Option<&str>) -> Result<Scenario, ScenarioE
         // `1 => return from_tree(&to_version_2(tree)?, None)`.
         other => return Err(ScenarioError::Version(format!("version is {other}"))),
     }
+    // Editors find the JSON Schema by this field.
+    if tree["$schema"].is_string() {
+        let mut tree = tree.clone();
+        tree.as_object_mut().map(|fields| fields.remove("$schema"));
+        return from_tree(&tree, json);
+    }
     if let Some(present) = to_present(tree) {
         return from_tree(&present, None);
     }
@@ -76,7 +82,7 @@ fn unreadable(error: serde_json::Error, json: &str) -> ScenarioError {
     }
     // A string that is not closed is noticed behind the end of its line.
     let line = json.split('\n').nth(error.line().saturating_sub(1 + usize::from(error.column() == 0)));
-    let slip = line.and_then(|line| super::slip::in_line(line, true));
+    let slip = super::slip::other_language(json).or_else(|| super::slip::in_line(line?, true));
     ScenarioError::Unreadable {
         problem: slip.map_or_else(|| words(&error), str::to_string),
         line: error.line(),

@@ -1,8 +1,11 @@
 //! Every setting of the format with its path: what a sweep can vary, and right-sizing.
 
+use super::fault::ScheduledFault;
+use super::json_schema::json_schema;
 use super::schema::Scenario;
+use super::simplest::written_out;
 use faultline_setting::{Content, Ends, Field, Limits, Numbers, Settings, Shape, Type};
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::fmt::Write;
 
 /// A value of a scenario that can be set by itself.
@@ -15,15 +18,71 @@ pub struct Setting {
 /// All of them, in the order of the format.
 pub fn settings() -> Vec<Setting> {
     let mut found = Vec::new();
-    add_all("", &Scenario::described(), &mut found);
+    add_all("", &Scenario::described(), None, &mut found);
+    for setting in &mut found {
+        setting.field.default = default_when_drawn(&setting.path).or(setting.field.default.take());
+    }
     found
 }
 
-fn add_all(path: &str, of: &Type, found: &mut Vec<Setting>) {
+/// What a part of a drawn design has, where that is not a finished cluster's default.
+fn default_when_drawn(path: &str) -> Option<Value> {
+    let (kind, field) = path.strip_prefix("clusters.design.parts.")?.split_once('.')?;
+    let drawn = written_out(&json!({"clusters": [{"design": {"parts": {"its key": {kind: {}}}}}]}))?;
+    drawn["clusters"][0]["design"]["parts"]["its key"][kind].get(field).cloned()
+}
+
+/// The fields of an entry of `faults`, and every kind of fault with its own. A sweep names an entry by its number: `faults.0.at_ms`.
+pub fn fault_settings() -> Vec<Setting> {
+    let (mut found, schema) = (Vec::new(), json_schema());
+    let Shape::Section(fields) = ScheduledFault::described().shape else { return found };
+    for field in fields {
+        let path = format!("faults.{}", field.name);
+        found.push(Setting { path: path.clone(), field: field.clone() });
+        let Shape::Kinds(kinds) = (field.of)().shape else { continue };
+        for kind in kinds {
+            let path = format!("{path}.{}", kind.name);
+            let of = || Type::plain(Shape::Section(Vec::new()));
+            let whole =
+                Field { name: kind.name, of, range: None, default: Some(Value::Null), words: kind.words };
+            match kind.content {
+                Content::None => found.push(Setting { path, field: whole }),
+                Content::One(field) => found.push(Setting { path, field: *field }),
+                Content::Fields(fields) => {
+                    found.push(Setting { path: path.clone(), field: whole });
+                    let at = |field: Field| {
+                        let default = default_of_fault(&schema, kind.name, field.name);
+                        Setting { path: format!("{path}.{}", field.name), field: Field { default, ..field } }
+                    };
+                    found.extend(fields.into_iter().map(at));
+                }
+            }
+        }
+    }
+    found
+}
+
+/// None if the field must be given. The fields of faults have their defaults from serde, which only the JSON Schema sees.
+fn default_of_fault(schema: &Value, kind: &str, field: &str) -> Option<Value> {
+    let mut kinds = schema["$defs"]["FaultSpec"]["oneOf"].as_array()?.iter();
+    let fields = kinds.find_map(|choice| choice["properties"].get(kind))?;
+    let is_required =
+        fields["required"].as_array().is_some_and(|names| names.iter().any(|name| name == field));
+    (!is_required).then(|| fields["properties"][field]["default"].clone())
+}
+
+/// `default` is that of the whole, which may differ from those of its fields: a database's machine has a disk.
+fn add_all(path: &str, of: &Type, default: Option<&Value>, found: &mut Vec<Setting>) {
     let dot = if path.is_empty() { "" } else { "." };
     let at = |name: &str| format!("{path}{dot}{name}");
     match &of.shape {
-        Shape::Section(fields) => fields.iter().for_each(|field| add(at(field.name), field, found)),
+        Shape::Section(fields) => {
+            for field in fields {
+                let default =
+                    default.and_then(|whole| whole.get(field.name)).or(field.default.as_ref()).cloned();
+                add(at(field.name), &Field { default, ..field.clone() }, found);
+            }
+        }
         Shape::Kinds(kinds) => {
             for kind in kinds {
                 match &kind.content {
@@ -46,7 +105,7 @@ fn add(path: String, field: &Field, found: &mut Vec<Setting>) {
     match &of.shape {
         // Each cluster and each part by its kind; other lists are no one value.
         Shape::List(one) if path == "clusters" || path.ends_with(".parts") => {
-            return add_all(&path, one, found);
+            return add_all(&path, one, None, found);
         }
         Shape::List(_) => return,
         Shape::Section(_) => {}
@@ -54,13 +113,13 @@ fn add(path: String, field: &Field, found: &mut Vec<Setting>) {
     }
     // The cluster of titles and names has the settings of any other.
     if !path.ends_with(".metadata") {
-        add_all(&path, of, found);
+        add_all(&path, of, field.default.as_ref(), found);
     }
 }
 
 /// As a table: path, what is right for it, its default, what it does.
 pub fn settings_table() -> String {
-    let rows: Vec<[String; 4]> = settings().iter().map(Setting::row).collect();
+    let rows: Vec<[String; 4]> = settings().iter().chain(&fault_settings()).map(Setting::row).collect();
     let width = |column: usize| rows.iter().map(|row| row[column].chars().count()).max().unwrap_or(0);
     let [path, right, default] = [0, 1, 2].map(width);
     let mut table = String::new();
@@ -99,6 +158,9 @@ impl Setting {
                 more => format!("{}, … ({more} kinds)", kinds[0].name),
             },
             (_, Shape::Whole | Shape::Number) => "a number".to_string(),
+            (_, Shape::Section(fields)) if fields.is_empty() => "a kind of fault".to_string(),
+            (_, Shape::Section(fields)) => Vec::from_iter(fields.iter().map(|field| field.name)).join(", "),
+            (_, Shape::List(_)) => "a list".to_string(),
             _ => "a text".to_string(),
         }
     }

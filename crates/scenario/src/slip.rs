@@ -3,6 +3,26 @@
 /// Quotation marks as word processors and phones make them.
 pub const CURLY_QUOTES: [char; 8] = ['“', '”', '„', '‘', '’', '‚', '«', '»'];
 
+/// What a text is written in that should be JSON and does not begin like it, with what would be right.
+pub fn other_language(text: &str) -> Option<&'static str> {
+    let lines = || text.lines().map(str::trim).filter(|line| !line.is_empty());
+    if lines().any(|line| line.starts_with("```")) {
+        return Some("this is Markdown; keep only what stands between the two lines that begin with ```");
+    }
+    let first = lines().find(|line| !line.starts_with('#'))?;
+    let is_name =
+        |name: &str| name.trim_end().chars().all(|letter| letter.is_alphanumeric() || "_-$".contains(letter));
+    let is_before =
+        |mark: char| first.split_once(mark).is_some_and(|(name, _)| !name.is_empty() && is_name(name));
+    if first == "---" || is_before(':') && !first.contains("://") {
+        Some("this is YAML; convert it to JSON, for example by `yq -o json`")
+    } else if is_before('=') {
+        Some("this is TOML; convert it to JSON")
+    } else {
+        None
+    }
+}
+
 /// The first slip in the line at which a parser gave up, with what would be right.
 pub fn in_line(line: &str, is_json: bool) -> Option<&'static str> {
     let (mut quote, mut has_curly, mut lists, mut before) = (None, false, 0, ' ');

@@ -30,6 +30,7 @@ pub struct Came {
 enum Wrong {
     Nothing,
     Old,
+    Behind,
     Failed,
     Lost,
 }
@@ -42,13 +43,14 @@ pub fn columns() -> [&'static str; 4] {
 /// Of designs with their names, kinds and figures at the end.
 pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>) -> Ending {
     let (mut worst, mut worst_kind, mut counts, mut came) = (Wrong::Nothing, "", false, Vec::new());
-    let (mut cause, mut are_replaced) = ("", false);
+    let (mut cause, mut are_replaced, mut has_log) = ("", false, false);
     let mut all = Vec::new();
     for (name, kind, figures) in designs {
         let wrong = wrong(figures);
         all.push((name, kind, wrong));
         if wrong > worst {
             (worst, worst_kind, counts) = (wrong, kind, figures.service.is_some());
+            has_log = figures.writes_waiting.is_some();
             are_replaced = figures.overwritten_unseen * 2 > figures.lost_acknowledged_writes;
             cause = figures.causes.iter().max_by_key(|(_, count)| *count).map_or("", |(cause, _)| cause);
         }
@@ -66,6 +68,8 @@ pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>
     }
     let next = match (worst, worst_kind == "gossip_ring") {
         (Wrong::Nothing, _) => text!("ending.next.nothing"),
+        (Wrong::Behind, _) => text!("ending.next.backlog"),
+        (Wrong::Old, false) if has_log => text!("ending.next.old-log"),
         (Wrong::Old, false) => text!("ending.next.old"),
         (Wrong::Old, true) => text!("ending.next.old-ring"),
         (Wrong::Failed, false) => against(cause),
@@ -119,6 +123,7 @@ fn wrong(figures: &Figures) -> Wrong {
     match () {
         () if lost(figures) > 0 => Wrong::Lost,
         () if !is_answered(figures) => Wrong::Failed,
+        () if figures.has_backlog => Wrong::Behind,
         () if figures.stale_reads > 0 => Wrong::Old,
         () => Wrong::Nothing,
     }
@@ -127,7 +132,8 @@ fn wrong(figures: &Figures) -> Wrong {
 fn sentence(figures: &Figures, wrong: Wrong) -> String {
     let failed = figures.unanswered();
     let share = share(failed, ended(figures));
-    match wrong {
+    let was_old = || text!("ending.was-old", reads = whole(figures.stale_reads));
+    let gravest = match wrong {
         Wrong::Lost => {
             let lost = match figures.service {
                 Some(_) => text!("ending.lost-views", views = whole(lost(figures))),
@@ -137,10 +143,12 @@ fn sentence(figures: &Figures, wrong: Wrong) -> String {
             format!("{lost}{failed}")
         }
         Wrong::Failed => text!("ending.failed", share),
-        Wrong::Old => {
-            format!("{}{}", good(failed), text!("ending.was-old", reads = whole(figures.stale_reads)))
-        }
-        Wrong::Nothing => good(failed),
+        Wrong::Old | Wrong::Behind if figures.stale_reads > 0 => good(failed) + &was_old(),
+        Wrong::Old | Wrong::Behind | Wrong::Nothing => good(failed),
+    };
+    match figures.writes_waiting.filter(|_| figures.has_backlog) {
+        Some(writes) => gravest + &text!("ending.waiting", writes = whole(writes)),
+        None => gravest,
     }
 }
 

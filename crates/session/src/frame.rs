@@ -175,6 +175,10 @@ pub struct Figures {
     pub overwritten_unseen: u64,
     /// Of the unknown operations, those that were still under way when the run ended.
     pub cut_short: u64,
+    /// Acknowledged writes that wait in event logs; none without a log.
+    pub writes_waiting: Option<u64>,
+    /// Whether more of them wait than are merely on their way.
+    pub has_backlog: bool,
     /// Largest lag of a replica in ms; none where there are no replicas of that kind.
     pub replication_lag_ms: Option<f64>,
     /// Where reads follow writes: the delay in ms from which on 99.9 % of them see the write, and the share that

@@ -130,6 +130,8 @@ fn figures(session: &Session, run: &ClusterRun) -> Figures {
         stale_reads: summary.stale_reads,
         lost_acknowledged_writes: summary.lost_acknowledged_writes,
         overwritten_unseen: run.recorder().lost_at_birth.last_write_wins,
+        writes_waiting: run.writes_waiting(),
+        has_backlog: !run.backlogs(now).is_empty(),
         replication_lag_ms: if over { summary.replication_lag_ms_max } else { run.replication_lag_ms() },
         visible_after_ms: probes.and_then(|_| visibility.t_visibility_ms()),
         visible_at: first.copied().zip(visibility.consistent_share(0)),

@@ -41,5 +41,6 @@ pub mod sharing;
 mod sql_words;
 pub mod state;
 pub mod story;
+pub mod unknown_names;
 
 pub use run::Session;

@@ -76,7 +76,7 @@ fn shown(challenge: &Challenge) -> String {
 
 fn attempt(name: &str, file: &Path, json: bool) -> Result<ExitCode, Unusable> {
     let (challenge, _) = read(name)?;
-    let design = design_in(&input::text(file)?).map_err(|error| unusable(file, error))?;
+    let design = design_in(&input::design_text(file)?).map_err(|error| unusable(file, error))?;
     let verdict = challenge.judge(&design).map_err(|error| unusable(file, error))?;
     let text = if json { format!("{:#}\n", json!(verdict)) } else { told(&challenge, &verdict) };
     print(&text)?;

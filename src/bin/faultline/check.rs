@@ -31,7 +31,6 @@ pub enum FileFormat {
 }
 
 pub fn check(options: &HistoryOptions) -> Result<ExitCode, Unusable> {
-    let history = input::history(&options.file)?;
     let object = match options.model {
         Model::Register => Object::Register,
         Model::CasRegister => Object::CasRegister,
@@ -45,11 +44,11 @@ pub fn check(options: &HistoryOptions) -> Result<ExitCode, Unusable> {
         FileFormat::Edn => Some(Format::Edn),
         FileFormat::JepsenLog => Some(Format::JepsenLog),
     };
+    let (calls, format) = input::history(&options.file, format)?;
     let limits = Limits { steps: options.steps, ..Limits::DEFAULT };
     let check = || {
         let initial = import::value(&options.initial).map_err(CheckError::Initial)?;
         let assumed = Assumptions { initial, failed_cas_compared: options.failed_cas_compared };
-        let (calls, format) = import::read(&history, format)?;
         HistoryCheck::new(&calls, format, (object, limits), &assumed)
     };
     let (checked, ..) = check().map_err(|error| Unusable::History { path: options.file.clone(), error })?;

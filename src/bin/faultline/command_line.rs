@@ -275,7 +275,7 @@ struct LedgerOptions {
 
 #[derive(Args)]
 struct RunOptions {
-    /// A scenario by name, a scenario file, or a share link in quotes.
+    /// A scenario by name, a scenario file, a file that the page has saved of a run, or a share link in quotes.
     #[arg(value_name = "NAME|FILE|LINK")]
     scenario: String,
     /// The seed, in place of the scenario's.
@@ -293,6 +293,9 @@ struct RunOptions {
     /// Sets a price of the sheet, such as "EC2 m6i.large=0.05"; once for each.
     #[arg(long, value_name = "ITEM=USD", value_parser = price)]
     price: Vec<PriceOverride>,
+    /// Prints every figure, the bill and the forecast on a terminal too. A pipe or a file always gets them.
+    #[arg(long)]
+    all: bool,
     /// Prints one JSON object instead of a table.
     #[arg(long)]
     json: bool,

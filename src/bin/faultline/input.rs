@@ -4,8 +4,9 @@ use super::right_size::cluster_of;
 use super::{Traffic, WhichRun};
 use faultline::board::Drawing;
 use faultline::board::Kind;
-use faultline::check::import::{self, ImportError};
-use faultline::file_kind::{Content, content};
+use faultline::check::calls::Call;
+use faultline::check::import::{self, Format, ImportError, json_lines};
+use faultline::file_kind::{Content, Kind as FileKind, Opened, content, recognise};
 use faultline::learn::mistake::Mistake;
 use faultline::report::history_check::CheckError;
 use faultline::scenario::design::as_drawn;
@@ -17,15 +18,19 @@ use faultline::scenario::{self, Scenario, ScenarioError};
 use faultline::session::Session;
 use faultline::session::behaviour::remark_on;
 use faultline::session::link::{LinkError, ShareLink};
+use faultline::session::unknown_names;
 use faultline::sweep::plan::PlanError;
 use faultline::workload::recorded::{self, Recording, RecordingError, SkippedFor, SkippedLine};
 use std::cell::RefCell;
 use std::fs::File;
-use std::io::{self, Read};
+use std::io::{self, BufRead, BufReader, Cursor, Read};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use thiserror::Error;
+
+/// The most that is read of a file that the page has saved. Pictures are the largest.
+const SAVED_BYTES_MAX: u64 = 16 << 20;
 
 /// Why nothing was run, or its results could not be written.
 #[derive(Debug, Error)]
@@ -48,6 +53,8 @@ pub enum Unusable {
     NothingRuns { why: String },
     #[error("{error}")]
     Link { error: LinkError },
+    #[error("{}: {}", path.display(), error.to_string().replace("the link", "the saved run"))]
+    Saved { path: PathBuf, error: LinkError },
     #[error("{0}")]
     Search(#[from] faultline::search::QuestError),
     #[error("{error}")]
@@ -143,17 +150,68 @@ pub fn scenario(name_or_file: &str) -> Result<Scenario, Unusable> {
     what_runs(scenario_with_draft(name_or_file)?)
 }
 
-/// All of it.
-pub fn scenario_with_draft(name_or_file: &str) -> Result<Scenario, Unusable> {
-    let path = PathBuf::from(name_or_file);
-    let parsed = match presets::find(name_or_file) {
-        Some(preset) => preset.scenario(),
-        None if !exists(&path) => {
-            return Err(Unusable::NoSuchNameOrFile { unknown: unknown(name_or_file) });
+/// All of it. What was done by hand in a saved run or a link is no part of a scenario; that is said.
+pub fn scenario_with_draft(asked: &str) -> Result<Scenario, Unusable> {
+    let (ShareLink { scenario, seed, commands, .. }, _) = run_with_draft(asked)?;
+    if !commands.is_empty() {
+        eprintln!("the faults that were caused by hand in this run are left out; only its scenario is taken");
+    }
+    Ok(Scenario { seed, ..scenario })
+}
+
+/// A run, and the behaviour of the simulator that it was made with, if it says so.
+fn run_with_draft(asked: &str) -> Result<(ShareLink, Option<u16>), Unusable> {
+    let path = PathBuf::from(asked);
+    let made = |(run, behaviour)| (run, Some(behaviour));
+    let parsed = match (presets::find(asked), asked.split_once('#')) {
+        (Some(preset), _) => preset.scenario(),
+        (None, Some((_, link))) if !path.exists() => {
+            return ShareLink::decode_as_made(link).map(made).map_err(|error| Unusable::Link { error });
         }
-        None => scenario::parse(&text(&path)?),
+        _ if !exists(&path) => return Err(Unusable::NoSuchNameOrFile { unknown: unknown(asked) }),
+        _ => match saved(&path)? {
+            Saved::Scenario(text) => scenario::parse(&text),
+            Saved::Run(opened) => return opened.map(made).map_err(|error| Unusable::Saved { path, error }),
+        },
     };
-    parsed.map_err(|error| Unusable::Scenario { path, error })
+    let scenario = parsed.map_err(|error| Unusable::Scenario { path, error })?;
+    Ok((ShareLink { seed: scenario.seed, scenario, commands: Vec::new(), trace_hash: None, at: None }, None))
+}
+
+enum Saved {
+    /// Or what is meant to be one.
+    Scenario(String),
+    Run(Box<Result<(ShareLink, u16), LinkError>>),
+}
+
+/// Reads a scenario, or anything else that the page saves of a run: the run itself, and the reports and pictures that hold its link.
+fn saved(path: &Path) -> Result<Saved, Unusable> {
+    let unreadable = |error| Unusable::Unreadable { path: path.to_path_buf(), error };
+    let mut bytes = Vec::new();
+    open(path).and_then(|file| file.take(SAVED_BYTES_MAX).read_to_end(&mut bytes)).map_err(unreadable)?;
+    let Opened { kind, text } = recognise(bytes.clone());
+    match kind {
+        FileKind::Run => Ok(Saved::Run(Box::new(ShareLink::from_json(&text)))),
+        FileKind::Address(link) if !link.starts_with('/') => {
+            Ok(Saved::Run(Box::new(ShareLink::decode_as_made(&link))))
+        }
+        _ if bytes.len() > TEXT_BYTES_MAX => {
+            let bytes = path.metadata().map_or(bytes.len(), |metadata| metadata.len() as usize);
+            Err(Unusable::Scenario { path: path.to_path_buf(), error: ScenarioError::TooLarge { bytes } })
+        }
+        _ => decoded(path, bytes).map(Saved::Scenario),
+    }
+}
+
+/// The text of a file with a design. Of anything that the page saves of a run, it is the run's scenario.
+pub fn design_text(path: &Path) -> Result<String, Unusable> {
+    match saved(path)? {
+        Saved::Scenario(text) => Ok(text),
+        Saved::Run(opened) => match *opened {
+            Ok((run, _)) => Ok(super::output::json_text(&run.scenario)),
+            Err(error) => Err(Unusable::Saved { path: path.to_path_buf(), error }),
+        },
+    }
 }
 
 /// A scenario without its draft. Says on standard error what is left idle.
@@ -188,16 +246,11 @@ pub fn note_on_draft(scenario: &Scenario) -> Result<Option<String>, Unusable> {
     Ok(Some(note))
 }
 
-/// A run that is asked for: a scenario by name or from a file, or what a share link holds, with or without the address
+/// A run that is asked for: a scenario by name or from a file, a saved run, or what a share link holds, with or without the address
 /// of the page before its `#`. Says so if the link was made with another behaviour of the simulator.
 pub fn run(asked: &str) -> Result<ShareLink, Unusable> {
-    let Some((_, link)) = asked.split_once('#').filter(|_| !Path::new(asked).exists()) else {
-        let scenario = scenario(asked)?;
-        let seed = scenario.seed;
-        return Ok(ShareLink { scenario, seed, commands: Vec::new(), trace_hash: None, at: None });
-    };
-    let (run, behaviour) = ShareLink::decode_as_made(link).map_err(|error| Unusable::Link { error })?;
-    if let Some(remark) = remark_on(behaviour) {
+    let (run, behaviour) = run_with_draft(asked)?;
+    if let Some(remark) = behaviour.and_then(remark_on) {
         eprintln!("{remark}");
     }
     Ok(ShareLink { scenario: what_runs(run.scenario)?, ..run })
@@ -209,19 +262,38 @@ pub fn finished_run(which: &WhichRun) -> Result<(Session, Option<usize>), Unusab
     let cluster = which.cluster.as_deref().map(|name| cluster_of(&scenario, Some(name))).transpose()?;
     let mut session = Session::open(scenario, Some(which.seed.unwrap_or(seed)), commands, None)
         .map_err(|error| Unusable::Options { error })?;
+    unknown_names::warnings(&session).iter().for_each(|warning| eprintln!("{warning}"));
     session.run_until(session.end());
     Ok((session, cluster))
 }
 
-/// A history of any store.
-pub fn history(path: &Path) -> Result<String, Unusable> {
-    let text = text_up_to(path, import::TEXT_BYTES_MAX)?;
-    if text.len() > import::TEXT_BYTES_MAX {
-        let bytes = path.metadata().map_or(text.len(), |metadata| metadata.len() as usize);
-        let error = ImportError::TooLarge { bytes }.into();
-        return Err(Unusable::History { path: path.to_path_buf(), error });
+/// The calls of a history of any store. One that a run has written is read line by line if it is too large for a text.
+pub fn history(path: &Path, format: Option<Format>) -> Result<(Vec<Call>, Format), Unusable> {
+    let unreadable = |error| Unusable::Unreadable { path: path.to_path_buf(), error };
+    let refused = |error: ImportError| Unusable::History { path: path.to_path_buf(), error: error.into() };
+    let (mut file, mut bytes) = (open(path).map_err(unreadable)?, Vec::new());
+    (&mut file).take(import::TEXT_BYTES_MAX as u64 + 1).read_to_end(&mut bytes).map_err(unreadable)?;
+    if bytes.len() <= import::TEXT_BYTES_MAX {
+        return import::read(&decoded(path, bytes)?, format).map_err(refused);
     }
-    Ok(text)
+    let is_of_run = String::from_utf8_lossy(&bytes[..1 << 10]).contains("\"invoked_ns\"");
+    if !is_of_run || format.is_some_and(|format| format != Format::Jsonl) {
+        let bytes = path.metadata().map_or(bytes.len(), |metadata| metadata.len() as usize);
+        return Err(refused(ImportError::TooLarge { bytes }));
+    }
+    let (mut all, mut reader) =
+        (BufReader::new(Cursor::new(bytes).chain(file)), json_lines::Reader::default());
+    let mut line = Vec::new();
+    while (&mut all)
+        .take(import::LINE_BYTES_MAX as u64 + 1)
+        .read_until(b'\n', &mut line)
+        .map_err(unreadable)?
+        > 0
+    {
+        reader.take(String::from_utf8_lossy(&line).trim_start_matches('\u{feff}')).map_err(refused)?;
+        line.clear();
+    }
+    Ok((reader.calls, Format::Jsonl))
 }
 
 /// The text of a file of at most the size that scenarios may have.
@@ -244,6 +316,10 @@ pub fn text_up_to(path: &Path, bytes_max: usize) -> Result<String, Unusable> {
     if bytes.len() > bytes_max {
         return Ok(String::from_utf8_lossy(&bytes).into_owned());
     }
+    decoded(path, bytes)
+}
+
+fn decoded(path: &Path, bytes: Vec<u8>) -> Result<String, Unusable> {
     let problem = match content(bytes) {
         Content::Text { text, damaged_at: None } => return Ok(text),
         Content::Text { damaged_at: Some(line), .. } => format!(
@@ -254,7 +330,10 @@ pub fn text_up_to(path: &Path, bytes_max: usize) -> Result<String, Unusable> {
                 .to_string()
         }
     };
-    Err(unreadable(io::Error::new(io::ErrorKind::InvalidData, problem)))
+    Err(Unusable::Unreadable {
+        path: path.to_path_buf(),
+        error: io::Error::new(io::ErrorKind::InvalidData, problem),
+    })
 }
 
 /// Recorded traffic from a file. What lies beyond the bound of its size is not kept, only counted.

@@ -161,7 +161,7 @@ fn ask(question: &Question, questions: &[String], mut answers: Answers) -> Resul
 
 fn attempt(question: &Question, design: &Path, twist: Option<&str>, json: bool) -> Result<bool, Unusable> {
     let unusable = |error| Unusable::Scenario { path: design.to_path_buf(), error };
-    let text = input::text(design)?;
+    let text = input::design_text(design)?;
     let drawing = parse_tree(&text)
         .ok()
         .as_ref()

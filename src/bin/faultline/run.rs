@@ -5,14 +5,17 @@ use super::output::{self, Sink};
 use super::{DURATION_MS_MAX, RunOptions, VIOLATED, print};
 use faultline::engine::SimTime;
 use faultline::report::run_report::{RecordingReport, RunReport, hash_digits};
-use faultline::report::{files, history_file, page, table};
+use faultline::report::{brief, files, history_file, page, table};
 use faultline::scenario::Scenario;
 use faultline::scenario::schema::MachineSection;
 use faultline::session::Session;
+use faultline::session::frames::ending_of;
 use faultline::session::link::ShareLink;
 use faultline::session::replay::note_on_idle_faults;
+use faultline::session::unknown_names;
 use faultline::workload::recorded::Recording;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
+use std::io::IsTerminal;
 use std::path::Path;
 use std::process::ExitCode;
 
@@ -61,7 +64,7 @@ pub fn run(options: &RunOptions) -> Result<ExitCode, Unusable> {
             );
         }
     }
-    notes_on_cores(&session).iter().for_each(|note| eprintln!("{note}"));
+    warnings(&session).iter().for_each(|note| eprintln!("{note}"));
     session.without_checkpoints();
     options.history.as_deref().map(output::check_not_input).transpose()?;
     // Opened before the run: nobody wants to wait for a run that then cannot be written.
@@ -89,6 +92,8 @@ pub fn run(options: &RunOptions) -> Result<ExitCode, Unusable> {
     }
     if options.json {
         print(&format!("{}\n", report.to_json()))?;
+    } else if std::io::stdout().is_terminal() && !options.all {
+        output::print_beside(options.history.as_deref(), &brief::text(&report, &ending_of(&session)))?;
     } else {
         output::print_beside(options.history.as_deref(), &table::text(&report))?;
     }
@@ -98,6 +103,11 @@ pub fn run(options: &RunOptions) -> Result<ExitCode, Unusable> {
     }
     violated.for_each(|check| eprintln!("{check}"));
     Ok(ExitCode::from(VIOLATED))
+}
+
+/// What a run does otherwise than its author will expect.
+pub fn warnings(session: &Session) -> Vec<String> {
+    [unknown_names::warnings(session), notes_on_cores(session)].concat()
 }
 
 /// A machine's type is only its price. Whoever names a larger one and leaves its cores as they were pays for nothing.

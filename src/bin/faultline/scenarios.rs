@@ -6,7 +6,7 @@ use clap::Args;
 use faultline::scenario::design::draw;
 use faultline::scenario::json_schema::json_schema;
 use faultline::scenario::presets::{PRESETS, Preset};
-use faultline::scenario::settings::{Setting, settings, settings_table};
+use faultline::scenario::settings::{Setting, fault_settings, settings, settings_table};
 use faultline::scenario::switches::switches_file;
 use serde_json::{Value, json};
 use std::path::PathBuf;
@@ -26,7 +26,7 @@ pub struct ShowOptions {
 
 #[derive(Args)]
 pub struct SchemaOptions {
-    /// Prints every setting in its place: its path for `sweep --vary`, its range, its default, what it does.
+    /// Prints every setting in its place: its path for `sweep --vary`, its range, its default, what it does. Then every fault.
     #[arg(long)]
     settings: bool,
     /// Prints the settings as the page's panel offers them.
@@ -69,7 +69,7 @@ pub fn schema(options: &SchemaOptions) -> Result<ExitCode, Unusable> {
     output::check_out(Some(&options.out), false)?;
     let text = match options {
         SchemaOptions { settings: true, json: true, .. } => {
-            json_text(&Value::from_iter(settings().iter().map(described)))
+            json_text(&Value::from_iter(settings().iter().chain(&fault_settings()).map(described)))
         }
         SchemaOptions { settings: true, .. } => settings_table(),
         SchemaOptions { switches: true, .. } => switches_file(),

@@ -3,10 +3,12 @@
 //! Each cluster's keys are objects of their own. Queries over many rows say nothing that a checker of single
 //! objects could use, and are left out.
 
-use super::{CALLS_MAX, ImportError, excerpt};
+use super::{ImportError, LINE_BYTES_MAX, excerpt};
 use crate::calls::{Call, Function, Outcome, Value};
+use crate::history::HISTORY_MAX;
 use faultline_workload::operation::OperationKind;
 use serde::Deserialize;
+use serde_json::Value as Json;
 use std::borrow::Cow;
 
 /// What is needed of a line; the rest is for others.
@@ -32,28 +34,81 @@ enum Ended {
     Unknown,
 }
 
+/// The most operations that a run of four designs writes.
+pub const RUN_CALLS_MAX: usize = 4 * HISTORY_MAX;
+
+type Fits = fn(&Json) -> bool;
+
+/// The fields that are read, each with what it has to be.
+const FIELDS: [(&str, &str, Fits); 8] = [
+    ("cluster", "a text", Json::is_string),
+    ("client", "a whole number below 2^32", |value| u32::deserialize(value).is_ok()),
+    ("kind", "an operation such as \"read\" or \"write\"", |value| OperationKind::deserialize(value).is_ok()),
+    ("key", "a text", Json::is_string),
+    ("value", "a whole number or null", |value| value.is_u64() || value.is_null()),
+    ("invoked_ns", "a whole number", Json::is_u64),
+    ("completed_ns", "a whole number or null", |value| value.is_u64() || value.is_null()),
+    ("outcome", "\"ok\", \"failed\" or \"unknown\"", |value| Ended::deserialize(value).is_ok()),
+];
+
 pub fn read(text: &str) -> Result<Vec<Call>, ImportError> {
-    let mut calls = Vec::new();
-    for (number, text) in text.lines().enumerate() {
-        if text.trim().is_empty() {
-            continue;
-        }
-        let number = number + 1;
-        let line: Line = serde_json::from_str(text).map_err(|error| unreadable(&error, text, number))?;
-        if calls.len() == CALLS_MAX {
-            return Err(ImportError::TooMany { line: number });
-        }
-        calls.extend(call(&line, number)?);
-    }
-    Ok(calls)
+    let mut reader = Reader::default();
+    text.lines().try_for_each(|line| reader.take(line))?;
+    Ok(reader.calls)
 }
 
-fn unreadable(error: &serde_json::Error, text: &str, line: usize) -> ImportError {
-    // Its own count of lines is of this one.
-    let what = error.to_string();
-    let what = what.split(" at line ").next().unwrap_or_default();
-    let found = format!("{what} in column {} of {}", error.column(), excerpt(text));
-    ImportError::unexpected(line, found, "an operation as `faultline run --history` writes it")
+/// Reads line by line, so that a history can be larger than a text may be.
+#[derive(Default)]
+pub struct Reader {
+    pub calls: Vec<Call>,
+    lines: usize,
+}
+
+impl Reader {
+    pub fn take(&mut self, text: &str) -> Result<(), ImportError> {
+        self.lines += 1;
+        let number = self.lines;
+        if text.len() > LINE_BYTES_MAX {
+            return Err(ImportError::LongLine { line: number, bytes: text.len() });
+        }
+        if text.trim().is_empty() {
+            return Ok(());
+        }
+        let line: Line = serde_json::from_str(text).map_err(|_| unreadable(text, number))?;
+        if self.calls.len() == RUN_CALLS_MAX {
+            let found = format!("these are more than {RUN_CALLS_MAX} operations");
+            return Err(ImportError::unexpected(number, found, "no more than a run writes"));
+        }
+        self.calls.extend(call(&line, number)?);
+        Ok(())
+    }
+}
+
+fn unreadable(text: &str, line: usize) -> ImportError {
+    const OURS: &str = "an operation as `faultline run --history` writes it";
+    let object = match serde_json::from_str::<Json>(text) {
+        Ok(Json::Object(object)) => object,
+        Err(error) if error.is_eof() => {
+            let found = format!("{} ends too early", excerpt(text));
+            return ImportError::unexpected(line, found, format!("{OURS}, on one line"));
+        }
+        _ => return ImportError::unexpected(line, format!("{} is no object in JSON", excerpt(text)), OURS),
+    };
+    if FIELDS.iter().filter(|(name, ..)| object.contains_key(*name)).count() < FIELDS.len() / 2 {
+        let found = format!("its fields are {}", excerpt(&Vec::from_iter(object.keys().cloned()).join(", ")));
+        let ours = FIELDS.map(|(name, ..)| name).join(", ");
+        let expected = format!(
+            "{OURS} ({ours}), or an event of Jepsen's (process, type, f, value, and key if there are several) in JSON, in EDN or in its log"
+        );
+        return ImportError::unexpected(line, found, expected);
+    }
+    match FIELDS.iter().find(|(name, _, fits)| !fits(object.get(*name).unwrap_or(&Json::Null))) {
+        Some((name, right, _)) => {
+            let is = object.get(*name).map_or("missing".to_string(), |value| excerpt(&value.to_string()));
+            ImportError::unexpected(line, format!("`{name}` is {is}"), format!("{right}, as in {OURS}"))
+        }
+        None => ImportError::unexpected(line, format!("a field stands twice in {}", excerpt(text)), OURS),
+    }
 }
 
 /// A call; none if it is of many rows.

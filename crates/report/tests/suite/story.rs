@@ -231,3 +231,28 @@ fn a_new_primary_that_has_no_copy_left_to_wait_for_is_told() {
         );
     }
 }
+
+#[test]
+fn a_backlog_is_told_at_the_end_and_on_a_terminal() {
+    let scenario =
+        faultline_scenario::parse(include_str!("../../../../tests/inputs/backlog.json")).expect("it runs");
+    let mut session = Session::open(scenario, None, Vec::new(), None).expect("it opens");
+    session.run_until(session.end());
+    let (report, ending) = (
+        faultline_report::run_report::RunReport::of(&session, None, None),
+        faultline_session::frames::ending_of(&session),
+    );
+    assert!(!ending.designs[0].is_good && ending.next.contains("consumer lag"), "{ending:?}");
+    let brief = faultline_report::brief::text(&report, &ending);
+    let waiting = report.clusters[0].writes_waiting.expect("there is a log");
+    let said = [
+        &format!("{waiting} confirmed writes still wait"),
+        "Does it answer?",
+        "Is it right?",
+        "Is it fast?",
+        "What does it cost?",
+        "w crashed",
+    ];
+    let places: Vec<Option<usize>> = said.iter().map(|words| brief.find(*words)).collect();
+    assert!(places[0].is_some() && places.is_sorted() && brief.lines().count() < 15, "{brief}");
+}

@@ -285,7 +285,10 @@ fn its_fields_are_those_that_the_program_reads() {
         else {
             panic!("{pointer}: an unknown field is not told");
         };
-        let possible: BTreeSet<&str> = unknown.possible.iter().map(String::as_str).collect();
+        // It is for editors, and is taken out before a scenario is read.
+        let for_editors = pointer.is_empty().then_some("$schema");
+        let possible: BTreeSet<&str> =
+            unknown.possible.iter().map(String::as_str).chain(for_editors).collect();
         assert_eq!(possible, known, "{pointer}");
         objects += 1;
     });

@@ -21,13 +21,37 @@ const TOPICS: [(&str, &[&str]); 4] = [
     ("parts", &["PartSection"]),
     ("checks", &["ChecksSection"]),
 ];
+/// Products that have no entry among the real systems, by the kind of part that stands for them.
+const PRODUCTS: [(&str, &[&str]); 7] = [
+    ("cache", &["redis", "valkey", "memcached", "elasticache", "hazelcast"]),
+    (
+        "database",
+        &[
+            "postgres",
+            "postgresql",
+            "mariadb",
+            "aurora",
+            "rds",
+            "sqlite",
+            "sqlserver",
+            "oracle",
+            "mongo",
+            "mongodb",
+        ],
+    ),
+    ("ring", &["dynamo", "scylla", "voldemort"]),
+    ("load_balancer", &["nginx", "haproxy", "envoy", "traefik", "caddy", "alb", "elb"]),
+    ("service", &["tomcat", "spring", "springboot", "django", "rails", "express", "nodejs"]),
+    ("event_log", &["rabbitmq", "sqs", "kinesis", "pulsar", "nats", "pubsub"]),
+    ("object_store", &["s3", "minio", "gcs"]),
+];
 
 /// Teaches how to write a scenario. Without a topic it gives a one-page guide with a whole example: read that first.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Describe {
     /// A kind of part (database, service, cache, ring, ...) for all its settings; scenario, workload, wires, faults, checks,
-    /// promises or systems; a real system (Kafka); a type that an answer named; or a word to look for in all settings.
+    /// promises or systems; a real system (Kafka, Redis); a type that an answer named; or a word to look for in all settings.
     #[serde(default)]
     topic: String,
 }
@@ -46,6 +70,7 @@ impl Tool for Describe {
             _ => part(types, &topic)
                 .or_else(|| named_types(types, &topic))
                 .or_else(|| system(&topic))
+                .or_else(|| product(types, &topic))
                 .or_else(|| looked_up(&schema, &topic)),
         };
         work.answer(text.ok_or_else(|| {
@@ -67,6 +92,19 @@ fn part(types: &Value, kind: &str) -> Option<String> {
         section["properties"][name]["default"] = value.clone();
     }
     Some(definition(kind, &section) + "A capitalised type is a topic of its own.\n")
+}
+
+/// The kind of part that stands for a product, whatever version is named with it.
+fn product(types: &Value, topic: &str) -> Option<String> {
+    let joined: String = topic.chars().filter(char::is_ascii_alphanumeric).collect();
+    let is_meant = |name: &&str| {
+        joined.strip_prefix(name).is_some_and(|version| version.bytes().all(|byte| byte.is_ascii_digit()))
+    };
+    let (kind, _) = PRODUCTS.iter().find(|(_, names)| names.iter().any(is_meant))?;
+    let head = format!(
+        "Faultline has no model of {topic} itself. The nearest is a part of the kind {kind}; the topic systems says what is modelled.\n"
+    );
+    Some(head + &part(types, kind)?)
 }
 
 fn named_types(types: &Value, topic: &str) -> Option<String> {

@@ -5,7 +5,7 @@ use super::designs::{Asked, named};
 use super::tools::Tool;
 use crate::command_line::explain::Explanation;
 use crate::command_line::right_size::cluster_of;
-use crate::command_line::run::notes_on_cores;
+use crate::command_line::run::warnings;
 use faultline::engine::SimTime;
 use faultline::report::run_report::RunReport;
 use faultline::scenario::error::UnknownName;
@@ -24,7 +24,7 @@ const STEPS_MAX: usize = 60;
 const STRIDE_MS: u64 = 100;
 
 /// The figures of a design that every answer has: their names, and their places in its report.
-const FIGURES: [(&str, &str); 12] = [
+const FIGURES: [(&str, &str); 13] = [
     ("name", "/name"),
     ("operations", "/operations"),
     ("causes", "/causes"),
@@ -33,6 +33,7 @@ const FIGURES: [(&str, &str); 12] = [
     ("stale_reads", "/stale_reads"),
     ("stale_age_ms_max", "/stale_age_ms_max"),
     ("lost_acknowledged_writes", "/lost_acknowledged_writes"),
+    ("writes_waiting", "/writes_waiting"),
     ("diverged_rows", "/diverged_rows"),
     ("views", "/service/views"),
     ("usd_per_month", "/cost/usd_per_month"),
@@ -60,7 +61,7 @@ impl Tool for Run {
         run.scenario.seed = run.seed;
         let mut session = opened(&run)?;
         session.without_checkpoints();
-        work.notes.extend(notes_on_cores(&session));
+        work.notes.extend(warnings(&session));
         finish(&mut session, work);
         let report = RunReport::of(&session, None, None);
         let designs: Vec<Value> = report.clusters.iter().map(|design| json!(design)).collect();

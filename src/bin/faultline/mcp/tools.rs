@@ -62,11 +62,29 @@ pub fn check_name(name: &str) -> Result<(), Refusal> {
 }
 
 pub fn call(name: &str, mut arguments: Value, work: &mut Work) -> Outcome {
-    // Some assistants send null for what they leave out.
+    let tool = find(name)?;
     if let Some(arguments) = arguments.as_object_mut() {
+        // Some assistants send null for what they leave out, and every value as a text.
         arguments.retain(|_, value| !value.is_null());
+        let schema = (tool.schema)().to_value();
+        arguments.iter_mut().for_each(|(name, value)| unquote(value, &schema["properties"][name]["type"]));
     }
-    (find(name)?.call)(&arguments, work)
+    (tool.call)(&arguments, work)
+}
+
+/// Reads a text as JSON where that gives the type that is wanted, and that type is not text.
+fn unquote(value: &mut Value, types: &Value) {
+    let Some(Ok(read)) = value.as_str().map(serde_json::from_str::<Value>) else { return };
+    let is_wanted = match types.get(0).unwrap_or(types).as_str() {
+        Some("integer" | "number") => read.is_number(),
+        Some("boolean") => read.is_boolean(),
+        Some("array") => read.is_array(),
+        Some("object") => read.is_object(),
+        _ => false,
+    };
+    if is_wanted {
+        *value = read;
+    }
 }
 
 /// The tools as the protocol lists them.

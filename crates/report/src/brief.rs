@@ -1,0 +1,58 @@
+//! A run in a few lines, for a terminal: the verdict, four answers for each design, and what went wrong.
+
+use super::run_report::{ClusterReport, RunReport};
+use super::table::{fault_line, ran};
+use faultline_measure::written::{decimals, whole};
+use faultline_session::ending::{Came, Ending};
+use faultline_texts::text;
+
+/// `ending` is that of the session which the report is of.
+pub fn text(report: &RunReport, ending: &Ending) -> String {
+    let mut lines = vec![format!("{} ({}), seed {}", report.title, report.scenario, report.seed)];
+    let violated = report.checks.iter().filter(|check| !check.kept).count();
+    match (report.checks.len(), violated) {
+        (0, _) => {}
+        (checks, 0) => lines.push(text!("report.brief.kept", checks)),
+        (checks, violated) => lines.push(text!("report.brief.violated", violated, checks)),
+    }
+    for (cluster, came) in report.clusters.iter().zip(&ending.designs) {
+        lines.extend([String::new(), format!("{}: {}", came.name, plain(&came.sentence))]);
+        let answers = answers(cluster, came);
+        let width = answers.iter().map(|(question, _)| question.chars().count()).max().unwrap_or(0);
+        lines.extend(answers.map(|(question, answer)| format!("  {question:width$}  {answer}")));
+    }
+    if !(report.faults.is_empty() && report.checks.is_empty()) {
+        lines.push(String::new());
+    }
+    lines.extend(report.faults.iter().map(fault_line));
+    lines.extend(report.checks.iter().map(|check| format!("check: {check}")));
+    lines.extend([String::new(), ran(report), text!("report.brief.all").to_string()]);
+    lines.join("\n") + "\n"
+}
+
+fn answers(cluster: &ClusterReport, came: &Came) -> [(&'static str, String); 4] {
+    let [share, lost, old, usd] = &came.cells;
+    let mut answered = text!("report.brief.answered", share, requests = whole(cluster.operations.invoked));
+    let causes = cluster.causes.iter().map(|cause| format!("{} {}", whole(cause.count), cause.cause));
+    if let Some(causes) = causes.reduce(|all, next| format!("{all}, {next}")) {
+        answered += &text!("report.brief.not_ok", causes);
+    }
+    let p99 = |ms: Option<f64>| ms.map(|ms| decimals(ms, if ms < 10.0 { 2 } else { 1 }));
+    let fast = match (p99(cluster.latency_ms.read.p99), p99(cluster.latency_ms.write.p99)) {
+        (Some(reads), Some(writes)) => text!("report.brief.both", reads, writes),
+        (Some(reads), None) => text!("report.brief.reads", reads),
+        (None, Some(writes)) => text!("report.brief.writes", writes),
+        (None, None) => text!("report.brief.no_time").to_string(),
+    };
+    [
+        (text!("report.brief.does_it_answer"), answered),
+        (text!("report.brief.is_it_right"), text!("report.brief.right", lost, old)),
+        (text!("report.brief.is_it_fast"), fast),
+        (text!("report.brief.what_does_it_cost"), text!("report.brief.cost", usd)),
+    ]
+}
+
+/// Without the marks of bold words.
+fn plain(sentence: &str) -> String {
+    sentence.replace("**", "")
+}

@@ -1,0 +1,34 @@
+//! Names in a scenario's faults that no design has. Such a fault touches nothing, and the run looks better than it should.
+
+use super::Session;
+use faultline_scenario::error::UnknownName;
+use faultline_scenario::names::Post;
+use faultline_texts::text;
+use std::collections::BTreeSet;
+
+/// A warning for each node that a fault names and that is in no cluster, with the nearest name that is.
+pub fn warnings(session: &Session) -> Vec<String> {
+    let directories = || session.clusters().iter().map(|run| &run.blueprint().directory);
+    let known: BTreeSet<&String> = directories().flat_map(|directory| &directory.names).collect();
+    let nodes = directories().flat_map(|directory| directory.seats.iter().zip(&directory.names));
+    let servers: BTreeSet<&String> =
+        nodes.filter(|(seat, _)| !matches!(seat.post, Post::Client(_))).map(|(_, name)| name).collect();
+    let mut warnings = Vec::new();
+    for scheduled in session.script().faults() {
+        let named = scheduled.fault.selectors().into_iter().flat_map(|selector| &selector.nodes);
+        for name in named.filter(|name| !known.contains(name)) {
+            let mut unknown = UnknownName::new("node", name, servers.iter().copied().cloned().collect());
+            // People leave out the role: `app-2` for `app-service-2`.
+            let alike = servers.iter().chain(&known).find(|own| has_words(own, name));
+            unknown.nearest = alike.copied().cloned().or(unknown.nearest);
+            warnings.push(text!("said.unknown_node", fault = scheduled.fault.describe(), unknown));
+        }
+    }
+    warnings
+}
+
+/// Whether all words of `part` stand in `name`, in their order.
+fn has_words(name: &str, part: &str) -> bool {
+    let mut words = name.split('-');
+    part.split('-').all(|wanted| words.any(|word| word == wanted))
+}

@@ -1,0 +1,216 @@
+//! Files as people bring them (`tests/inputs/`), and others of each kind.
+
+use crate::checkout::root;
+use crate::command_line::{Scratch, error, faultline, json_of, out, refused};
+use serde_json::{Value, json};
+use std::fs;
+
+fn input(name: &str) -> String {
+    root().join("tests/inputs").join(name).display().to_string()
+}
+
+fn changed(name: &str, change: impl FnOnce(&mut Value)) -> String {
+    let mut scenario =
+        serde_json::from_str(&fs::read_to_string(input(name)).expect("it is there")).expect("JSON");
+    change(&mut scenario);
+    scenario.to_string()
+}
+
+#[test]
+fn logs_give_the_requests_that_were_made() {
+    for (file, taken, writes, keys, note) in [
+        ("jmeter-redirect.jtl", 25, 5, 7, "their sub-results"),
+        ("envoy.log", 20, 5, 5, "a log of Envoy or Istio"),
+        ("docker-json.log", 20, 5, 5, "the log of a container"),
+        ("action-field.jsonl", 20, 5, 5, "\"httpRequest.httpMethod\" says what reads"),
+    ] {
+        let report = json_of(&["run", "one-server", "--workload", &input(file), "--json"]);
+        let workload = &report["workload"];
+        let found = [&workload["taken"], &workload["keys"], &workload["skipped"]];
+        assert_eq!(found, [&json!(taken), &json!(keys), &json!(0)], "{file}");
+        assert_eq!(report["clusters"][0]["latency_ms"]["write"]["count"], writes, "{file}");
+        assert!(
+            workload["notes"]
+                .as_array()
+                .expect("a list")
+                .iter()
+                .any(|said| said.as_str().is_some_and(|said| said.contains(note))),
+            "{workload}"
+        );
+    }
+}
+
+#[test]
+fn a_scenario_in_another_language_is_called_so() {
+    refused(&["run", &input("scenario.yaml")], &["this is YAML", "yq -o json"]);
+    let scratch = Scratch::new("languages");
+    let json = fs::read_to_string(input("defaults.json")).expect("it is there");
+    for (text, said) in [
+        (format!("Here it is:\n\n```json\n{json}\n```\n"), "this is Markdown"),
+        (format!("```\n{json}```"), "this is Markdown"),
+        ("# mine\n---\nversion: 1".to_string(), "this is YAML"),
+        ("version = 1\n[workload]".to_string(), "this is TOML"),
+    ] {
+        refused(&["run", &scratch.file("scenario", text)], &[said]);
+    }
+}
+
+#[test]
+fn a_scenario_may_name_its_schema() {
+    let hash = |name| json_of(&["run", &input(name), "--json"])["trace_hash"].clone();
+    assert_eq!(hash("with-schema.json"), hash("defaults.json"));
+    assert_eq!(json_of(&["schema"])["properties"]["$schema"]["type"], "string");
+}
+
+#[test]
+fn the_listed_defaults_of_drawn_parts_are_those_that_they_get() {
+    let scratch = Scratch::new("defaults");
+    let all = changed("backlog.json", |scenario| {
+        let design = &mut scenario["clusters"][0]["design"];
+        design["parts"]["log"] = json!({"event_log": {}});
+    });
+    let ring = changed("defaults.json", |scenario| {
+        scenario["clusters"][0]["design"]["parts"]["db"] = json!({"ring": {}})
+    });
+    let settings = json_of(&["schema", "--settings", "--json"]);
+    let mut compared = 0;
+    for scenario in [all, ring] {
+        let shown = json_of(&["show", &scratch.file("drawn.json", scenario)]);
+        for part in shown["clusters"][0]["design"]["parts"].as_object().expect("parts").values() {
+            for setting in settings.as_array().expect("a list") {
+                let path = setting["path"].as_str().expect("a path");
+                let inner = path.strip_prefix("clusters.design.parts").map(|rest| rest.replace('.', "/"));
+                let has = inner.and_then(|pointer| part.pointer(&pointer)).filter(|value| value.is_number());
+                if let Some(has) = has {
+                    assert_eq!(has.as_f64(), setting["default"].as_f64(), "{path}");
+                    compared += 1;
+                }
+            }
+        }
+    }
+    assert!(compared > 50, "only {compared} settings were compared");
+    let of_crash = |field: &str| {
+        settings
+            .as_array()
+            .into_iter()
+            .flatten()
+            .find(|one| one["path"] == format!("faults.do.crash.{field}"))
+    };
+    let required = ["nodes", "disk_lost"].map(|field| of_crash(field).map(|one| one["is_required"] == true));
+    assert_eq!(required, [Some(true), Some(false)]);
+    let table = out(&faultline(&["schema", "--settings"]));
+    for path in
+        ["faults.at_ms ", "faults.do.crash ", "faults.do.crash.disk_lost ", "faults.do.load_spike.factor "]
+    {
+        assert!(table.lines().any(|line| line.starts_with(path)), "{path} is not listed");
+    }
+}
+
+#[test]
+fn a_fault_that_names_no_node_is_warned_of_first() {
+    let ran = faultline(&["run", &input("wrong-node.json"), "--json"]);
+    assert!(ran.status.success());
+    let warning = error(&ran);
+    assert!(
+        warning.starts_with("warning: ") && warning.contains("did you mean `app-service-2`?"),
+        "{warning}"
+    );
+    // One right name must not hide a wrong one beside it.
+    let half = changed("wrong-node.json", |scenario| {
+        scenario["faults"][0]["do"]["crash"]["nodes"]["nodes"] = json!(["app-service-1", "db-mysq-1-1"]);
+    });
+    let warning = error(&faultline(&["run", &Scratch::new("half").file("half.json", half)]));
+    assert!(warning.lines().count() == 1 && warning.contains("did you mean `db-mysql-1-1`?"), "{warning}");
+}
+
+#[test]
+fn writes_that_wait_in_a_log_are_told_and_their_workers_are_full() {
+    let report = json_of(&["run", &input("backlog.json"), "--json"]);
+    let (cluster, first) = (&report["clusters"][0], &report["clusters"][0]["forecast"]["first"]);
+    assert_eq!(cluster["writes_waiting"], cluster["operations"]["ok"]);
+    assert_eq!((&first["node"], &first["is_full"]), (&json!("w-worker-1"), &json!(true)));
+    let text = out(&faultline(&["run", &input("backlog.json")]));
+    let waiting = cluster["writes_waiting"].to_string();
+    assert!(
+        text.lines().any(|line| line.contains("still wait in the log") && line.ends_with(&waiting)),
+        "{text}"
+    );
+
+    let healthy = changed("backlog.json", |scenario| scenario["faults"] = json!([]));
+    let report = json_of(&["run", &Scratch::new("healthy").file("healthy.json", healthy), "--json"]);
+    assert_eq!(report["clusters"][0]["forecast"]["first"]["is_full"], false);
+}
+
+#[test]
+fn every_command_takes_what_the_page_saves() {
+    let scratch = Scratch::new("saved");
+    let saved = root().join("tests/released/2/saved-runs/shop-db-crashed.json").display().to_string();
+    let report = json_of(&["run", &saved, "--duration-ms", "4000", "--json"]);
+    assert_eq!(report["faults"][0]["name"], "crash", "what was done by hand is done again");
+    let shown = faultline(&["show", &saved]);
+    assert!(
+        out(&shown).contains("\"clusters\"") && error(&shown).contains("caused by hand"),
+        "{}",
+        error(&shown)
+    );
+    let swept = faultline(&["sweep", &saved, "--vary", "duration_ms=200,300"]);
+    assert_eq!(out(&swept).lines().count(), 3, "{}", error(&swept));
+
+    let folder = scratch.path("report");
+    let hash =
+        json_of(&["run", &input("wrong-node.json"), "--report", &folder, "--json"])["trace_hash"].clone();
+    for name in ["run.json", "report.json", "report.md"] {
+        assert_eq!(json_of(&["run", &format!("{folder}/{name}"), "--json"])["trace_hash"], hash, "{name}");
+    }
+    let broken = scratch.file("broken.json", r#"{"scenario": {"version": 1}, "seed": 1}"#);
+    refused(&["run", &broken], &["broken.json: the saved run's scenario cannot be used"]);
+}
+
+#[test]
+fn a_history_of_another_checker_is_refused_with_what_is_read() {
+    let check = |file: &str, said: &[&str]| refused(&["check", file, "--model", "register"], said);
+    check(
+        &input("porcupine.jsonl"),
+        &["ClientId", "cluster, client, kind, key", "process, type, f, value", "EDN"],
+    );
+    let scratch = Scratch::new("foreign");
+    let line = r#"{"cluster":"a","client":"me","kind":"read","key":"k","invoked_ns":1,"outcome":"unknown"}"#;
+    check(&scratch.file("client", line), &["line 1: `client` is `\"me\"`; expected a whole number"]);
+    check(&scratch.file("cut", &line[..40]), &["ends too early"]);
+}
+
+#[test]
+fn a_history_of_a_run_is_checked_however_large_it_is() {
+    // Few long lines stand for many short ones.
+    let padding = "x".repeat(1 << 19);
+    let line = |number: u64| {
+        let (kind, value) = if number == 130 { ("read", 1) } else { ("write", number) };
+        json!({"cluster": "a", "client": 1, "kind": kind, "key": "k", "value": value, "invoked_ns": 10 * number,
+               "completed_ns": 10 * number + 5, "outcome": "ok", "~": padding}).to_string() + "\n"
+    };
+    let (scratch, history) = (Scratch::new("large-history"), String::from_iter((1..=130).map(line)));
+    assert!(history.len() > faultline::check::import::TEXT_BYTES_MAX);
+    let checked = faultline(&["check", &scratch.file("large.jsonl", history), "--model", "register"]);
+    assert_eq!(checked.status.code(), Some(1), "its last line is a stale read: {}", error(&checked));
+}
+
+#[test]
+fn a_read_of_nil_is_said_to_mean_something_else_for_knossos() {
+    let history =
+        "{:process 0 :type :invoke :f :read :value nil}\n{:process 0 :type :ok :f :read :value nil}";
+    let scratch = Scratch::new("nil");
+    let said = out(&faultline(&[
+        "check",
+        &scratch.file("nil.edn", history),
+        "--model",
+        "register",
+        "--initial",
+        "0",
+    ]));
+    assert!(
+        said.contains(
+            "For Knossos it means that the value is not known: without such reads, it is linearizable"
+        ),
+        "{said}"
+    );
+}
