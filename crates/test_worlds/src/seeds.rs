@@ -20,8 +20,7 @@ impl Dice {
     }
 }
 
-/// The seeds that `FAULTLINE_SWARM_SEED` and `FAULTLINE_SWARM_RUNS` name: 1 to 200 if they do not, so that `--long seeds` stays
-/// within half an hour.
+/// The seeds that `FAULTLINE_SWARM_SEED` and `FAULTLINE_SWARM_RUNS` name: 1 to 200 if they do not.
 pub fn seeds_asked_for() -> std::ops::Range<u64> {
     let number = |name: &str, default: u64| {
         std::env::var(name).map_or(default, |text| text.parse().unwrap_or(default))
