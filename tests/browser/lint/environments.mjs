@@ -27,7 +27,7 @@ export const ENVIRONMENTS = [
     globals: globals.nodeBuiltin,
     compilerOptions: { ...TYPE_CHECKED, module: "node16", lib: [`es${EDITION}`], types: ["node"] },
   },
-  { path: /^tests\/browser\/lint\//, globals: globals.nodeBuiltin },
+  { path: /^tests\/(browser\/lint|twins)\//, globals: globals.nodeBuiltin },
   // Tests run in Node.js, and hold functions that they send to the page.
   { path: /^tests\//, globals: { ...globals.nodeBuiltin, ...globals.browser } },
   { path: /^/, globals: globals.nodeBuiltin },
