@@ -153,6 +153,7 @@ fn mm1() -> Measured {
         stream_timeout: SimDuration::from_ms(10_000),
     };
     let node = |name: &str, cores: u16| NodeSpec {
+        start_time: SimDuration::ZERO,
         name: name.to_string(),
         zone: 0,
         cores,

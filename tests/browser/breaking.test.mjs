@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
 import { launchBrowser, long, openPage, runCommandLine, settings } from "./harness.mjs";
+import { holdMessagesToWorkers } from "./slow_workers.mjs";
 
 let browser;
 before(async () => (browser = await launchBrowser()));
@@ -20,19 +21,10 @@ test("three workers find the faults and the run that the command line finds, als
   await page.getByText("What the search leaves out").click();
   await page.getByText("Nobody promotes a replica by hand").waitFor();
   // The search is short: its workers hear nothing until it is stopped.
-  await page.evaluate(() => {
-    const [post, held] = [Worker.prototype.postMessage, []];
-    Worker.prototype.postMessage = function (...given) {
-      held.push(() => post.apply(this, given));
-    };
-    globalThis.deliver = () => {
-      Worker.prototype.postMessage = post;
-      held.forEach((send) => send());
-    };
-  });
+  const deliver = await holdMessagesToWorkers(page);
   await press("Try to break it");
   await press("Stop");
-  await page.evaluate(() => deliver());
+  await deliver();
   await page.keyboard.press("Escape");
   await press("Can it be broken?");
   await press("Go on");

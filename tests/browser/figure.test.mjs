@@ -3,6 +3,7 @@
 import { after, before, test } from "node:test";
 
 import { launchBrowser, openPage, settings } from "./harness.mjs";
+import { holdMessagesToWorkers } from "./slow_workers.mjs";
 
 /** Its run lasts `durationMs`, which takes 2.5 s to play. Below the figure is room to scroll it out of sight. */
 const lesson = (durationMs) => `+++
@@ -65,16 +66,7 @@ test("a figure that is scrolled away before it has begun plays when it is seen a
   const opened = await open(2_500);
   const { page } = opened;
   // The worker is slow to hear.
-  await page.evaluate(() => {
-    const [post, held] = [Worker.prototype.postMessage, []];
-    Worker.prototype.postMessage = function (...given) {
-      held.push(() => post.apply(this, given));
-    };
-    globalThis.deliver = () => {
-      Worker.prototype.postMessage = post;
-      held.forEach((send) => send());
-    };
-  });
+  const deliver = await holdMessagesToWorkers(page);
   await predict(opened);
   await page.getByText("At the end of the run you see").waitFor();
   await untilSeen(opened, true);
@@ -82,6 +74,6 @@ test("a figure that is scrolled away before it has begun plays when it is seen a
   await untilSeen(opened, false);
   await page.locator("figure.live").scrollIntoViewIfNeeded();
   await untilSeen(opened, true);
-  await page.evaluate(() => globalThis.deliver());
+  await deliver();
   await assertJudged(opened);
 });

@@ -147,9 +147,10 @@ fn the_format_is_learnt_in_small_pieces() {
         ("workload", "rate_per_s"),
         ("wires", "write_behind"),
         ("Kafka", "differs"),
-        ("redis", "a part of the kind cache"),
+        ("redis", "\"kind\":\"cache\""),
+        ("Valkey", "a part of the kind cache"),
         ("PostgreSQL 17", "a part of the kind database"),
-        ("nginx", "a part of the kind load_balancer"),
+        ("nginx", "\"kind\":\"load_balancer\""),
     ] {
         let text = assistant.text("describe_format", json!({"topic": topic})).expect("a topic");
         assert!(text.contains(told), "{topic}: {text}");

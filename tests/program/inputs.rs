@@ -142,6 +142,43 @@ fn writes_that_wait_in_a_log_are_told_and_their_workers_are_full() {
 }
 
 #[test]
+fn one_crash_loses_a_write_that_had_not_been_sent_to_a_replica() {
+    let searched = faultline(&["break", &input("shop.json"), "--faults", "one-crash"]);
+    let text = out(&searched);
+    assert_eq!(searched.status.code(), Some(1), "{text}");
+    assert!(text.contains("With 1 fault") && text.contains("had not reached the new primary"), "{text}");
+}
+
+#[test]
+fn the_story_and_the_explanation_follow_the_promise_that_broke() {
+    let scratch = Scratch::new("shop");
+    let (shop, found) = (input("shop.json"), scratch.file("found.json", ""));
+    let limits = ["--faults", "one-crash", "--promise", "answered:99%", "--spare", "lb"];
+    let story = out(&faultline(&[&["break", &shop, "--out", &found][..], &limits].concat()));
+    let cause = "The cause: the machine of db-mysql-1-1 is dead. Requests wait for it at app-service-";
+    assert!(story.contains(cause), "{story}");
+    let explained = out(&faultline(&["explain", &found]));
+    assert!(explained.starts_with("Shop broke its promise. At least 99 %"), "{explained}");
+    assert_eq!(explained.matches(cause).count(), 1, "{explained}");
+}
+
+#[test]
+fn the_forecast_warns_of_a_row_that_more_machines_cannot_help() {
+    let report = json_of(&["run", &input("shop.json"), "--json"]);
+    let obstacles = report["clusters"][0]["forecast"].to_string();
+    assert!(obstacles.contains("one row on db-mysql-1-1 is locked"), "{obstacles}");
+}
+
+#[test]
+fn nginx_answers_with_errors_while_all_its_backends_are_marked_out() {
+    let report = json_of(&["run", &input("nginx-all-out.json"), "--json"]);
+    let first = &report["clusters"][0]["causes"][0];
+    assert_eq!(first["cause"], "load balancer had no backend left");
+    // They stand still for 1.5 s, and are left out for 10 s, at 200 requests a second.
+    assert!((1_800..2_300).contains(&first["count"].as_u64().expect("a number")), "{first}");
+}
+
+#[test]
 fn every_command_takes_what_the_page_saves() {
     let scratch = Scratch::new("saved");
     let saved = root().join("tests/released/2/saved-runs/shop-db-crashed.json").display().to_string();

@@ -82,7 +82,14 @@ fn every_setting_and_bundled_name_of_release_2_is_listed() {
 
 #[test]
 fn every_json_field_of_release_2_is_printed() {
-    assert_offered("field", at_colon, |command| fields(&answer(command), ""));
+    assert_offered("field", at_colon, |command| {
+        let mut printed = fields(&answer(command), "");
+        // One crash breaks this design now. The fields of a cut are printed where a cut is what breaks it.
+        if command.starts_with("break first-minute") {
+            printed.extend(fields(&answer(&format!("{command} --faults any-cut")), ""));
+        }
+        printed
+    });
 }
 
 #[test]

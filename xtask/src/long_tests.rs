@@ -7,7 +7,7 @@ use anyhow::Result;
 use crate::compile::{Compiling, For};
 use crate::quick_tests::{CHECKED, native_tests};
 use crate::steps::Steps;
-use crate::{browser_tests, browsers, installing, process, site, trunk};
+use crate::{browser_tests, browsers, installing, process, site, trunk, twins};
 
 /// What stands in the names of tests that play every bundled file of a kind, or that check what a bundled scenario claims.
 const CONTENT: [&str; 2] = ["all_content_", "_scenarios::"];
@@ -28,7 +28,7 @@ impl PartialEq for Part {
 }
 
 /// The first two divide the native tests between them, so that none is left out.
-pub static PARTS: [Part; 8] = [
+pub static PARTS: [Part; 9] = [
     Part {
         name: "content",
         about: "every lesson, challenge, incident, interview and scenario is played",
@@ -43,6 +43,12 @@ pub static PARTS: [Part; 8] = [
             let skipped = CONTENT.into_iter().flat_map(|name| ["--skip", name]);
             process::run(native_tests().args(["--", "--include-ignored"]).args(skipped).envs([long()]))
         },
+    },
+    Part {
+        name: "twins",
+        about: "experiments on real nginx, HAProxy, MySQL and Redis, held against the simulator",
+        needs_browser: false,
+        run: twins::test,
     },
     Part {
         name: "site",

@@ -58,6 +58,7 @@ mod scheduler;
 mod site;
 mod steps;
 mod trunk;
+mod twins;
 mod wasm_opt;
 mod wasm_target;
 

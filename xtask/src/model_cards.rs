@@ -25,7 +25,7 @@ const CARDS: [(&str, &str); 17] = [
     ("worker", "crates/service/src/worker/mod.rs"),
     ("reader", "crates/service/src/reader/mod.rs"),
     ("object-store", "crates/service/src/object_store.rs"),
-    ("load-balancer", "crates/front/src/balancer.rs"),
+    ("load-balancer", "crates/front/src/balancer/mod.rs"),
     ("service", "crates/front/src/application/mod.rs"),
     ("cache", "crates/front/src/cache.rs"),
     // Of a worker where nobody counts views.

@@ -22,7 +22,7 @@ pub use drawing::{Added, Drawing, NAME_CHARS_MAX, Part, Place};
 use faultline_scenario::kind;
 pub use faultline_scenario::limits::{NOTES_MAX, PARTS_MAX};
 pub use history::{HISTORY_BYTES_MAX, History};
-pub use kind::{Count, Kind, OF_COUNTING_WORKERS};
+pub use kind::{Count, Kind, OF_COUNTING_WORKERS, OF_PLAIN_WORKERS};
 pub use notes::{NOTE_CHARS_MAX, Note};
 
 /// The width and height of a board, in the units of its places.

@@ -22,7 +22,7 @@ use std::collections::BTreeMap;
 const DESIGN: &str = "clusters[0].design";
 
 /// Facts beside those whose names end in `service`, which are core times.
-const FACTS: [&str; 11] = [
+const FACTS: [&str; 14] = [
     "disk",
     "disk_mb_per_s",
     "clock_offset",
@@ -34,6 +34,9 @@ const FACTS: [&str; 11] = [
     "message_ms",
     "kilobyte_ms",
     "io_ms",
+    "start_ms",
+    "proxy_start_ms",
+    "binlog_send_ms",
 ];
 
 /// A design with a difference applied to it: fields of objects one by one, everything else as a whole; null takes a field out

@@ -66,6 +66,23 @@ pub fn machine_of(design: &Design, seat: Seat) -> Option<(&MachineSection, Optio
     }
 }
 
+/// How long the process of a node needs to start.
+pub fn start_ms_of(design: &Design, seat: Seat) -> f64 {
+    match (&design.parts[usize::from(seat.part)].content, seat.post) {
+        (Content::Database(sql), Post::Mysql { .. }) => sql.start_ms,
+        (Content::Database(sql), _) => sql.proxy_start_ms,
+        (Content::Ring(ring), _) => ring.start_ms,
+        (Content::LoadBalancer(balancer), _) => balancer.start_ms,
+        (Content::Service(service), _) => service.start_ms,
+        (Content::Cache(cache), _) => cache.start_ms,
+        (Content::EventLog(log), _) => log.start_ms,
+        (Content::Workers(workers), _) => workers.start_ms,
+        (Content::Collectors(_), _) => design.service().map_or(0.0, |service| service.collectors.start_ms),
+        (Content::Readers(_), _) => design.service().map_or(0.0, |service| service.readers.start_ms),
+        (Content::Users(_) | Content::ObjectStore(_), _) => 0.0,
+    }
+}
+
 /// What a cluster costs whether or not it is used, and what its use costs.
 pub fn tariff(design: &Design, seats: &[Seat], prices: &PriceSheet) -> Tariff {
     let machine = |seat: &Seat| machine_of(design, *seat).map(|(machine, _)| machine);

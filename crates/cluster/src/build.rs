@@ -2,7 +2,7 @@
 //!
 //! Whom a part calls follows from its wires ([`ways`](super::ways)).
 
-use super::blueprint::machine_of;
+use super::blueprint::{machine_of, start_ms_of};
 use super::callers;
 use super::ring_settings::ring_settings;
 use super::role::Role;
@@ -272,6 +272,7 @@ fn node_spec(scenario: &Scenario, design: &Design, seat: Seat, clock_offset_ns: 
             },
         },
         clock_offset_ns,
+        start_time: SimDuration::from_ms_f64(start_ms_of(design, seat)),
     }
 }
 

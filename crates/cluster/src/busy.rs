@@ -2,9 +2,11 @@
 //! comes then waits, or is turned away.
 
 use super::role::Role;
+use super::root_cause::CROWDED;
 use super::run::ClusterRun;
 use super::watcher::Notable;
-use faultline_engine::{Heaviest, NodeId, SimDuration};
+use faultline_engine::{Heaviest, SimDuration};
+use std::collections::BTreeSet;
 
 /// A node is full that was this busy for so long, and is not any more once it was less busy for as long.
 const FULL: f32 = 0.97;
@@ -27,27 +29,27 @@ pub(super) struct Busy {
 #[derive(Clone, Default)]
 pub(super) struct BusyNodes(pub Vec<Busy>);
 
-/// Notes what a node has under way. Says whom most of its requests wait for, if it has about as many as it takes.
-fn look_into(role: &Role, busy: &mut Busy) -> Option<NodeId> {
+/// Notes what a node has under way. Says whether it has about as many requests as it takes.
+fn look_into(role: &Role, busy: &mut Busy) -> bool {
     match role {
         Role::Service(service) => {
             busy.pool_shares += service.pool_share();
-            service.is_crowded_by()
+            service.pool_share() >= CROWDED
         }
         Role::LoadBalancer(balancer) => {
             busy.pool_shares += balancer.pool_share();
-            balancer.is_crowded_by()
+            balancer.pool_share() >= CROWDED
         }
         // The time until it has partitions is no spare time.
         Role::Consumer(worker) if worker.partitions().next().is_none() => {
             busy.looks -= 1;
-            None
+            false
         }
         Role::Consumer(worker) => {
             worker.busy_partitions().for_each(|partition| busy.partitions.add(partition.into(), 1));
-            None
+            false
         }
-        _ => None,
+        _ => false,
     }
 }
 
@@ -68,10 +70,10 @@ impl ClusterRun {
                 }
                 _ => 0.0,
             };
-            let crowded_by = look_into(role, busy);
+            let is_crowded = look_into(role, busy);
             let is_other = match busy.is_full {
-                true => load < FREE && crowded_by.is_none(),
-                false => load >= FULL || crowded_by.is_some(),
+                true => load < FREE && !is_crowded,
+                false => load >= FULL || is_crowded,
             };
             busy.since = if is_other { busy.since + bucket } else { SimDuration::ZERO };
             if busy.since < FOR {
@@ -80,9 +82,12 @@ impl ClusterRun {
             (busy.since, busy.is_full) = (SimDuration::ZERO, !busy.is_full);
             if busy.is_full {
                 // Who has no core to spare waits for nobody else.
-                let notable = match crowded_by.filter(|_| load < FREE) {
-                    Some(by) => Notable::Crowded { node, by },
+                let cause = (load < FULL).then(|| self.follow_waiting(&[node], &mut BTreeSet::from([node])));
+                let notable = match cause {
                     None => Notable::Full { node },
+                    Some(Some(cause)) => Notable::Crowded { node, by: cause.node },
+                    // It waits for nobody in trouble: it is the cause itself, which is told when requests fail.
+                    Some(None) => continue,
                 };
                 self.watcher.tell(now, notable);
             }

@@ -23,12 +23,12 @@ pub fn words(message: &Message) -> Option<&'static str> {
                 text!("errand.gossip")
             }
         }),
-        Message::Front(FrontMessage::Check { .. }) | Message::Heartbeat(Heartbeat::Request) => {
-            Some(text!("errand.ping"))
-        }
+        Message::Front(FrontMessage::Check { .. } | FrontMessage::Connect { .. })
+        | Message::Heartbeat(Heartbeat::Request) => Some(text!("errand.ping")),
         Message::Front(FrontMessage::Healthy { .. }) | Message::Heartbeat(Heartbeat::Reply) => {
             Some(text!("errand.alive"))
         }
+        Message::Refused(refused) => words(refused).map(|_| text!("errand.refused")),
         Message::Log(LogMessage::MemberAlive { .. }) => Some(text!("errand.member")),
         Message::Log(LogMessage::MemberLeaves) => Some(text!("errand.member_leaves")),
         Message::Log(LogMessage::Assigned { .. }) => Some(text!("errand.assigned")),

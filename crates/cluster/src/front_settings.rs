@@ -11,7 +11,7 @@ use faultline_engine::{NodeId, SimDuration};
 use faultline_event_log::settings::{Acks, Producing};
 use faultline_front::settings::{
     AppSettings, BalancerSettings, Behind, CacheNodes, CacheSettings, CacheWay, Caching, Callee,
-    ConsumerSettings, HealthCheck, Publishing, Telling,
+    ConsumerSettings, HealthCheck, PublishAcks, Publishing, Telling,
 };
 use faultline_scenario::design::{Content, Wire};
 use faultline_scenario::names::Post;
@@ -55,12 +55,15 @@ pub(super) fn balancer_settings(plan: &Plan, part: usize, balancer: &BalancerSec
             interval: ms(check.interval_ms),
             fall: check.fall,
             rise: check.rise,
+            is_http: check.http,
         }),
         timeout: ms(balancer.timeout_ms),
         patience: ms(plan.scenario.workload.timeout_ms),
         max_fails: balancer.max_fails,
         fail_timeout: ms(balancer.fail_timeout_ms),
         next_if_failed: balancer.next_if_failed,
+        connect_retries: balancer.connect_retries as u8,
+        redispatch: balancer.redispatch,
         in_flight_max: BALANCER_IN_FLIGHT_MAX,
         service: balancer.service.clone(),
     }
@@ -96,10 +99,11 @@ pub(super) fn app_settings(
     }
     AppSettings {
         callees,
-        publishing: log.map(|wire| publishing(plan, wire, ms(service.timeout_ms))),
+        publishing: log.map(|wire| publishing(plan, wire, service)),
         data: plan.traffic.data.clone(),
         cache,
         in_flight_max: service.in_flight_max as usize,
+        queue_max: service.queue_max as usize,
         pool: Pool {
             connections: service.pool_size,
             // Whoever has a place among the requests may wait.
@@ -128,24 +132,24 @@ fn callee(plan: &Plan, wire: &Wire, stores: &[Option<Setup>]) -> Callee {
         _ => (false, Vec::<NodeId>::new()),
     };
     let carried = plan.carried(wire);
-    let mut way = way_to(plan, called, stores);
-    // A service's driver leaves a silent query proxy out until it answers again.
-    let is_service = matches!(plan.design.parts[wire.from].content, Content::Service(_));
-    way.tries_one_first =
-        is_service && stores[called].is_some() && way.topology.owners.is_none() && !way.sends_heartbeats;
+    let way = way_to(plan, called, stores);
     Callee { way: Rc::new(way), carried, written: carried, is_pooled, told_by }
 }
 
 /// How a service writes to a log, which it gives up waiting for after a while. Otherwise as Kafka's producers do by default:
-/// every replica that is in sync has to have an event, batches are sent again without doubles, and wait 5 ms for more.
-fn publishing(plan: &Plan, wire: &Wire, timeout: SimDuration) -> Publishing {
+/// batches wait 5 ms for more, and with `acks=all` they are sent again without doubles.
+fn publishing(plan: &Plan, wire: &Wire, service: &AppSection) -> Publishing {
+    let timeout = ms(service.timeout_ms);
     let Content::EventLog(log) = &plan.design.parts[wire.to].content else {
         unreachable!("only an event log is written to like this")
     };
     Publishing {
         log: Rc::new(log_of(plan, wire.to, log)),
         producing: Producing {
-            acks: Acks::All,
+            acks: match service.acks {
+                PublishAcks::Leader => Acks::Leader,
+                PublishAcks::All => Acks::All,
+            },
             is_idempotent: true,
             batch_events: BATCH_EVENTS,
             linger: LINGER,
@@ -182,6 +186,8 @@ pub(super) fn consumer_settings(
         timeout: ms(workers.write_timeout_ms),
         backoff_first: ms(workers.backoff_ms),
         backoff_max: ms(workers.backoff_ms_max),
+        attempts: Some(workers.attempts as u8).filter(|attempts| *attempts > 0),
+        has_one_thread: workers.one_thread,
         service: workers.service.clone(),
     }
 }

@@ -14,6 +14,7 @@
 
 mod behind;
 pub mod bill;
+pub mod blame;
 pub mod blueprint;
 pub mod build;
 mod busy;
@@ -32,6 +33,7 @@ pub mod records;
 mod replicas;
 pub mod resolve;
 mod ring_settings;
+pub mod root_cause;
 pub mod run;
 mod service_settings;
 mod sql_settings;

@@ -3,6 +3,7 @@
 use super::run::ClusterRun;
 use faultline_engine::{NodeId, SimTime};
 use faultline_event_log::broker::Broker;
+use faultline_front::settings::PublishAcks;
 use faultline_scenario::design::Content;
 use faultline_workload::operation::{KeyId, Versioned};
 use std::collections::BTreeMap;
@@ -53,6 +54,9 @@ impl ClusterRun {
 
     pub(super) fn logged(&self) -> Logged {
         let mut logged = Logged::default();
+        let is_acknowledged_early = self.blueprint().design.parts.iter().any(
+            |part| matches!(&part.content, Content::Service(service) if service.acks == PublishAcks::Leader),
+        );
         for log in self.logs() {
             for (partition, knows) in self.partitions_of(log) {
                 let Some(broker) = knows else {
@@ -60,7 +64,10 @@ impl ClusterRun {
                     continue;
                 };
                 let from = self.done_of(log, partition, broker);
-                for entry in broker.committed_entries(partition) {
+                // What a leader has acknowledged alone is not lost while a broker still has it.
+                let holders = self.brokers_up(log).filter(|_| is_acknowledged_early);
+                let uncommitted = holders.flat_map(|holder| holder.uncommitted_entries(partition));
+                for entry in broker.committed_entries(partition).chain(uncommitted) {
                     for (event, offset) in entry.stored.batch.events.iter().zip(entry.stored.base..) {
                         if offset >= from {
                             let content = Versioned { value: event.value, version: offset + 1 };
@@ -89,19 +96,19 @@ impl ClusterRun {
         self.logs().map(|log| (log, now(log))).collect()
     }
 
+    fn brokers_up(&self, log: usize) -> impl Iterator<Item = &Broker> {
+        let up = self.nodes_of(Some(log)).filter(|node: &NodeId| !self.world().body(*node).is_down());
+        up.filter_map(|node| self.world().process(node).as_broker())
+    }
+
     /// The partitions of a log, each with the broker that is up and knows most to be committed.
     fn partitions_of(&self, log: usize) -> Vec<(u16, Option<&Broker>)> {
-        let brokers = || {
-            self.nodes_of(Some(log)).filter_map(|node: NodeId| {
-                self.world().process(node).as_broker().filter(|_| !self.world().body(node).is_down())
-            })
-        };
         let partitions = match &self.blueprint().design.parts[log].content {
             Content::EventLog(log) => log.partitions as u16,
             _ => 0,
         };
         let of = |partition: u16| {
-            let knows = brokers().filter(|broker| broker.replica(partition).is_some());
+            let knows = self.brokers_up(log).filter(|broker| broker.replica(partition).is_some());
             (partition, knows.max_by_key(|broker| broker.committed_offset(partition)))
         };
         (0..partitions).map(of).collect()

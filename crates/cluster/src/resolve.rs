@@ -151,14 +151,14 @@ impl Directory {
         }
     }
 
-    /// What a fault is on this cluster. A restart is a crash that is lifted at once.
+    /// What a fault is on this cluster. A restart is a kill that is lifted at once.
     pub fn resolve(&self, fault: &FaultSpec) -> FaultKind<Control> {
         match fault {
             FaultSpec::Crash { nodes, disk_lost } => {
                 FaultKind::Crash { nodes: self.machines(nodes), disk_lost: *disk_lost }
             }
-            FaultSpec::Restart { nodes } => {
-                FaultKind::Crash { nodes: self.machines(nodes), disk_lost: false }
+            FaultSpec::Kill { nodes } | FaultSpec::Restart { nodes } => {
+                FaultKind::Kill { nodes: self.machines(nodes) }
             }
             FaultSpec::Pause { nodes } => FaultKind::Pause { nodes: self.machines(nodes) },
             FaultSpec::SlowMachine { nodes, factor } => {
@@ -264,6 +264,7 @@ impl Directory {
     pub fn acts_on(&self, fault: &FaultSpec) -> Vec<u16> {
         let set = |selector: &&Selector| match fault {
             FaultSpec::Crash { .. }
+            | FaultSpec::Kill { .. }
             | FaultSpec::Restart { .. }
             | FaultSpec::Pause { .. }
             | FaultSpec::SlowMachine { .. }

@@ -1,5 +1,6 @@
 //! One cluster of a run: its world, what is counted of it, and its series.
 
+use super::blame::Blame;
 use super::blueprint::{Blueprint, tariff};
 use super::build::{Built, build};
 use super::busy::BusyNodes;
@@ -77,6 +78,9 @@ pub struct ClusterRun {
     /// While requests fail.
     pub(super) outage: Option<Outage>,
     pub(super) outages: u32,
+    pub(super) blame: Blame,
+    /// How long users wait for an answer.
+    patience: SimDuration,
     pub(super) losses: Losses,
     /// In how many parts the overlay of a ring is.
     overlay_parts: u16,
@@ -146,6 +150,8 @@ impl ClusterRun {
             causes_at_bucket: Causes::default(),
             outage: None,
             outages: 0,
+            blame: Blame::default(),
+            patience: SimDuration::from_ms_f64(scenario.workload.timeout_ms),
             losses: Losses::default(),
             overlay_parts: 1,
             false_convictions: 0,
@@ -337,6 +343,7 @@ impl ClusterRun {
         }
         self.audit_updates();
         self.tell_unseen();
+        self.losses.is_due |= self.watcher.has_skipped;
         if self.losses.is_due && self.watcher.blueprint.service.is_none() {
             if self.watcher.recorder.has_behind() {
                 self.audit_behind();
@@ -360,7 +367,9 @@ impl ClusterRun {
             since.ok,
         );
         self.watcher.tell_rest(self.world.now());
-        self.look_at_errors(since.ok, self.bucket);
+        self.measure_loads();
+        let blamed = self.blame_failures(&since, self.patience + self.bucket);
+        self.look_at_errors(since.ok, blamed, self.bucket);
         self.counts_at_bucket = counts;
         self.used_at_bucket = used;
         self.buckets.push(Bucket {
@@ -370,7 +379,6 @@ impl ClusterRun {
             views: compared.map(|compared| (self.log_lag(), compared.missing)),
             usd_per_hour: cost.usd_per_hour,
         });
-        self.measure_loads();
         self.look_at_cores(self.bucket);
         self.look_at_primaries(self.bucket);
         self.look_at_balancers(self.bucket);
@@ -476,7 +484,8 @@ impl ClusterRun {
     pub fn begin_fault(&mut self, fault: &FaultSpec) -> FaultId {
         let kind = self.watcher.blueprint.directory.resolve(fault);
         let is_of_ring = |(undertaking, _): (Undertaking, u16)| undertaking.is_of_ring();
-        let may_lose = matches!(kind, FaultKind::Crash { .. }) || fault.operation().is_some_and(is_of_ring);
+        let may_lose = matches!(kind, FaultKind::Crash { .. } | FaultKind::Kill { .. })
+            || fault.operation().is_some_and(is_of_ring);
         let Blueprint { records, design, .. } = &*self.watcher.blueprint;
         if self.watcher.recorder.has_behind() || may_lose && records.has_rings(design) {
             self.losses.is_due = true;

@@ -24,7 +24,7 @@ pub(super) fn service_settings(plan: &Plan, service: &ServiceSection) -> Service
         Some(ring) => plan.all(|post| matches!(post, Post::RingNode(number) if number <= ring.nodes)),
         None => Vec::new(),
     };
-    let database = if ring_nodes.is_empty() { query_proxies.clone() } else { ring_nodes.clone() };
+    let database = if ring_nodes.is_empty() { query_proxies.clone() } else { ring_nodes };
     let is_apart = service.metadata.is_some();
     let is_normalized = service.model == ModelMode::Normalized || is_apart;
     ServiceSettings {
@@ -35,7 +35,6 @@ pub(super) fn service_settings(plan: &Plan, service: &ServiceSection) -> Service
             object_store: nodes(|post| matches!(post, Post::ObjectStore))[0],
             metadata: if is_apart { query_proxies } else { database.clone() },
             database,
-            ring: ring_nodes,
         },
         ingest: Ingest {
             producing: Producing {

@@ -102,6 +102,7 @@ pub(super) fn sql_settings(plan: &Plan, part: usize, sql: &SqlSection, keys: Key
             }
             ReplicationMode::Synchronous => Replication::Synchronous,
         },
+        binlog_send: SimDuration::from_ms_f64(sql.binlog_send_ms),
         appliers: sql.appliers,
         storage: Storage {
             redo_log_sync: log_sync(sql.redo_log_sync),

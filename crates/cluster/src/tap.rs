@@ -246,7 +246,8 @@ impl Tap {
             }
             Message::Front(message) => message.operation().into_iter().collect(),
             Message::Log(message) => logged(message),
-            Message::Topology(_) | Message::Heartbeat(_) | Message::Service(_) => Vec::new(),
+            Message::Refused(refused) => self.about(world, to, from, refused),
+            Message::Topology(_) | Message::Heartbeat(_) | Message::Service(_) | Message::Reset => Vec::new(),
         }
     }
 

@@ -76,7 +76,7 @@ impl ClusterRun {
         let mut asked_by = vec![None; self.world.node_count()];
         for node in self.world.node_ids() {
             let Role::LoadBalancer(balancer) = self.world.process(node) else { continue };
-            let dead = balancer.unchecked(now).filter(|asked| self.world.body(*asked).is_down());
+            let dead = balancer.unchecked(now).filter(|asked| self.world.body(*asked).is_machine_dead());
             dead.for_each(|dead| asked_by[dead.index()] = Some(node));
         }
         let mut all = std::mem::take(&mut self.unattended.asked);

@@ -4,6 +4,7 @@
 use super::blueprint::Blueprint;
 use super::incidents::IncidentWatch;
 use super::message::Output;
+use super::root_cause::RootCause;
 use faultline_check::violation::Violation;
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_front::message::FrontEvent;
@@ -85,7 +86,7 @@ pub enum Notable {
     Full {
         node: NodeId,
     },
-    /// A service has as many requests under way as it takes, for a while; most of them wait for one node.
+    /// A service has as many requests under way as it takes, for a while; the waiting of most of them ends at one node.
     Crowded {
         node: NodeId,
         by: NodeId,
@@ -114,6 +115,8 @@ pub enum Notable {
         errors: u64,
         cause: Cause,
     },
+    /// Why they fail.
+    Cause(RootCause),
     /// Requests succeed again, after some had failed for a while.
     Succeeding {
         errors: u64,
@@ -146,6 +149,8 @@ pub(super) struct Watcher {
     promotions: Vec<(usize, u32, SimTime)>,
     /// Writes that were sent after a promotion, and that an earlier primary acknowledged.
     pub writes_of_deposed: u64,
+    /// Whether a worker has skipped an event.
+    pub has_skipped: bool,
     /// By kind of finding: when evidence of one was last kept, how many there are, and how many are told.
     last_kept: [Option<SimTime>; Findings::KINDS],
     found: [u64; Findings::KINDS],
@@ -162,6 +167,7 @@ impl Watcher {
             notable: VecDeque::new(),
             promotions: Vec::new(),
             writes_of_deposed: 0,
+            has_skipped: false,
             last_kept: [None; Findings::KINDS],
             found: [0; Findings::KINDS],
             told: [0; Findings::KINDS],
@@ -201,7 +207,10 @@ impl Watcher {
             Output::Front(FrontEvent::BuildsUpon { id, key, seen }) => {
                 self.recorder.builds_upon(id, key, seen)
             }
-            Output::Front(event) => self.tell(now, Notable::Front(event)),
+            Output::Front(event) => {
+                self.has_skipped |= matches!(event, FrontEvent::Skipped { .. });
+                self.tell(now, Notable::Front(event));
+            }
             Output::Client(ClientEvent::Invoked { kind, key, .. }) => self.recorder.invoked(kind, key, now),
             Output::Client(ClientEvent::Shown { after }) => {
                 if let Some(service) = &mut self.recorder.service {

@@ -100,7 +100,8 @@ fn to_ring(ring: &RingSection, settings: &RingSettings) -> Way {
 /// To its query proxies or, where there are none, to whoever has a key.
 fn to_database(plan: &Plan, called: usize, sql: &SqlSection, settings: &SqlSettings) -> Way {
     if sql.query_proxies > 0 {
-        return to_any(plan.nodes(called, |post| matches!(post, Post::QueryProxy(_))));
+        let proxies = plan.nodes(called, |post| matches!(post, Post::QueryProxy(_)));
+        return Way { sends_heartbeats: true, ..to_any(proxies) };
     }
     let topology = driver::topology(settings, &settings.first_map, &[]);
     Way {

@@ -3,7 +3,8 @@
 //! Records are appended to a file's buffer and become durable when an fsync of
 //! that file that began after them completes. Requests that come while an fsync
 //! of the file runs or waits share the next one (group commit). What was not
-//! synced is lost in a crash; with the disk lost, everything is.
+//! synced is lost in a crash; with the disk lost, everything is. A killed process loses
+//! nothing that it has appended: the operating system has it.
 //!
 //! Modelled: one device with a queue, drawn times for a read and an fsync, transfers
 //! that take as long as the process says (much is read or written in sequence), two
@@ -13,8 +14,8 @@
 //! that has to wait goes ahead of it. A volume that does so many requests a second begins
 //! them that far apart, whatever its channels would do: one that comes sooner waits in
 //! its channel (a provisioned volume's throttle; a transfer counts as one). Simplified: appending costs no time of its
-//! own (the fsync pays), a request takes as long beside others as alone, and a
-//! crash loses a file's whole buffer, never a part of it.
+//! own (the fsync pays), a request takes as long beside others as alone, a
+//! crash loses a file's whole buffer, never a part of it, and what a killed process leaves is durable at once.
 
 use super::distribution::Distribution;
 use super::time::{SimDuration, SimTime};
@@ -278,6 +279,13 @@ impl<D: DiskImage, K: Copy> Disk<D, K> {
                 buffer.covered_records = 0;
                 done.append(&mut buffer.covered);
             }
+        }
+    }
+
+    /// Makes everything durable that was appended.
+    pub(super) fn write_back(&mut self) {
+        for record in self.buffers.iter_mut().flat_map(|buffer| buffer.unsynced.drain(..)) {
+            self.image.apply(record);
         }
     }
 

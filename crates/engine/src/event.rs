@@ -16,6 +16,7 @@ pub enum Event<P: Process> {
     Arrive {
         from: NodeId,
         to: NodeId,
+        /// When it has left its sender's machine.
         sent: SimTime,
         message: P::Message,
     },
@@ -40,6 +41,11 @@ pub enum Event<P: Process> {
     },
     /// A node learns that its connections to `peer` were given up.
     Broken {
+        node: NodeId,
+        peer: NodeId,
+    },
+    /// The machine of a node resets the connections that an earlier process had with `peer`.
+    Reset {
         node: NodeId,
         peer: NodeId,
     },

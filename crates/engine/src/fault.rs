@@ -1,6 +1,6 @@
 //! Faults: what is done to a system from a moment on until it is lifted.
 //!
-//! Crash, pause, slow and partition are different things, and so are losing
+//! A dead machine, a killed process, a pause, a slow node and a partition are different things, and so are losing
 //! memory and losing the disk. A fault counts what it touched; zero is a result.
 
 use super::distribution::Distribution;
@@ -47,9 +47,12 @@ pub const GROUP_NONE: u8 = u8::MAX;
 /// What a fault does. `C` is what the processes themselves can be told.
 #[derive(Clone, Debug)]
 pub enum FaultKind<C> {
-    /// The process and its memory are gone until the fault is lifted; then it
-    /// starts anew from its disk, or from nothing where the disk is lost too.
+    /// The machine is dead and silent until the fault is lifted. Its memory is gone, and so is what it had not synced or
+    /// sent. Then the process starts anew from its disk, or from nothing where the disk is lost too.
     Crash { nodes: NodeSet, disk_lost: bool },
+    /// The process is gone until the fault is lifted, and its machine lives: open connections are reset, new ones are
+    /// refused, and what the operating system had is still written and sent.
+    Kill { nodes: NodeSet },
     /// The process stands still: messages wait (and are turned away where the
     /// queue is full), timers fire late, what a core was doing takes longer by
     /// the pause. Simplified: an fsync that ends meanwhile counts from the resumption.
@@ -93,6 +96,7 @@ impl<C> FaultKind<C> {
     pub fn reach(&self) -> Reach<'_> {
         match self {
             FaultKind::Crash { nodes, .. }
+            | FaultKind::Kill { nodes }
             | FaultKind::Pause { nodes }
             | FaultKind::SlowMachine { nodes, .. }
             | FaultKind::SlowDisk { nodes, .. }
@@ -107,7 +111,7 @@ impl<C> FaultKind<C> {
     }
 
     /// Whether it acts on messages under way.
-    pub(super) fn is_on_links(&self) -> bool {
+    pub fn is_on_links(&self) -> bool {
         !matches!(self.reach(), Reach::Nodes(_))
     }
 
@@ -132,6 +136,11 @@ impl<C> FaultKind<C> {
     /// Whether nothing passes from one node to the other.
     pub fn cuts(&self, from: NodeId, to: NodeId) -> bool {
         self.is_cut() && self.is_between(from, to)
+    }
+
+    /// Whether messages from one node to the other are lost or late.
+    pub fn hinders(&self, from: NodeId, to: NodeId) -> bool {
+        matches!(self, FaultKind::Loss { .. } | FaultKind::Delay { .. }) && self.is_between(from, to)
     }
 
     /// Whether messages from one node to the other pass, and something happens to them.

@@ -7,7 +7,7 @@ use super::disk::Request;
 use super::event::{DiskRequest, Event, RunningJob};
 use super::fault::{ActiveFault, FaultId, FaultKind, Touched};
 use super::machine::{Job, Running};
-use super::network::{Fate, Network, STALLED_MESSAGES_MAX, Stalled, Stop, next_retransmission};
+use super::network::{Fate, Network, STALLED_MESSAGES_MAX, Stalled, Stop, Trip, next_retransmission};
 use super::node::{Body, NodeId};
 use super::process::{Message, Output, Process, Transport};
 use super::queue::EventQueue;
@@ -16,7 +16,7 @@ use super::trace::{Trace, TraceKind};
 
 /// What faults on its link make of a message.
 enum Passage {
-    Arrives(SimTime),
+    Arrives(Trip),
     Dies,
     /// Its connection stalls, by a fault or by the network as it is.
     Stalls(Option<FaultId>),
@@ -52,11 +52,11 @@ impl<P: Process> Kernel<P> {
             self.lose(to, message.class());
             return;
         }
-        let mut arrives = self.network.arrival(self.now, link, &message);
+        let mut trip = self.network.trip(self.now, link, &message);
         let transport = message.transport();
         if (self.links_faulty || self.network.spec.loss > 0.0) && from != to {
-            match self.passage(link, &message, arrives) {
-                Passage::Arrives(later) => arrives = later,
+            match self.passage(link, &message, trip) {
+                Passage::Arrives(later) => trip = later,
                 Passage::Dies => return,
                 Passage::Stalls(fault) => {
                     self.stop(link, Stalled { sent: self.now, message, fault, caught: false });
@@ -65,13 +65,13 @@ impl<P: Process> Kernel<P> {
             }
         }
         if transport == Transport::Stream {
-            arrives = self.network.in_order(link, arrives);
+            trip.arrives = self.network.in_order(link, trip.arrives);
         }
-        self.queue.push(arrives, Event::Arrive { from, to, sent: self.now, message });
+        self.queue.push(trip.arrives, Event::Arrive { from, to, sent: trip.leaves, message });
     }
 
-    /// What loss, delay and duplication make of a message that would arrive at `arrives`.
-    fn passage(&mut self, link: usize, message: &P::Message, arrives: SimTime) -> Passage {
+    /// What loss, delay and duplication make of the trip of a message.
+    fn passage(&mut self, link: usize, message: &P::Message, mut trip: Trip) -> Passage {
         let (from, to) = (self.network.links[link].from, self.network.links[link].to);
         let (class, transport) = (message.class(), message.transport());
         if transport == Transport::Stream
@@ -79,10 +79,9 @@ impl<P: Process> Kernel<P> {
         {
             return Passage::Stalls(ahead);
         }
-        let mut late = SimDuration::ZERO;
         if self.network.spec.loss > 0.0 {
             match self.network.fate(link, transport, self.network.spec.loss) {
-                Fate::Arrives(more) => late = late + more,
+                Fate::Arrives(more) => trip = trip.later(more),
                 Fate::Stalls => return Passage::Stalls(None),
                 Fate::Lost => {
                     self.lose(to, class);
@@ -101,7 +100,7 @@ impl<P: Process> Kernel<P> {
                     Fate::Arrives(SimDuration::ZERO) => {}
                     Fate::Arrives(more) => {
                         fault.touched.delayed += 1;
-                        late = late + more;
+                        trip = trip.later(more);
                     }
                     Fate::Stalls => return Passage::Stalls(Some(fault.id)),
                     Fate::Lost => {
@@ -113,7 +112,7 @@ impl<P: Process> Kernel<P> {
                 },
                 FaultKind::Delay { extra, .. } => {
                     fault.touched.delayed += 1;
-                    late = late + self.network.extra_delay(link, extra);
+                    trip.arrives += self.network.extra_delay(link, extra);
                 }
                 FaultKind::Duplication { probability, .. } => {
                     if !self.network.duplicates(link, *probability) {
@@ -122,14 +121,15 @@ impl<P: Process> Kernel<P> {
                     fault.touched.duplicated += 1;
                     self.trace.fold(self.now, TraceKind::Duplicated, to.0.into(), class.into());
                     if transport == Transport::Datagram && self.queue.has_room() {
-                        let second = arrives + late + self.network.duplicate_delay(link);
-                        let copy = Event::Arrive { from, to, sent: self.now, message: message.clone() };
+                        let second = trip.arrives + self.network.duplicate_delay(link);
+                        let copy = Event::Arrive { from, to, sent: trip.leaves, message: message.clone() };
                         self.queue.push(second, copy);
                     }
                 }
                 FaultKind::Partition { .. }
                 | FaultKind::OneWayCut { .. }
                 | FaultKind::Crash { .. }
+                | FaultKind::Kill { .. }
                 | FaultKind::Pause { .. }
                 | FaultKind::SlowMachine { .. }
                 | FaultKind::SlowDisk { .. }
@@ -137,7 +137,7 @@ impl<P: Process> Kernel<P> {
                 | FaultKind::Control { .. } => unreachable!("it does not act on what passes"),
             }
         }
-        Passage::Arrives(arrives + late)
+        Passage::Arrives(trip)
     }
 
     /// The fault that cuts the way, if one does.
@@ -249,7 +249,7 @@ impl<P: Process> Kernel<P> {
             self.lose(to, message.class());
             return;
         }
-        let mut arrives = self.network.arrival(leaves, link, &message);
+        let Trip { leaves, mut arrives } = self.network.trip(leaves, link, &message);
         if message.transport() == Transport::Stream {
             arrives = self.network.in_order(link, arrives);
         }
@@ -268,15 +268,12 @@ impl<P: Process> Kernel<P> {
         self.trace.fold(self.now, TraceKind::Lost, to.0.into(), class.into());
     }
 
-    /// A message reaches a node that has crashed.
-    pub(super) fn lose_at_crashed(&mut self, to: NodeId, class: u8) {
+    /// A message reaches a node where no process listens.
+    pub(super) fn lose_at_down(&mut self, to: NodeId, class: u8) {
         self.lose(to, class);
-        let crash = self
-            .faults
-            .iter_mut()
-            .find(|fault| matches!(&fault.kind, FaultKind::Crash { nodes, .. } if nodes.contains(to)));
-        if let Some(crash) = crash {
-            crash.touched.stopped += 1;
+        let ended_it = |fault: &&mut ActiveFault<P::Control>| matches!(&fault.kind, FaultKind::Crash { nodes, .. } | FaultKind::Kill { nodes } if nodes.contains(to));
+        if let Some(fault) = self.faults.iter_mut().find(ended_it) {
+            fault.touched.stopped += 1;
         }
     }
 

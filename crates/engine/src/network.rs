@@ -118,6 +118,20 @@ pub struct NodeTraffic {
     pub cross_region_out: u64,
 }
 
+/// When a message has left its sender's machine, and when it arrives.
+#[derive(Clone, Copy)]
+pub(super) struct Trip {
+    pub leaves: SimTime,
+    pub arrives: SimTime,
+}
+
+impl Trip {
+    /// The trip of a retransmission, so much later.
+    pub fn later(self, by: SimDuration) -> Trip {
+        Trip { leaves: self.leaves + by, arrives: self.arrives + by }
+    }
+}
+
 /// What becomes of a message on a lossy link.
 pub(super) enum Fate {
     /// It arrives, this much later.
@@ -211,9 +225,9 @@ impl<M: Message> Network<M> {
         mix(self.names[from.index()]) ^ self.names[to.index()].rotate_left(32)
     }
 
-    /// When a message that leaves now arrives, faults and its stream's order aside, and counts its bytes.
+    /// The trip of a message that is sent now, faults and its stream's order aside. It counts its bytes.
     #[inline]
-    pub(super) fn arrival(&mut self, now: SimTime, link: usize, message: &M) -> SimTime {
+    pub(super) fn trip(&mut self, now: SimTime, link: usize, message: &M) -> Trip {
         let (class, bytes) = (message.class(), message.bytes());
         let place = &mut self.links[link];
         let (from, to) = (place.from, place.to);
@@ -242,9 +256,30 @@ impl<M: Message> Network<M> {
             _ => &self.spec.delays[zone_from as usize * self.spec.zones + zone_to as usize],
         };
         let arrives = leaves + distribution.sample(&mut place.delay);
-        match self.spec.class_zone_extras.get(class as usize) {
+        let arrives = match self.spec.class_zone_extras.get(class as usize) {
             Some(Some(extra)) if zone_from != zone_to => arrives + extra.sample(&mut place.delay),
             _ => arrives,
+        };
+        Trip { leaves, arrives }
+    }
+
+    /// Everybody that a node has exchanged messages with, in the order of their numbers.
+    pub(super) fn peers_of(&self, node: NodeId) -> impl Iterator<Item = NodeId> + '_ {
+        let nodes = self.names.len();
+        let is_used = move |from: usize, to: usize| self.index[from * nodes + to] != 0;
+        let own = node.index();
+        let peers =
+            (0..nodes).filter(move |peer| *peer != own && (is_used(own, *peer) || is_used(*peer, own)));
+        peers.map(|peer| NodeId(peer as u16))
+    }
+
+    /// A machine has died: its connections hold nothing back any more, and its wires are free.
+    pub(super) fn clear_links_from(&mut self, node: NodeId, now: SimTime) {
+        for link in self.links.iter_mut().filter(|link| link.from == node) {
+            self.traffic.lost += link.stalled.len() as u64;
+            link.stalled.clear();
+            link.wire_clear = link.wire_clear.min(now);
+            link.stream_clear = link.stream_clear.min(now);
         }
     }
 

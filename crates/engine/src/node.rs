@@ -5,7 +5,7 @@ use super::event::Event;
 use super::machine::Machine;
 use super::process::Process;
 use super::random::Stream;
-use super::time::SimTime;
+use super::time::{SimDuration, SimTime};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
@@ -33,6 +33,8 @@ pub struct NodeSpec {
     pub disk: DiskSpeed,
     /// How wrong the node's clock is from the start, in nanoseconds.
     pub clock_offset_ns: i64,
+    /// From the start of its process until that listens. When a run begins, all processes are running already.
+    pub start_time: SimDuration,
 }
 
 /// A node apart from its process: machine, disk, clock, streams, and the state of its faults.
@@ -49,7 +51,13 @@ pub struct Body<P: Process> {
     pub(super) incarnation: u32,
     /// Whether the process runs: not before its start, nor from a crash to the next start.
     pub(super) started: bool,
+    pub(super) start_time: SimDuration,
+    /// Its process has been started again, and does not listen yet.
+    pub(super) is_starting: bool,
+    /// When its process last began to listen.
+    pub(super) started_at: SimTime,
     pub(super) crashes: u16,
+    pub(super) kills: u16,
     /// When its power comes back, while it is switched off.
     pub(super) off_until: Option<SimTime>,
     pub(super) pauses: u16,
@@ -85,9 +93,24 @@ impl<P: Process> Body<P> {
         self.deferred.push_back((now, event));
     }
 
-    /// Whether it has crashed and not been restarted, or is switched off.
+    /// Whether no process listens: its machine is dead, or the process was killed or is still starting.
     pub fn is_down(&self) -> bool {
+        self.is_machine_dead() || self.kills > 0 || self.is_starting
+    }
+
+    /// Whether its machine has crashed or is switched off, and so answers nothing.
+    pub fn is_machine_dead(&self) -> bool {
         self.crashes > 0 || self.off_until.is_some()
+    }
+
+    /// Whether its process has been started again, and does not listen yet.
+    pub fn is_starting(&self) -> bool {
+        self.is_starting
+    }
+
+    /// When its process began to listen again, if it was ever lost.
+    pub fn restarted_at(&self) -> Option<SimTime> {
+        (self.incarnation > 0).then_some(self.started_at)
     }
 
     /// Whether its power was taken away and has not come back.

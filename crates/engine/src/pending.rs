@@ -161,6 +161,18 @@ impl<T> PendingTable<T> {
         self.slots[at].entry.take()
     }
 
+    /// Takes out the entries that `is_gone` names, in the order of their slots.
+    pub fn remove_where(&mut self, is_gone: impl Fn(&T) -> bool) -> Vec<T> {
+        let mut gone = Vec::new();
+        for (at, slot) in self.slots.iter_mut().enumerate() {
+            if let Some(entry) = slot.entry.take_if(|entry| is_gone(entry)) {
+                self.free.push(at as u32);
+                gone.push(entry);
+            }
+        }
+        gone
+    }
+
     /// When the one timer that serves this table must be set, if it must be set now.
     /// Call after [`insert`](Self::insert), and from the timer after the expired
     /// entries were taken, having called [`timer_fired`](Self::timer_fired).

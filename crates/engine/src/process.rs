@@ -32,6 +32,18 @@ pub trait Message: Clone {
     /// A small number for its kind: selects a delay override, and is traced.
     fn class(&self) -> u8;
     fn bytes(&self) -> u32;
+    /// What a machine answers when no process listens for this message; none if its sender waits for nothing.
+    fn refusal(self) -> Option<Self> {
+        None
+    }
+    /// What a machine answers by itself if this only opens a connection, also while its process stands still.
+    fn handshake(&self) -> Option<Self> {
+        None
+    }
+    /// What tells a peer that all its connections to the sender are gone.
+    fn reset() -> Option<Self> {
+        None
+    }
 }
 
 /// Something a process reports to whoever watches the run (never to other nodes).

@@ -6,7 +6,7 @@
 //! slot is packed below the sequence number, which keeps the key at two words:
 //! 128-bit integer keys were measured to cost three times more in WebAssembly.
 //!
-//! Nothing is ever deleted from the middle. An event that lost its meaning (a
+//! Only the death of a machine deletes from the middle. Any other event that lost its meaning (a
 //! timer of a crashed process) carries the fact that made it valid and is
 //! recognised when it comes out.
 
@@ -127,6 +127,22 @@ impl<E> EventQueue<E> {
     /// All pending events in no particular but deterministic order, with their times.
     pub fn iter(&self) -> impl Iterator<Item = (SimTime, &E)> {
         self.heap.iter().filter_map(|key| Some((SimTime(key.time), self.event(key)?)))
+    }
+
+    /// Takes out the events that `is_gone` names, in no particular but deterministic order. It rebuilds the whole heap.
+    pub fn remove_where(&mut self, is_gone: impl Fn(SimTime, &E) -> bool) -> Vec<E> {
+        let mut gone = Vec::new();
+        for key in std::mem::take(&mut self.heap) {
+            let slot = (key.order & (PENDING_EVENTS_MAX as u64 - 1)) as usize;
+            if let Some(event) = self.slab[slot].take_if(|event| is_gone(SimTime(key.time), event)) {
+                self.free.push(slot as u32);
+                gone.push(event);
+            } else {
+                self.heap.push(key);
+                self.sift_up(self.heap.len() - 1);
+            }
+        }
+        gone
     }
 
     fn sift_up(&mut self, mut at: usize) {

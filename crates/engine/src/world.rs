@@ -3,6 +3,7 @@
 //! A world is a plain value. Cloned, it continues to the same trace hash; the
 //! clone shares what neither of the two has written since ([`PagedVec`](super::PagedVec)).
 
+mod connections;
 mod faults;
 
 use super::disk::Disk;
@@ -26,7 +27,7 @@ pub struct InFlight {
     pub from: NodeId,
     pub to: NodeId,
     pub class: u8,
-    /// When it left; later than now where a healed connection has still to retransmit it.
+    /// When it left; later than now where it waits for the wire or for a retransmission.
     pub sent: SimTime,
     pub arrives: SimTime,
 }
@@ -195,6 +196,7 @@ impl<P: Process> World<P> {
             Event::Start { node, incarnation } => self.start(node, incarnation),
             Event::StallCheck { link } => self.stall_check(link as usize),
             Event::Broken { node, peer } => self.broken(node, peer),
+            Event::Reset { node, peer } => self.reset(node, peer),
             Event::Told { node, incarnation, control } => {
                 if self.nodes[node.index()].body.incarnation == incarnation {
                     self.tell(node, control);
@@ -207,9 +209,11 @@ impl<P: Process> World<P> {
 
     fn start(&mut self, node: NodeId, incarnation: u32) {
         let (kernel, place) = (&mut self.kernel, &mut self.nodes[node.index()]);
-        if place.body.incarnation != incarnation || place.body.is_down() {
+        if place.body.incarnation != incarnation {
             return;
         }
+        place.body.is_starting = false;
+        place.body.started_at = kernel.now;
         if place.body.is_paused() {
             place.body.defer(kernel.now, Event::Start { node, incarnation });
             return;
@@ -239,9 +243,9 @@ impl<P: Process> World<P> {
             return;
         }
         let class = message.class();
-        if !self.nodes[to.index()].body.started {
-            kernel.lose_at_crashed(to, class);
-            return;
+        let body = &self.nodes[to.index()].body;
+        if !body.started {
+            return self.refuse(from, to, message);
         }
         kernel.trace.fold(
             kernel.now,
@@ -249,7 +253,12 @@ impl<P: Process> World<P> {
             to.0.into(),
             u64::from(from.0) << 8 | u64::from(class),
         );
-        self.submit(to, from, message);
+        match message.handshake() {
+            // The listen queue of a process that stands still fills up.
+            Some(_) if body.is_paused() && !body.machine.has_room() => kernel.lose(to, class),
+            Some(answer) => kernel.send(to, from, answer),
+            None => self.submit(to, from, message),
+        }
     }
 
     /// Gives a message a core, queues it, or turns it away.
@@ -441,7 +450,11 @@ impl<P: Process> Node<P> {
                 disk: Disk::new(spec.disk),
                 incarnation: 0,
                 started: false,
+                start_time: spec.start_time,
+                is_starting: false,
+                started_at: SimTime::ZERO,
                 crashes: 0,
+                kills: 0,
                 off_until: None,
                 pauses: 0,
                 paused_since_ns: 0,

@@ -127,6 +127,13 @@ impl Broker {
             .flat_map(|replica| replica.entries().range(replica.entries().first(), replica.committed()))
     }
 
+    /// What it has of a partition beyond that.
+    pub fn uncommitted_entries(&self, partition: u16) -> impl Iterator<Item = &Entry> {
+        self.replica(partition)
+            .into_iter()
+            .flat_map(|replica| replica.entries().range(replica.committed(), replica.entries().end()))
+    }
+
     /// Bytes of the entries that it keeps, of all partitions.
     pub fn stored_bytes(&self) -> u64 {
         self.replicas.iter().flatten().map(|replica| replica.entries().bytes()).sum()

@@ -87,6 +87,13 @@ impl Member {
         true
     }
 
+    /// A broker has refused or reset the connection. If it was the coordinator, the next heartbeat goes to another one.
+    pub fn on_disconnected(&mut self, log: &Log, broker: NodeId) {
+        if self.coordinator(log) == broker {
+            self.unanswered = UNANSWERED_MAX;
+        }
+    }
+
     /// The coordinator has answered.
     pub fn is_answered(&mut self) {
         self.unanswered = 0;

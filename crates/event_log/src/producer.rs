@@ -3,7 +3,7 @@
 //! Models Kafka 4.0's (`RecordAccumulator` and `Sender`). Events of one partition travel in batches: a batch goes when it
 //! is full or its first event has waited for the linger time, and no more batches are under way than may be, so that
 //! batches grow when the log is slow. A batch that is not answered in time is sent again, to the next replica of the
-//! partition; after the delivery time-out it is given up.
+//! partition, and so is one whose connection is refused or reset; after the delivery time-out it is given up.
 //!
 //! ```text
 //! events ─► partition 0 │ waiting ▒▒▒▒ │ under way [7] [6] [5] ─► its leader
@@ -29,7 +29,7 @@ use super::replicas_of;
 use super::settings::{Acks, Log, Producing};
 use faultline_engine::random::mix;
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, SimTime, Ticket};
-use faultline_workload::operation::Request;
+use faultline_workload::operation::{Cause, Request};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
@@ -46,9 +46,9 @@ pub enum Fate {
     /// It is in the log, at this offset.
     Written(u64),
     /// It waited for too long, and was never sent.
-    NeverSent,
+    NeverSent(Cause),
     /// Nobody knows.
-    Unknown,
+    Unknown(Cause),
 }
 
 /// Is told of every event what has become of it, with whoever had it written.
@@ -97,6 +97,8 @@ struct Lane {
     /// Refused since something was taken.
     refusals: u32,
     again_at: SimTime,
+    /// Why events are given up here, as far as the last answer says.
+    obstacle: Cause,
 }
 
 /// A request under way: its partition and batch.
@@ -140,6 +142,14 @@ impl Producer {
     /// Events that it has taken and not answered.
     pub fn held(&self) -> usize {
         self.held
+    }
+
+    /// For each event that it holds, the broker that it waits for.
+    pub fn awaited(&self) -> impl Iterator<Item = NodeId> + '_ {
+        let held = |lane: &Lane| {
+            lane.waiting.len() + lane.under_way.iter().map(|sent| sent.callers.len()).sum::<usize>()
+        };
+        self.lanes.iter().flat_map(move |lane| std::iter::repeat_n(lane.leader, held(lane)))
     }
 
     /// The partition of all events about one thing.
@@ -306,6 +316,7 @@ impl Producer {
             Ok(base) => {
                 lane.refusals = 0;
                 lane.is_known = true;
+                lane.obstacle = Cause::TimedOut;
                 if let Some(sent) = lane.under_way.remove(number) {
                     self.held -= sent.callers.len();
                     for ((event, caller), offset) in
@@ -331,6 +342,8 @@ impl Producer {
         let place = usize::from(partition);
         let lane = &mut self.lanes[place];
         lane.under_way[number].ticket = None;
+        lane.obstacle =
+            if refusal == LogRefusal::TooFewInSync { Cause::NotEnoughReplicas } else { Cause::TimedOut };
         match refusal {
             LogRefusal::OutOfSequence if lane.under_way[number].was_first => {
                 self.give_up(partition, 0, told, ctx);
@@ -364,9 +377,9 @@ impl Producer {
             self.give_up(partition, number, told, ctx);
         }
         let mut lost = 0;
-        let waiting = &mut self.lanes[place].waiting;
+        let Lane { waiting, obstacle, .. } = &mut self.lanes[place];
         while let Some(late) = waiting.pop_front_if(|waiting| now.since(waiting.since) >= timeout) {
-            told(&late.event, late.caller, Fate::NeverSent, ctx);
+            told(&late.event, late.caller, Fate::NeverSent(*obstacle), ctx);
             lost += 1;
         }
         self.held -= lost;
@@ -386,7 +399,7 @@ impl Producer {
         self.held -= sent.callers.len();
         sent.ticket.map(|ticket| self.requests.remove(ticket));
         for (event, caller) in sent.batch.events.iter().zip(sent.callers.iter()) {
-            told(&event, *caller, Fate::Unknown, ctx);
+            told(&event, *caller, Fate::Unknown(lane.obstacle), ctx);
         }
         if !sent.callers.is_empty() {
             ctx.output(LogEvent::BatchLost { node: ctx.id(), events: sent.callers.len() as u32 });
@@ -433,16 +446,32 @@ impl Producer {
             let lane = &mut self.lanes[usize::from(partition)];
             if lane.under_way.iter().any(|sent| sent.batch.sequence == sequence) {
                 ctx.reconnect(lane.leader);
-                lane.leader = next_replica(&self.log, partition, lane.leader);
-                lane.refusals = 0;
-                self.call_back(partition);
-                self.expire(partition, told, ctx);
-                self.pump(partition, ctx);
+                self.try_next_replica(partition, told, ctx);
             }
         }
         if let Some(at) = self.requests.arm() {
             ctx.set_timer_at(at, LogTimer::TimeOut);
         }
+    }
+
+    /// A broker has refused or reset the connection: its partitions try their next replicas, after the back-off.
+    pub fn on_disconnected<P: LogHost>(&mut self, broker: NodeId, told: Told<P>, ctx: &mut Context<P>) {
+        for partition in 0..self.log.partitions {
+            let lane = &mut self.lanes[usize::from(partition)];
+            if lane.leader == broker {
+                lane.again_at = ctx.monotonic() + BACKOFF;
+                self.try_next_replica(partition, told, ctx);
+            }
+        }
+    }
+
+    fn try_next_replica<P: LogHost>(&mut self, partition: u16, told: Told<P>, ctx: &mut Context<P>) {
+        let lane = &mut self.lanes[usize::from(partition)];
+        lane.leader = next_replica(&self.log, partition, lane.leader);
+        lane.refusals = 0;
+        self.call_back(partition);
+        self.expire(partition, told, ctx);
+        self.pump(partition, ctx);
     }
 
     /// Where no answer is waited for: a batch without events goes to each partition, and is answered.
@@ -476,6 +505,7 @@ impl Lane {
             leader: replicas_of(log, partition).next().expect("a partition has replicas"),
             refusals: 0,
             again_at: SimTime::ZERO,
+            obstacle: Cause::TimedOut,
         }
     }
 }

@@ -53,6 +53,10 @@ impl CacheNode {
         self.behind.as_ref()
     }
 
+    pub fn behind_mut(&mut self) -> Option<&mut WriteBehind> {
+        self.behind.as_mut()
+    }
+
     /// Core time for one message.
     pub fn service_time(&self, stream: &mut Stream) -> SimDuration {
         self.settings.service.sample(stream)

@@ -21,7 +21,9 @@ pub enum FrontMessage {
     Done { id: OperationId },
     /// Load balancer to a backend: are you there? In this round of checks.
     Check { round: u32 },
-    /// And back.
+    /// The same, by opening a connection and nothing more.
+    Connect { round: u32 },
+    /// And back, for either.
     Healthy { round: u32 },
 }
 
@@ -41,7 +43,9 @@ impl FrontMessage {
                 CLASS_LOOK_UP
             }
             FrontMessage::Found { .. } | FrontMessage::Done { .. } => CLASS_LOOKED_UP,
-            FrontMessage::Check { .. } | FrontMessage::Healthy { .. } => CLASS_CHECK,
+            FrontMessage::Check { .. } | FrontMessage::Connect { .. } | FrontMessage::Healthy { .. } => {
+                CLASS_CHECK
+            }
         }
     }
 
@@ -66,7 +70,7 @@ impl FrontMessage {
             | FrontMessage::Put { id, .. }
             | FrontMessage::Remove { id, .. }
             | FrontMessage::Done { id } => Some(*id),
-            FrontMessage::Check { .. } | FrontMessage::Healthy { .. } => None,
+            FrontMessage::Check { .. } | FrontMessage::Connect { .. } | FrontMessage::Healthy { .. } => None,
         }
     }
 }
@@ -153,6 +157,10 @@ pub enum FrontEvent {
     StoreBack {
         worker: NodeId,
     },
+    /// A worker has tried an event as often as it may, and goes on without it.
+    Skipped {
+        worker: NodeId,
+    },
 }
 
 impl FrontEvent {
@@ -177,6 +185,7 @@ impl FrontEvent {
             }
             FrontEvent::StoreGone { worker } => word(8, worker, worker, 0),
             FrontEvent::StoreBack { worker } => word(9, worker, worker, 0),
+            FrontEvent::Skipped { worker } => word(10, worker, worker, 0),
         }
     }
 }

@@ -53,6 +53,19 @@ impl Caching {
     }
 }
 
+/// When a service takes an event for written.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum PublishAcks {
+    /// When the leader of the partition has it (`acks=1`).
+    #[setting(choice = "leader has it (acks=1)")]
+    Leader,
+    /// When it is committed (`acks=all`): a majority of its replicas has it, or all that are in sync.
+    #[setting(choice = "its copies have it (acks=all)")]
+    All,
+}
+
 /// All load balancers of one part.
 pub struct BalancerSettings {
     /// Those that requests are passed on to.
@@ -65,11 +78,14 @@ pub struct BalancerSettings {
     pub timeout: SimDuration,
     /// After so long, whoever asked closes the connection.
     pub patience: SimDuration,
-    /// Failures in a row after which a backend is avoided; zero: failures do not count.
+    /// Failures within `fail_timeout` after which a backend is avoided for as long; zero: failures do not count.
     pub max_fails: u32,
     pub fail_timeout: SimDuration,
-    /// Whether a read that failed goes on to another backend.
+    /// Whether a read that failed, and a write that was refused, go on to another backend.
     pub next_if_failed: bool,
+    /// Otherwise: how often a refused connection is tried again, and whether at another backend.
+    pub connect_retries: u8,
+    pub redispatch: bool,
     pub in_flight_max: usize,
     pub service: Distribution,
 }
@@ -82,6 +98,8 @@ pub struct HealthCheck {
     pub fall: u32,
     /// Answers in a row until it is back.
     pub rise: u32,
+    /// Whether the process has to answer. Otherwise its machine has to accept a connection.
+    pub is_http: bool,
 }
 
 /// All processes of one service.
@@ -95,6 +113,8 @@ pub struct AppSettings {
     pub data: Kinds,
     pub cache: Option<CacheWay>,
     pub in_flight_max: usize,
+    /// Requests that wait until fewer are under way.
+    pub queue_max: usize,
     pub pool: Pool,
     pub timeout: SimDuration,
     pub cache_timeout: SimDuration,
@@ -230,5 +250,9 @@ pub struct ConsumerSettings {
     pub timeout: SimDuration,
     pub backoff_first: SimDuration,
     pub backoff_max: SimDuration,
+    /// Attempts to write an event before it is skipped; none: until it is written.
+    pub attempts: Option<u8>,
+    /// Whether one thread does the events of all partitions.
+    pub has_one_thread: bool,
     pub service: Distribution,
 }

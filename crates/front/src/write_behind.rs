@@ -112,6 +112,11 @@ impl WriteBehind {
         (self.taken, self.written)
     }
 
+    /// If writes wait for room, the nodes that keep them waiting.
+    pub fn awaited(&self) -> impl Iterator<Item = NodeId> + '_ {
+        self.sent.iter().filter(|_| !self.line.is_empty()).map(|(_, sent)| self.route.node(sent.endpoint))
+    }
+
     /// A row that the store lacks.
     pub fn get(&self, key: KeyId) -> Option<Cell> {
         self.held.get(key as usize)?.as_ref().map(Held::cell)
@@ -177,9 +182,13 @@ impl WriteBehind {
         let Some(Held { request, version, .. }) = self.held.get(key as usize).copied().flatten() else {
             return;
         };
-        let now = ctx.monotonic();
-        let endpoint = self.route.pick(key, true, now);
-        self.sent.entry(request.id.0, || Sent { request, version, endpoint, ticket: Ticket::default() });
+        let endpoint = self.route.pick(key, true, ctx.monotonic());
+        self.connect(Sent { request, version, endpoint, ticket: Ticket::default() }, ctx);
+    }
+
+    fn connect<P: FrontHost>(&mut self, sent: Sent, ctx: &mut Context<P>) {
+        let (Sent { request, endpoint, .. }, now) = (sent, ctx.monotonic());
+        *self.sent.entry(request.id.0, || sent) = sent;
         let admission = match self.pools.get_mut(usize::from(endpoint)) {
             None => Admission::Connected,
             Some(pool) => pool.ask(now, &self.settings.pool, request.id).0,
@@ -300,14 +309,42 @@ impl WriteBehind {
         }
         self.calls.timer_fired();
         while let Some(id) = self.calls.pop_expired(now) {
-            let Some(endpoint) = self.sent.get(id.0).map(|sent| sent.endpoint) else { continue };
-            self.route.avoid(endpoint, now);
-            // The connection is closed, and another one opened in its place.
-            self.connection_free(endpoint, ctx);
-            self.failed(id, ctx);
+            self.give_up(id, ctx);
         }
         if let Some(at) = self.calls.arm() {
             ctx.set_timer_at(at, FrontTimer::Calls);
         }
+    }
+
+    /// No process listens where a row went: it goes to another endpoint, if there is one.
+    pub fn on_refused<P: FrontHost>(&mut self, from: NodeId, id: OperationId, ctx: &mut Context<P>) {
+        let Some(sent) = self.sent.get(id.0).copied() else { return };
+        if self.route.node(sent.endpoint) != from || self.calls.remove(sent.ticket).is_none() {
+            return;
+        }
+        match self.route.instead_of(sent.endpoint, &sent.request, ctx.monotonic()) {
+            Some(endpoint) => {
+                self.connection_free(sent.endpoint, ctx);
+                self.connect(Sent { endpoint, ticket: Ticket::default(), ..sent }, ctx);
+            }
+            None => self.give_up(id, ctx),
+        }
+    }
+
+    /// A process of the store is gone, and with it all rows that it had.
+    pub fn on_reset<P: FrontHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
+        let is_there =
+            |id: &OperationId| self.sent.get(id.0).is_some_and(|sent| self.route.node(sent.endpoint) == from);
+        for id in self.calls.remove_where(is_there) {
+            self.give_up(id, ctx);
+        }
+    }
+
+    fn give_up<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
+        let Some(endpoint) = self.sent.get(id.0).map(|sent| sent.endpoint) else { return };
+        self.route.avoid(endpoint, ctx.monotonic());
+        // The connection is closed, and another one opened in its place.
+        self.connection_free(endpoint, ctx);
+        self.failed(id, ctx);
     }
 }

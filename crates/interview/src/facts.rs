@@ -40,9 +40,7 @@ pub fn facts(brief: &Brief, scenario: &Scenario, report: &Value) -> Value {
 /// The share of ended requests that got an answer. "Somebody else was faster" is an answer.
 pub fn answered(cluster: &Value) -> f64 {
     let operations = &cluster["operations"];
-    let refused =
-        list(&cluster["causes"]).filter(|cause| cause["cause"] == text!("said.cause.condition_failed"));
-    let answers = number(&operations["ok"]) + refused.map(|cause| number(&cause["count"])).sum::<f64>();
+    let answers = number(&operations["ok"]) + number(&operations["rejected"]);
     answers / (number(&operations["invoked"]) - number(&operations["under_way"])).max(1.0)
 }
 

@@ -96,6 +96,11 @@ fn failing(scenario: &Scenario, report: &Value) -> Probe {
     // More fail than were sent while the faults lasted.
     let faults_ms: f64 = scenario.faults.iter().filter_map(|fault| fault.for_ms).sum();
     let is_late = faults_ms > 0.0 && found > 2.0 * faults_ms / scenario.duration_ms;
+    let mut said = text!("follow-up.failed", share = Unit::Share.written(found), is_late);
+    let rejected = number(&report["clusters"][0]["operations"]["rejected"]);
+    if rejected > 0.0 {
+        said += &text!("follow-up.rejected", count = Unit::Count.written(rejected));
+    }
     Probe {
         ask: text!("follow-up.failing", time = Unit::Ms.written(scenario.duration_ms)),
         options: vec![
@@ -104,7 +109,7 @@ fn failing(scenario: &Scenario, report: &Value) -> Probe {
             (text!("follow-up.many"), f64::INFINITY),
         ],
         found,
-        said: text!("follow-up.failed", share = Unit::Share.written(found), is_late),
+        said,
     }
 }
 
@@ -128,7 +133,7 @@ fn promised(promise: Promise, found: &Value) -> Option<Probe> {
     };
     let time = Unit::Ms.written(found);
     Some(match promise {
-        Promise::Answered { .. } => return None,
+        Promise::Answered { .. } | Promise::Available { .. } => return None,
         Promise::NoAcknowledgedWriteLost => {
             whether(text!("follow-up.lost"), text!("promise.found.lost", count))
         }

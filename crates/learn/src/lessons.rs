@@ -24,19 +24,28 @@ const EARLIER: &[(&str, &[&str])] = &[
     ("replication-and-lag", &["0ee5be359c084979", "f70bfc949436e947"]),
     ("failover-and-lost-writes", &["8cf2f17b624af597"]),
     ("split-brain-and-fencing", &["fd5c54f67db87177", "afc94e032f9c3a58"]),
-    ("caching-and-staleness", &["f2eccfccbf29aa0d", "de62be95c39df192", "1b0ed70b88f76121"]),
-    ("sharding-and-hot-keys", &["a9b8bfd8af78c475", "bd27430d577587c9"]),
-    ("consistent-hashing", &["d9f4613730107ed2", "bcc4d927183b6ee3", "0d7cf3369fb5e457", "a2ca71740d100ccf"]),
-    ("gossip-with-three-neighbours", &["18c9772433749db0", "50bee72f671fd2e2"]),
+    (
+        "caching-and-staleness",
+        &["f2eccfccbf29aa0d", "de62be95c39df192", "1b0ed70b88f76121", "35ed129a64541c8d"],
+    ),
+    ("sharding-and-hot-keys", &["a9b8bfd8af78c475", "bd27430d577587c9", "2d173d159b31587f"]),
+    (
+        "consistent-hashing",
+        &["d9f4613730107ed2", "bcc4d927183b6ee3", "0d7cf3369fb5e457", "a2ca71740d100ccf", "bd06c3e805dbeb20"],
+    ),
+    ("gossip-with-three-neighbours", &["18c9772433749db0", "50bee72f671fd2e2", "7a7e44d942ec815b"]),
     ("failure-detection", &["e75f75b7e2d64a7f", "0445200b97f9881c", "251a6d8b76298397"]),
-    ("quorums", &["b1ed400a356b02b2", "4049acd1d313f82e", "0ed7cd11e7ffb8cb", "d6d3f4f5d92846a0"]),
+    (
+        "quorums",
+        &["b1ed400a356b02b2", "4049acd1d313f82e", "0ed7cd11e7ffb8cb", "d6d3f4f5d92846a0", "30471bed35be7de4"],
+    ),
     (
         "hinted-handoff-and-read-repair",
         &["5aa98bcde86dfcda", "69adb9350f93964f", "8651cf9516104196", "41f6fa9e50ac0374"],
     ),
-    ("clocks-and-last-write-wins", &["93383482fc472d06", "e1e5e01951eb55da"]),
-    ("retries-and-metastable-failure", &["31f1db8f1ef136c2"]),
-    ("counting-exactly-once", &["3e4169c9ce895e61"]),
+    ("clocks-and-last-write-wins", &["93383482fc472d06", "e1e5e01951eb55da", "7d4f22658af3db66"]),
+    ("retries-and-metastable-failure", &["31f1db8f1ef136c2", "cc56214c599b3765"]),
+    ("counting-exactly-once", &["3e4169c9ce895e61", "d0b78b7df093dbf9"]),
     ("cost", &["20c6e441ad2bdaa5"]),
 ];
 
@@ -45,10 +54,16 @@ pub fn find(name: &str) -> Option<Bundled> {
     LESSONS.iter().copied().find(|lesson| lesson.name == name)
 }
 
-/// Lessons as they were while their figures had other runs. Their earlier hashes belong to these texts.
-const FORMER: [(&str, &str); 2] = [
+/// Lessons as they were while they had other runs or tasks. Their earlier hashes belong to these texts.
+const FORMER: [(&str, &str); 8] = [
     ("latency-and-queues", include_str!("former/latency-and-queues.md")),
     ("replication-and-lag", include_str!("former/replication-and-lag.md")),
+    ("failover-and-lost-writes", include_str!("former/failover-and-lost-writes.md")),
+    ("split-brain-and-fencing", include_str!("former/split-brain-and-fencing.md")),
+    ("failure-detection", include_str!("former/failure-detection.md")),
+    ("hinted-handoff-and-read-repair", include_str!("former/hinted-handoff-and-read-repair.md")),
+    ("cost", include_str!("former/cost.md")),
+    ("finding-what-breaks-it", include_str!("former/finding-what-breaks-it.md")),
 ];
 
 impl Bundled {

@@ -27,5 +27,9 @@ pub fn describe(cause: Cause) -> &'static str {
         Cause::TooManySiblings => text!("said.cause.too_many_siblings"),
         Cause::UnknownField => text!("said.cause.unknown_field"),
         Cause::TooManyConnections => text!("said.cause.too_many_connections"),
+        Cause::ConnectionRefused => text!("said.cause.connection_refused"),
+        Cause::ConnectionReset => text!("said.cause.connection_reset"),
+        Cause::NoBackend => text!("said.cause.no_backend"),
+        Cause::NotEnoughReplicas => text!("said.cause.not_enough_replicas"),
     }
 }

@@ -24,7 +24,7 @@
 use faultline_engine::network::{NodeTraffic, Traffic};
 use faultline_engine::{SimDuration, SimTime};
 use faultline_scenario::names::WORKER;
-use faultline_scenario::prices::{PriceSheet, is_managed};
+use faultline_scenario::prices::PriceSheet;
 use faultline_scenario::schema::MachineSection;
 use faultline_texts::text;
 use serde::Serialize;
@@ -270,9 +270,7 @@ impl Tariff {
 
 /// A machine with its volume.
 pub fn machine_usd_per_hour(sheet: &PriceSheet, machine: &MachineSection) -> CostKinds {
-    let is_managed = is_managed(&machine.machine_type);
-    let storage = machine.storage_gb * sheet.storage_usd_per_gb_month(is_managed);
-    let io = sheet.io_usd_per_month(is_managed, machine.provisioned_iops, machine.provisioned_mb_per_s);
+    let (storage, io) = sheet.volume_usd_per_month(machine);
     CostKinds {
         compute: sheet.usd_per_hour(&machine.machine_type).unwrap_or(0.0),
         storage: storage / sheet.hours_per_month,

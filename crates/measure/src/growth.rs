@@ -21,6 +21,9 @@ pub const TARGET: f64 = 0.6;
 const CEILING: f64 = 0.85;
 /// A key that takes more than this of a machine leaves no room that other keys could be fitted into.
 const HOT_KEY_MAX: f64 = 0.75;
+/// A row's lock has one holder at a time, so writes queue for it long before it is always held. It is also held for longer
+/// under more load, as commits wait for each other's fsyncs.
+const ROW_LOCK_MAX: f64 = 0.5;
 
 /// A setting of a part that has to be raised.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -135,7 +138,9 @@ fn for_busiest(units: u64, share: f64, hot: f64) -> u64 {
 fn obstacle(nodes: &[NodeLoad], factor: f64) -> Option<String> {
     let locked = |node: &NodeLoad| node.share(|resource| resource == Resource::RowLock);
     let of_one_key = |node: &NodeLoad| locked(node).max(node.hot_key_share);
-    let share = Some(most(nodes, of_one_key)).filter(|share| share * factor > HOT_KEY_MAX)?;
+    let is_in_the_way =
+        most(nodes, locked) * factor > ROW_LOCK_MAX || most(nodes, of_one_key) * factor > HOT_KEY_MAX;
+    let share = Some(most(nodes, of_one_key)).filter(|_| is_in_the_way)?;
     let load = nodes.iter().find(|node| of_one_key(node) == share)?;
     let (node, factor) = (&load.name, decimals(1.0 / share, 1));
     Some(match load.seat.post {

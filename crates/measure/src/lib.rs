@@ -8,6 +8,7 @@
 pub mod cause;
 pub mod convergence;
 pub mod cost;
+mod counts;
 pub mod durability;
 pub mod effort;
 pub mod forecast;

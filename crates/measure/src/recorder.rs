@@ -1,5 +1,6 @@
 //! What is counted of one cluster, from what its clients report.
 
+pub use super::counts::Counts;
 use super::latency::Latencies;
 use super::restores::Restores;
 use super::service::ServiceRecorder;
@@ -24,47 +25,6 @@ use std::rc::Rc;
 /// Latencies remembered for the figures of the last second, per kind.
 const RECENT_MAX: usize = 4_096;
 const RECENT_SPAN: SimDuration = SimDuration::from_ms(1_000);
-
-/// Counts since the start, or of a stretch.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Counts {
-    pub invoked: u64,
-    pub ok: u64,
-    pub failed: u64,
-    pub unknown: u64,
-    pub stale_reads: u64,
-    pub lost_writes: u64,
-    /// Of the stale reads: those that a cache answered, and those that a replica did.
-    pub stale_from_cache: u64,
-    pub stale_from_replica: u64,
-    /// And those of rows that had been deleted.
-    pub came_back: u64,
-    /// Of the lost writes: those that a primary acknowledged after another had been promoted.
-    pub split_brain_writes: u64,
-}
-
-impl Counts {
-    /// Operations that failed or of which nobody knows.
-    pub fn errors(&self) -> u64 {
-        self.failed + self.unknown
-    }
-
-    pub fn since(&self, earlier: &Counts) -> Counts {
-        Counts {
-            invoked: self.invoked - earlier.invoked,
-            ok: self.ok - earlier.ok,
-            failed: self.failed - earlier.failed,
-            unknown: self.unknown - earlier.unknown,
-            stale_reads: self.stale_reads - earlier.stale_reads,
-            // What seemed lost can come back with the node that has it.
-            lost_writes: self.lost_writes.saturating_sub(earlier.lost_writes),
-            stale_from_cache: self.stale_from_cache - earlier.stale_from_cache,
-            stale_from_replica: self.stale_from_replica - earlier.stale_from_replica,
-            came_back: self.came_back - earlier.came_back,
-            split_brain_writes: self.split_brain_writes - earlier.split_brain_writes,
-        }
-    }
-}
 
 /// The latencies of the last second, newest last, in completion order.
 #[derive(Clone, Default)]
@@ -121,6 +81,8 @@ pub enum Rows {
 #[derive(Clone)]
 pub struct Recorder {
     pub counts: Counts,
+    /// The outcomes alone of requests that read, and of those that write.
+    pub outcomes_by_kind: [Counts; 2],
     causes: [u64; Cause::ALL.len()],
     pub reads: Latencies,
     pub writes: Latencies,
@@ -198,6 +160,7 @@ impl Recorder {
         let builds_upon = matches!(rows, Rows::Counters | Rows::BuiltUpon | Rows::Siblings);
         Recorder {
             counts: Counts::default(),
+            outcomes_by_kind: Default::default(),
             causes: [0; Cause::ALL.len()],
             reads: Latencies::default(),
             writes: Latencies::default(),
@@ -335,11 +298,8 @@ impl Recorder {
         }
         self.has_reads |= done.kind == OperationKind::Read;
         self.has_writes |= done.kind.is_write();
-        match done.outcome {
-            Outcome::Ok => self.counts.ok += 1,
-            Outcome::Failed(_) => self.counts.failed += 1,
-            Outcome::Unknown(_) => self.counts.unknown += 1,
-        }
+        self.counts.count(done.outcome);
+        self.outcomes_by_kind[usize::from(done.kind.is_write())].count(done.outcome);
         if let Some(cause) = done.outcome.cause() {
             self.causes[cause as usize] += 1;
             return self.ended(done);

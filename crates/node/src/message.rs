@@ -49,6 +49,10 @@ pub enum Message {
     Log(LogMessage),
     Service(ServiceMessage),
     Front(FrontMessage),
+    /// From a machine: no process listens for this message.
+    Refused(Rc<Message>),
+    /// From a machine: all connections to its last process are gone.
+    Reset,
 }
 
 /// Classes of messages to and from clients; the others are with their clusters.
@@ -66,7 +70,9 @@ impl EngineMessage for Message {
             | Message::Steps(_)
             | Message::Stepped(_)
             | Message::Topology(_)
-            | Message::Heartbeat(_) => Transport::Pooled,
+            | Message::Heartbeat(_)
+            | Message::Refused(_)
+            | Message::Reset => Transport::Pooled,
             Message::Sql(message) => message.transport(),
             Message::Ring(message) => message.transport(),
             Message::Log(message) => message.transport(),
@@ -83,7 +89,9 @@ impl EngineMessage for Message {
             | Message::Selected(_)
             | Message::Stepped(_)
             | Message::Topology(_) => CLASS_RESPONSE,
-            Message::Heartbeat(_) => FrontMessage::Check { round: 0 }.class(),
+            Message::Heartbeat(_) | Message::Refused(_) | Message::Reset => {
+                FrontMessage::Check { round: 0 }.class()
+            }
             Message::Sql(message) => message.class(),
             Message::Ring(message) => message.class(),
             Message::Log(message) => message.class(),
@@ -104,7 +112,7 @@ impl EngineMessage for Message {
             Message::Stepped(Stepped(answers)) => {
                 HEADER_BYTES + 20 + answers.iter().map(|answer| answer.bytes).sum::<u32>()
             }
-            Message::Heartbeat(_) => HEADER_BYTES,
+            Message::Heartbeat(_) | Message::Refused(_) | Message::Reset => HEADER_BYTES,
             Message::Topology(topology) => topology_bytes(topology),
             Message::Selected(selected) => {
                 response_bytes(&selected.response) + 16 * selected.rows.len() as u32
@@ -115,6 +123,38 @@ impl EngineMessage for Message {
             Message::Service(message) => message.bytes(),
             Message::Front(message) => message.bytes(),
         }
+    }
+
+    /// Only of what its sender reacts to. Servers that talk to each other go by their time-outs and failure detectors.
+    fn refusal(self) -> Option<Message> {
+        use FrontMessage::{Check, Connect, Get, Remove};
+        use LogMessage::{Fetch, MemberAlive, Produce};
+        let is_call = matches!(
+            self,
+            Message::Request(_)
+                | Message::Put(_)
+                | Message::Steps(_)
+                | Message::Sql(SqlMessage::Query { .. } | SqlMessage::Execute { .. })
+                | Message::Log(Produce { .. } | Fetch { .. } | MemberAlive { .. })
+                | Message::Front(
+                    Get { .. } | FrontMessage::Put { .. } | Remove { .. } | Check { .. } | Connect { .. }
+                )
+        );
+        is_call.then(|| Message::Refused(Rc::new(self)))
+    }
+
+    #[inline]
+    fn handshake(&self) -> Option<Message> {
+        match self {
+            Message::Front(FrontMessage::Connect { round }) => {
+                Some(FrontMessage::Healthy { round: *round }.into())
+            }
+            _ => None,
+        }
+    }
+
+    fn reset() -> Option<Message> {
+        Some(Message::Reset)
     }
 }
 

@@ -2,7 +2,9 @@
 //!
 //! Dispatch is static. `dispatch` names the receivers of every message. A timer or a job that its own node cannot take is a bug.
 
+mod connection;
 mod dispatch;
+mod waiting;
 
 use super::message::{Control, Image, Message, Output, Timer, Token};
 use dispatch::deliver;
@@ -206,6 +208,7 @@ impl Process for Role {
 
     fn awaits(&self, message: &Message) -> bool {
         let is_answer = match message {
+            Message::Refused(_) | Message::Reset => return true,
             Message::Response(_) | Message::Stepped(_) | Message::Heartbeat(Heartbeat::Reply) => true,
             Message::Front(message) => message.is_answer(),
             Message::Log(message) => message.is_answer(),

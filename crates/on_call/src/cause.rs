@@ -21,8 +21,10 @@ pub enum Place {
 /// What went wrong there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Kind {
-    /// With its disk or without.
+    /// The machine, with its disk or without.
     Crash,
+    /// The process alone.
+    Kill,
     Pause,
     Slow,
     /// In one direction or in both.
@@ -74,11 +76,13 @@ impl Place {
 }
 
 impl Kind {
-    pub const ALL: [Kind; 6] = [Kind::Crash, Kind::Pause, Kind::Slow, Kind::Cut, Kind::Clock, Kind::Spike];
+    pub const ALL: [Kind; 7] =
+        [Kind::Crash, Kind::Kill, Kind::Pause, Kind::Slow, Kind::Cut, Kind::Clock, Kind::Spike];
 
     pub fn label(self) -> &'static str {
         match self {
             Kind::Crash => text!("on_call.kind.crash"),
+            Kind::Kill => text!("on_call.kind.kill"),
             Kind::Pause => text!("on_call.kind.pause"),
             Kind::Slow => text!("on_call.kind.slow"),
             Kind::Cut => text!("on_call.kind.cut"),
@@ -101,6 +105,7 @@ impl Cause {
                 nodes,
                 disk_lost: matches!(real, FaultSpec::Crash { disk_lost: true, .. }),
             },
+            (Kind::Kill, _) => FaultSpec::Kill { nodes },
             (Kind::Pause, _) => FaultSpec::Pause { nodes },
             (Kind::Slow, &FaultSpec::SlowMachine { factor, .. }) => FaultSpec::SlowMachine { nodes, factor },
             (Kind::Slow, _) => FaultSpec::SlowMachine { nodes, factor: SLOW_FACTOR },
@@ -125,7 +130,8 @@ impl Hidden {
     /// None if no answer names the fault.
     pub fn of(fault: &FaultSpec, directory: &Directory) -> Option<Hidden> {
         let kind = match fault {
-            FaultSpec::Crash { .. } | FaultSpec::Restart { .. } => Kind::Crash,
+            FaultSpec::Crash { .. } => Kind::Crash,
+            FaultSpec::Kill { .. } | FaultSpec::Restart { .. } => Kind::Kill,
             FaultSpec::Pause { .. } => Kind::Pause,
             FaultSpec::SlowMachine { .. } => Kind::Slow,
             FaultSpec::Partition { .. } | FaultSpec::OneWayCut { .. } => Kind::Cut,

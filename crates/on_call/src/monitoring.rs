@@ -104,7 +104,7 @@ impl Monitoring {
         let rate = |count: u64| Some(count as f64 * READINGS_PER_S);
         let [_, read_ms_p99, _, write_ms_p99] = run.recorder().recent_quantiles_ms(run.world().now());
         let latency_ms = read_ms_p99.max(write_ms_p99);
-        self.users.read(Metric::Failed, rate(since.errors()));
+        self.users.read(Metric::Failed, rate(since.failures()));
         self.users.read(Metric::Latency, (latency_ms > 0.0).then_some(latency_ms));
         // Counts of views are always a little late, and no checker calls that old.
         if run.blueprint().service.is_none() {
@@ -112,7 +112,7 @@ impl Monitoring {
         }
         self.traffic.read(Metric::Requests, rate(since.invoked));
         self.traffic.read(Metric::Answered, rate(since.ok));
-        self.complain(run, since.errors() > 0, text!("on_call.complaint.failed"));
+        self.complain(run, since.failures() > 0, text!("on_call.complaint.failed"));
         self.complain(run, latency_ms >= PATIENCE_MS, text!("on_call.complaint.slow"));
         let is_old = since.stale_reads > 0 && run.recorder().stale_age_max.as_ms_f64() >= PATIENCE_MS;
         self.complain(run, is_old, text!("on_call.complaint.not_there"));
@@ -186,11 +186,11 @@ fn read_machine(
     }
 }
 
-/// The system of a machine answers pings even while its process stands still.
+/// The system of a machine answers pings even while its process stands still or is gone.
 fn answers_ping(run: &ClusterRun, from: NodeId, to: NodeId) -> bool {
     let mut faults = run.world().active_faults().iter();
     let is_cut = from != to && faults.any(|fault| fault.kind.cuts(from, to) || fault.kind.cuts(to, from));
-    !is_cut && !run.world().body(to).is_down()
+    !is_cut && !run.world().body(to).is_machine_dead()
 }
 
 /// The same metrics at every reading of a node.

@@ -98,7 +98,10 @@ impl Night {
         // Failed requests are no evidence of wrong data.
         let is_about_answers = matches!(
             incident.promise,
-            Promise::Answered { .. } | Promise::BackWithin { .. } | Promise::P99Below { .. }
+            Promise::Answered { .. }
+                | Promise::Available { .. }
+                | Promise::BackWithin { .. }
+                | Promise::P99Below { .. }
         );
         let sight = mark.or_else(|| first_failures(&session).filter(|_| is_about_answers));
         let mut account: Vec<Moment> = session.narration().map(moment).collect();

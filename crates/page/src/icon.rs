@@ -46,6 +46,7 @@ pub fn icon(name: &str) -> Html {
         }
         "partition" => "M3 11H7.5M14.5 11H19M11 2.5L9.5 8L12.5 14L11 19.5",
         "crash" => "M5 5L17 17M17 5L5 17",
+        "kill" => "M4 4H18V18H4ZM8 8L14 14M14 8L8 14",
         "restart_node" | "crash_restart" => "M17.5 11A6.5 6.5 0 1 1 15 6M15 2.5V6.2H11.3",
         "pause_node" => "M8 5V17M14 5V17",
         "slow_machine" => "M2.5 14Q6.5 4 11 11T19.5 8",

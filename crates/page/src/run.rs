@@ -213,6 +213,7 @@ const NOTHING: SeriesPoint = SeriesPoint {
     write_ms_p99: f32::NAN,
     stale_reads: 0.0,
     lost_writes: 0.0,
+    rejected: 0.0,
     lag_ms: f32::NAN,
     log_lag: f32::NAN,
     views_missing: f32::NAN,

@@ -33,7 +33,8 @@ pub fn text(report: &RunReport, ending: &Ending) -> String {
 fn answers(cluster: &ClusterReport, came: &Came) -> [(&'static str, String); 4] {
     let [share, lost, old, usd] = &came.cells;
     let mut answered = text!("report.brief.answered", share, requests = whole(cluster.operations.invoked));
-    let causes = cluster.causes.iter().map(|cause| format!("{} {}", whole(cause.count), cause.cause));
+    let failures = cluster.causes.iter().filter(|cause| cause.cause != text!("said.cause.condition_failed"));
+    let causes = failures.map(|cause| format!("{} {}", whole(cause.count), cause.cause));
     if let Some(causes) = causes.reduce(|all, next| format!("{all}, {next}")) {
         answered += &text!("report.brief.not_ok", causes);
     }

@@ -96,7 +96,7 @@ impl Measure {
         match self {
             Measure::Goodput => text!("measure.unit.operations"),
             Measure::ReadLatency | Measure::WriteLatency => text!("measure.unit.quantiles"),
-            Measure::StaleReads => text!("measure.unit.a_second"),
+            Measure::StaleReads => text!("measure.unit.stale_and_lost"),
             Measure::Lag => text!("measure.unit.log_scale"),
             Measure::LogLag | Measure::Missing => text!("measure.unit.views"),
             Measure::Cost => text!("measure.unit.dollars"),
@@ -237,10 +237,15 @@ pub fn draw<DB: DrawingBackend>(
         line(&mut plane, &main, dash, base.mix(1.0).stroke_width(pixels(1.7).max(1) as u32), look)?;
         if let Some(last) = main.last().and_then(|run| run.last()) {
             let (_, y) = plane.backend_coord(last);
-            ends.push((y, cluster));
+            ends.push((y, (cluster.label.to_string(), look.words[cluster.hue % 4])));
         }
         if chart.measure == Measure::StaleReads {
-            lost_writes(area, &plane, chart, cluster, look)?;
+            let lost = lost_so_far(chart, cluster.points, &axis);
+            line(&mut plane, &lost, dash, colour(look.bad).stroke_width(pixels(1.7).max(1) as u32), look)?;
+            if let Some(last) = lost.last().and_then(|run| run.last()) {
+                let words = text!("measure.lost", writes = short(lost_in(cluster.points) as f64));
+                ends.push((plane.backend_coord(last).1, (words, look.bad)));
+            }
         }
     }
     for (value, label) in &axis.ticks {
@@ -250,15 +255,8 @@ pub fn draw<DB: DrawingBackend>(
     let (_, height) = area.dim_in_pixel();
     spread(&mut ends, pixels(11.0), height as i32 - pixels(6.0));
     let (right, _) = plane.backend_coord(&(end_s, axis.low));
-    for (y, cluster) in ends {
-        write(
-            area,
-            look,
-            cluster.label,
-            (right + pixels(4.0), y),
-            look.words[cluster.hue % 4],
-            VPos::Center,
-        )?;
+    for (y, (words, paint)) in ends {
+        write(area, look, &words, (right + pixels(4.0), y), paint, VPos::Center)?;
     }
     Ok(())
 }
@@ -285,7 +283,9 @@ impl Axis {
         let main = points().map(|point| f64::from(measure.value(point)));
         let faint = points().filter_map(|point| measure.faint_value(point)).map(f64::from);
         let asked = points().map(|point| f64::from(point.throughput)).filter(|_| measure == Measure::Goodput);
-        let finite = main.chain(faint).chain(asked).filter(|value| value.is_finite());
+        let lost = chart.clusters.iter().filter(|_| measure == Measure::StaleReads);
+        let lost = lost.map(|cluster| lost_in(cluster.points) as f64);
+        let finite = main.chain(faint).chain(asked).chain(lost).filter(|value| value.is_finite());
         if measure.is_logarithmic() {
             let (low, high) = finite
                 .filter(|value| *value > 0.0)
@@ -322,7 +322,7 @@ fn runs(
     chart: &Chart<'_>,
     points: &[SeriesPoint],
     axis: &Axis,
-    value: impl Fn(&SeriesPoint) -> f32,
+    mut value: impl FnMut(&SeriesPoint) -> f32,
 ) -> Vec<Vec<(f64, f64)>> {
     let mut runs: Vec<Vec<(f64, f64)>> = Vec::new();
     let mut is_open = false;
@@ -377,24 +377,22 @@ fn line<DB: DrawingBackend>(
     Ok(())
 }
 
-/// Acknowledged writes that were found lost: a mark at the top, whatever their number.
-fn lost_writes<DB: DrawingBackend>(
-    area: &DrawingArea<DB, Shift>,
-    plane: &Plane<'_, DB>,
-    chart: &Chart<'_>,
-    cluster: &ChartCluster<'_>,
-    look: &Look,
-) -> DrawResult<DB> {
-    let size = (4.0 * look.density) as i32;
-    for (index, point) in cluster.points.iter().enumerate() {
-        if point.lost_writes > 0.0 {
-            let at_s = chart.bucket_ns as f64 * (index as f64 + 0.5) / 1e9;
-            let (x, _) = plane.backend_coord(&(at_s.min(seconds(chart.end_ns)), 0.0));
-            let triangle = vec![(x, size * 2), (x - size, 0), (x + size, 0)];
-            area.draw(&Polygon::new(triangle, colour(look.bad).filled()))?;
-        }
+/// Acknowledged writes that were found lost in these buckets.
+pub fn lost_in(points: &[SeriesPoint]) -> u64 {
+    points.iter().map(|point| point.lost_writes as u64).sum()
+}
+
+/// The sum of lost writes so far, from the first one on. It only rises, since what is lost stays lost.
+fn lost_so_far(chart: &Chart<'_>, points: &[SeriesPoint], axis: &Axis) -> Vec<Vec<(f64, f64)>> {
+    let mut sum = 0.0;
+    let mut sums = runs(chart, points, axis, |point| {
+        sum += point.lost_writes;
+        if sum > 0.0 { sum } else { f32::NAN }
+    });
+    if let Some(run) = sums.first_mut() {
+        run.insert(0, (run[0].0, 0.0));
     }
-    Ok(())
+    sums
 }
 
 /// Moves labels apart that would be written over each other, and none below `lowest`.

@@ -2,6 +2,7 @@
 
 use super::space_time::of_run::value;
 use super::space_time::svg::seconds;
+use faultline_check::history::Operation;
 use faultline_check::split::{Accepted, Fate, Store, judge};
 use faultline_engine::fault::GROUP_NONE;
 use faultline_engine::{SimDuration, SimTime};
@@ -16,6 +17,8 @@ use faultline_texts::text;
 
 /// After a cut the sides have so long to tell each other what they have.
 const SETTLES: SimDuration = SimDuration::from_ms(2_000);
+/// So long before and after a cut, lost writes are put down to it.
+const MARGIN: SimDuration = SimDuration::from_ms(1_000);
 
 /// The names of the cells in [`CutLedger::lines`].
 pub const COLUMNS: [&str; 5] = ["acknowledged", "side", "row", "value", "fate"];
@@ -49,15 +52,21 @@ pub fn of(session: &Session, number: u32, cluster: usize) -> Option<CutLedger> {
     let fault = healed_cuts(session).into_iter().find(|fault| fault.number == number)?;
     let groups = fault.groups.get(cluster)?;
     let healed = SimTime(fault.end_ns?);
-    let stretch = Stretch { cluster, from: SimTime(fault.begin_ns), to: healed, wanted: Wanted::Writes };
+    let (from, to) = (SimTime(fault.begin_ns.saturating_sub(MARGIN.0)), (healed + MARGIN).min(session.end()));
+    let stretch = Stretch { cluster, from, to, wanted: Wanted::Writes };
     let mut lookback = Lookback::new(session, stretch);
     while !lookback.run_until(SimTime::MAX) {}
     let tap = lookback.take_tap();
     lookback.go_on_until((healed + SETTLES).min(session.end()));
     let run = lookback.cluster();
 
-    let during = |operation: &&faultline_check::history::Operation| {
-        operation.completed.is_some_and(|completed| completed.0 >= fault.begin_ns)
+    let is_lost = |operation: &Operation| {
+        run.recorder().is_lost(usize::from(operation.shard), operation.result.version)
+    };
+    // A cut also loses what had not been sent when it began, and what the old primary takes until it hears of the new one.
+    let during = |operation: &&Operation| {
+        let is_within = |completed: SimTime| (fault.begin_ns..=healed.0).contains(&completed.0);
+        operation.completed.is_some_and(is_within) || is_lost(operation)
     };
     let side_of = |node: faultline_engine::NodeId| {
         groups.get(node.index()).copied().filter(|group| *group != GROUP_NONE)
@@ -70,11 +79,7 @@ pub fn of(session: &Session, number: u32, cluster: usize) -> Option<CutLedger> {
         }
         _ => None,
     };
-    let store = Store {
-        is_lost: &|operation| run.recorder().is_lost(usize::from(operation.shard), operation.result.version),
-        siblings: &keeps_siblings,
-        counts: run.has_counters(),
-    };
+    let store = Store { is_lost: &is_lost, siblings: &keeps_siblings, counts: run.has_counters() };
     let writes = judge(writes, &store);
     let mut sides = match session.script().fault(number).map(|fault| &fault.fault) {
         Some(FaultSpec::Partition { groups }) => groups.iter().map(|group| group.describe()).collect(),

@@ -7,6 +7,7 @@
 
 pub mod bound;
 pub mod brief;
+pub mod broken_promise;
 pub mod chart;
 pub mod csv;
 pub mod cut_ledger;
@@ -23,6 +24,7 @@ pub mod page;
 pub mod plots;
 pub mod promises;
 pub mod questions;
+pub mod root_causes;
 pub mod run_report;
 pub mod sentence;
 pub mod series_file;

@@ -4,8 +4,10 @@ use faultline_check::calls::Call;
 use faultline_check::history::HISTORY_MAX;
 use faultline_check::linearizability::search::Limits;
 use faultline_check::linearizability::{Object, Verdict, check};
+use faultline_check::violation::{Broken, Violation};
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::SimTime;
+use faultline_measure::recorder::Counts;
 use faultline_quantity::Unit;
 use faultline_scenario::design::Design;
 use faultline_scenario::promise::Promise;
@@ -43,7 +45,10 @@ pub fn misfit(promise: Promise, design: &Design, workload: &WorkloadSection) -> 
             .any(|part| design.asked_for(part, data).filter(|to| design.is_store(*to)).count() > 1)
     };
     match promise {
-        Promise::Answered { .. } | Promise::P99Below { .. } | Promise::BackWithin { .. } => None,
+        Promise::Answered { .. }
+        | Promise::Available { .. }
+        | Promise::P99Below { .. }
+        | Promise::BackWithin { .. } => None,
         Promise::EveryViewCountedOnce if !counts_views => Some(text!("promise.misfit.no-views")),
         _ if only_reads => Some(text!("promise.misfit.no-writes")),
         Promise::EveryViewCountedOnce | Promise::NoAcknowledgedWriteLost => None,
@@ -89,11 +94,8 @@ impl Standing {
                     _ => text!("promise.found.miscounted", count),
                 })
             }
-            Promise::Answered { percent } => answered_percent(run).map_or_else(undecided, |found| {
-                // Rounded down: a broken promise must not read like a kept one.
-                let said = text!("promise.found.answered", percent = libm::floor(found * 100.0) / 100.0);
-                measured(found, found < percent, said)
-            }),
+            Promise::Answered { percent } => answered(run, percent, false),
+            Promise::Available { percent } => answered(run, percent, true),
             Promise::P99Below { ms } => {
                 let kinds =
                     [&recorder.reads, &recorder.writes, &recorder.scans, &recorder.tops, &recorder.joins];
@@ -113,6 +115,37 @@ impl Standing {
                 counted(run.diverged_rows().unwrap_or(0), |count| text!("promise.found.diverged", count))
             }
         }
+    }
+}
+
+/// Reads and writes are each held against the limit: few writes must not hide behind many reads.
+fn answered(run: &ClusterRun, percent: f64, counts_rejected: bool) -> Standing {
+    let of_kind = |(counts, is_write): (&Counts, bool)| {
+        let answers = counts.ok + if counts_rejected { counts.rejected } else { 0 };
+        let ended = counts.ok + counts.errors();
+        (ended > 0).then(|| (answers as f64 * 100.0 / ended as f64, is_write))
+    };
+    let found = run.recorder().outcomes_by_kind.iter().zip([false, true]).filter_map(of_kind);
+    found.min_by(|one, other| one.0.total_cmp(&other.0)).map_or_else(undecided, |(found, is_write)| {
+        // Rounded down: a broken promise must not read like a kept one.
+        let shown = libm::floor(found * 100.0) / 100.0;
+        measured(
+            found,
+            found < percent,
+            text!("promise.found.answered", percent = shown, is_write, counts_rejected),
+        )
+    })
+}
+
+/// Whether a violation is an exception to a promise.
+pub fn is_shown_by(promise: Promise, violation: &Violation) -> bool {
+    match (promise, violation.broken) {
+        (Promise::NeverOlderThan { ms }, Broken::StaleRead { .. }) => {
+            matches!(&violation.witnesses[..], [read, missed, ..] if read.invoked.since(missed.completed).as_ms_f64() > ms)
+        }
+        (_, Broken::StaleRead { .. }) => promise == Promise::Linearizable,
+        (Promise::OnePrimary, Broken::SplitBrain) | (Promise::NoAcknowledgedWriteLost, _) => true,
+        _ => false,
     }
 }
 

@@ -4,6 +4,7 @@
 //! Figures are of the whole run, from its start to where it stands now. What
 //! there was none of is `null`, never 0: a latency of nothing is not fast.
 
+use super::root_causes::{RootCauseReport, root_causes};
 use super::service::ServiceReport;
 use super::storage::StorageReport;
 use super::truth::{LedgerReport, SessionsReport};
@@ -101,6 +102,8 @@ pub struct ClusterReport {
     pub operations: Operations,
     /// Failed and unknown by cause, most frequent first.
     pub causes: Vec<CauseCount>,
+    /// Where the waiting of failed requests ended, in the order in which that began.
+    pub root_causes: Vec<RootCauseReport>,
     pub goodput_per_second: f64,
     pub latency_ms: Latencies,
     pub stale_reads: u64,
@@ -222,6 +225,8 @@ pub struct Operations {
     pub ok: u64,
     /// Surely not done.
     pub failed: u64,
+    /// Of the failed: rejected on purpose, such as a write whose row had changed. That is an answer.
+    pub rejected: u64,
     /// Timed out or still under way at the end: it may have happened.
     pub unknown: u64,
     /// Of the unknown: still under way at the end.
@@ -377,10 +382,12 @@ impl ClusterReport {
                 invoked: summary.invoked,
                 ok: summary.ok,
                 failed: summary.failed,
+                rejected: run.recorder().counts.rejected,
                 unknown: summary.unknown,
                 under_way: run.open_operations(),
             },
             causes: summary.causes.into_iter().map(|(cause, count)| CauseCount { cause, count }).collect(),
+            root_causes: root_causes(run),
             goodput_per_second: summary.goodput_per_second,
             latency_ms: Latencies {
                 read: latency(summary.read),

@@ -10,7 +10,7 @@ use faultline_session::frames::series;
 type Figure = fn(&SeriesPoint) -> f32;
 
 /// Every figure of a bucket, by the name of its column. Latencies and lag are in ms.
-const COLUMNS: [(&str, Figure); 13] = [
+const COLUMNS: [(&str, Figure); 14] = [
     ("invoked_per_s", |point| point.throughput),
     ("ok_per_s", |point| point.goodput),
     ("failed_or_unknown_per_s", |point| point.errors),
@@ -24,6 +24,7 @@ const COLUMNS: [(&str, Figure); 13] = [
     ("views_in_log", |point| point.log_lag),
     ("views_not_stored", |point| point.views_missing),
     ("usd_per_hour", |point| point.usd_per_hour),
+    ("rejected_per_s", |point| point.rejected),
 ];
 
 /// Of a session as it stands. A bucket is named by its first simulated millisecond.

@@ -30,10 +30,11 @@ const PART: bool = true;
 /// The figures of every cluster, row by row. Causes follow in a list of their own. What no cluster has is left out.
 pub fn rows(report: &RunReport) -> Vec<Row> {
     type Figure = fn(&ClusterReport) -> String;
-    let figures: [(bool, &str, Figure); 67] = [
+    let figures: [(bool, &str, Figure); 68] = [
         (WHOLE, text!("report.figure.invoked"), |cluster| whole(cluster.operations.invoked)),
         (PART, text!("report.figure.ok"), |cluster| whole(cluster.operations.ok)),
         (PART, text!("report.figure.failed"), |cluster| whole(cluster.operations.failed)),
+        (PART, text!("report.figure.rejected"), |cluster| some(cluster.operations.rejected)),
         (PART, text!("report.figure.unknown"), |cluster| whole(cluster.operations.unknown)),
         (WHOLE, text!("report.figure.goodput"), |cluster| decimals(cluster.goodput_per_second, 1)),
         (WHOLE, text!("report.figure.read_latency"), |cluster| milliseconds(cluster.latency_ms.read.p50)),

@@ -12,7 +12,7 @@ use super::service_schema::{
 use super::sql_schema::{CircuitBreakerSection, RetriesSection, SqlSection};
 use crate::kind::Kind;
 use faultline_engine::Distribution;
-pub use faultline_front::settings::{Balancing, Caching};
+pub use faultline_front::settings::{Balancing, Caching, PublishAcks};
 use faultline_setting::{Settings, above_zero, characters, entries};
 use serde::ser::SerializeStruct;
 use serde::{Deserialize, Serialize, Serializer};
@@ -127,20 +127,26 @@ pub struct BalancerSection {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub health_check: Option<BalancerCheckSection>,
     /// After this an answer is no longer waited for.
-    #[setting(
-        default = 30_000.0, range = TIMEOUT_MS, label = "Time-out", system("nginx", 60_000),
-        system("HAProxy", 30_000)
-    )]
+    #[setting(default = 30_000.0, range = TIMEOUT_MS, label = "Time-out", system("nginx", 60_000))]
     pub timeout_ms: f64,
-    /// Failures in a row after which somebody gets no requests for a while; 0: it does not look at them.
+    /// Failed connections and time-outs after which somebody gets no requests for a while; 0: it does not count them.
     #[setting(default = 1, range = 0..=100, label = "Failures until avoided", system("nginx", 1))]
     pub max_fails: u32,
-    /// How long whoever failed is avoided.
+    /// How long whoever failed is avoided, and how long failures are remembered.
     #[setting(default = 10_000.0, range = TIMEOUT_MS, label = "Avoided for", when = "max_fails", system("nginx", 10_000))]
     pub fail_timeout_ms: f64,
-    /// A read that was refused or timed out is passed on to the next.
-    #[setting(default = true, label = "Reads go on to the next")]
+    /// A request whose connection was refused goes on to the next, and so does a read that timed out, as in nginx.
+    #[setting(default = true, label = "Failed requests go on to the next")]
     pub next_if_failed: bool,
+    /// If failed requests do not go on: a refused connection is tried again so often, a second apart, as in HAProxy.
+    #[setting(default = 3, range = 0..=100, label = "Connection retries", system("HAProxy", 3))]
+    pub connect_retries: u32,
+    /// Those retries go to another node at once (HAProxy's option redispatch).
+    #[setting(label = "Retries go to another", when = "connect_retries")]
+    pub redispatch: bool,
+    /// After a crash, a kill or a restart, a load balancer needs this long until it takes connections.
+    #[setting(default = 100.0, range = PAUSE_MS, label = "Time to start")]
+    pub start_ms: f64,
     /// What each load balancer runs on; a larger machine costs more.
     #[setting(
         label = "Machine of load balancers", choices(super::offered::ec2_machines()), named = "{} of load balancers",
@@ -166,6 +172,9 @@ pub struct BalancerCheckSection {
     /// Answers in a row after which it gets some again.
     #[setting(default = 2, range = 1..=100, label = "Answers until back", unit = "in a row", system("HAProxy", 2))]
     pub rise: u32,
+    /// The process has to answer a request (HAProxy's option httpchk). A check that only connects misses a frozen process.
+    #[setting(label = "Checks ask the process")]
+    pub http: bool,
 }
 
 /// A service without data of its own.
@@ -179,9 +188,12 @@ pub struct AppSection {
     /// Equal processes, each on a machine of its own.
     #[setting(default = 1, range = SERVICE_NODES, label = "Processes")]
     pub nodes: u32,
-    /// Requests that one process has under way at most; the next is turned away.
+    /// Requests that one process works on at most: its threads.
     #[setting(default = 200, range = IN_FLIGHT, label = "Requests at once", system("Tomcat 11", 200))]
     pub in_flight_max: u32,
+    /// Requests that wait for a thread at most; the next is turned away. With 0 the service sheds load at once.
+    #[setting(default = 0, range = 0..=1_000_000, label = "Requests that wait", system("Tomcat 11", 8_092))]
+    pub queue_max: u32,
     /// Connections of one process to each server of a database.
     #[setting(default = 10, range = 1..=10_000, label = "Connection pool", system("HikariCP 6", 10))]
     pub pool_size: u32,
@@ -202,6 +214,12 @@ pub struct AppSection {
     #[setting(label = "Circuit breaker")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub circuit_breaker: Option<CircuitBreakerSection>,
+    /// When a write to an event log counts as done (Kafka's `acks`).
+    #[setting(default = PublishAcks::All, label = "A log's acknowledgement")]
+    pub acks: PublishAcks,
+    /// After a crash, a kill or a restart, a process needs this long until it takes connections.
+    #[setting(default = 3_000.0, range = PAUSE_MS, label = "Time to start")]
+    pub start_ms: f64,
     /// What each process runs on; a larger machine costs more.
     #[setting(
         label = "Machine of the service", choices(super::offered::ec2_machines()), named = "{} of the service",
@@ -234,10 +252,7 @@ pub struct CachePartSection {
     #[setting(default = 5_000.0, range = SPAN_MS, label = "Write to the store after", system("Apache Ignite", 5_000))]
     pub write_delay_ms: f64,
     /// If it writes behind: rows that one node writes to the store at once, at most.
-    #[setting(
-        default = 512, range = 1..=10_000, label = "Write at once", unit = "rows", system("Apache Ignite", 512),
-        system("Hazelcast", 1)
-    )]
+    #[setting(default = 512, range = 1..=10_000, label = "Write at once", unit = "rows", system("Apache Ignite", 512))]
     pub write_batch: u32,
     /// If it writes behind: rows that may wait for the store; new writes wait until there is room again.
     #[setting(
@@ -248,6 +263,9 @@ pub struct CachePartSection {
     /// If it writes behind: how long it waits after a failure of the store until it writes the row again.
     #[setting(default = 1_000.0, range = TIMEOUT_MS, label = "Write again after", system("Hazelcast", 1_000))]
     pub write_retry_ms: f64,
+    /// After a crash, a kill or a restart, a node needs this long until it takes connections.
+    #[setting(default = 100.0, range = PAUSE_MS, label = "Time to start")]
+    pub start_ms: f64,
     /// What each node runs on; a larger machine costs more.
     #[setting(
         label = "Machine of the cache", choices(super::offered::ec2_machines()), named = "{} of the cache",

@@ -98,14 +98,17 @@ impl Undertaking {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum FaultSpec {
-    /// Memory lost, and with `disk_lost` the disk too; restarts when lifted.
+    /// The machine dies and is silent. It loses its memory and all that it had not synced or sent; it starts again when lifted.
     Crash {
         nodes: Selector,
         /// Whether it comes back with an empty disk.
         #[serde(default)]
         disk_lost: bool,
     },
-    /// A crash and a start at once.
+    /// The process dies and its machine lives: connections are reset and refused at once, and what it had written stays.
+    /// It starts again when lifted.
+    Kill { nodes: Selector },
+    /// The process is killed and started again at once; it is back after its `start_ms`.
     Restart { nodes: Selector },
     /// Stands still; resumes when lifted.
     Pause { nodes: Selector },
@@ -285,6 +288,7 @@ macro_rules! selectors {
     ($fault:expr, $iter:ident) => {
         match $fault {
             FaultSpec::Crash { nodes, .. }
+            | FaultSpec::Kill { nodes }
             | FaultSpec::Restart { nodes }
             | FaultSpec::Pause { nodes }
             | FaultSpec::SlowMachine { nodes, .. }
@@ -326,6 +330,7 @@ impl FaultSpec {
             FaultSpec::Crash { nodes, disk_lost } => {
                 text!("said.fault.crash", nodes = nodes.describe(), is_disk_lost = disk_lost)
             }
+            FaultSpec::Kill { nodes } => text!("said.fault.kill", nodes = nodes.describe()),
             FaultSpec::Restart { nodes } => text!("said.fault.restart", nodes = nodes.describe()),
             FaultSpec::Pause { nodes } => text!("said.fault.pause", nodes = nodes.describe()),
             FaultSpec::SlowMachine { nodes, factor } => {
@@ -398,6 +403,7 @@ impl FaultSpec {
     pub fn name(&self) -> &'static str {
         match self {
             FaultSpec::Crash { .. } => "crash",
+            FaultSpec::Kill { .. } => "kill",
             FaultSpec::Restart { .. } => "restart",
             FaultSpec::Pause { .. } => "pause",
             FaultSpec::SlowMachine { .. } => "slow_machine",
@@ -457,6 +463,7 @@ impl FaultSpec {
             FaultSpec::Leave { node } => Some((Undertaking::Leave, numbered(node))),
             FaultSpec::Replace { by, .. } => Some((Undertaking::Replace, numbered(by))),
             FaultSpec::Crash { .. }
+            | FaultSpec::Kill { .. }
             | FaultSpec::Restart { .. }
             | FaultSpec::Pause { .. }
             | FaultSpec::SlowMachine { .. }

@@ -3,11 +3,9 @@
 //! The search tries only schedules that the model allows. A design that held can still be broken by anything else.
 //!
 //! Simplified:
-//! - Every fault ends. A crashed machine comes back, after 15 seconds at the latest if the model says nothing else.
+//! - Every fault ends. A crashed machine or a killed process comes back, after 15 seconds at the latest if the model says nothing else.
 //! - A cut is one fault, however many links it cuts. A crash of two machines is two faults, unless the model is about zones.
 //! - A slow machine is 10 to 1,000 times slower, a clock is up to 30 seconds wrong, and a spike is 2 to 5 times the load.
-//! - A message that was sent arrives even if its sender crashes. So one crash alone loses nothing under asynchronous
-//!   replication while the replica keeps up. A real machine loses what it has not yet put on the wire; here that takes a cut.
 //! - All schedules meet the same traffic. Another seed gives other traffic.
 //!
 //! Left out:
@@ -35,6 +33,7 @@ pub const LONGEST_MS_MAX: f64 = 600_000.0;
 #[serde(rename_all = "kebab-case")]
 pub enum Kind {
     Crash,
+    Kill,
     Pause,
     Cut,
     OneWayCut,
@@ -48,13 +47,14 @@ pub enum Kind {
 use Kind::*;
 
 impl Kind {
-    pub const ALL: [Kind; 9] = [Crash, Pause, Cut, OneWayCut, Loss, Slow, Clock, Spike, DiskLost];
+    pub const ALL: [Kind; 10] = [Crash, Kill, Pause, Cut, OneWayCut, Loss, Slow, Clock, Spike, DiskLost];
 
     /// None for a fault that no model has, such as the work of an operator.
     pub fn of(fault: &FaultSpec) -> Option<Kind> {
         Some(match fault {
             FaultSpec::Crash { disk_lost: false, .. } => Crash,
             FaultSpec::Crash { disk_lost: true, .. } => DiskLost,
+            FaultSpec::Kill { .. } => Kill,
             FaultSpec::Pause { .. } => Pause,
             FaultSpec::SlowMachine { .. } | FaultSpec::SlowDisk { .. } => Slow,
             FaultSpec::Partition { .. } => Cut,
@@ -75,6 +75,7 @@ impl Kind {
     pub fn describe(self) -> &'static str {
         match self {
             Crash => text!("model.kind.crash"),
+            Kill => text!("model.kind.kill"),
             Pause => text!("model.kind.pause"),
             Cut => text!("model.kind.cut"),
             OneWayCut => text!("model.kind.one-way-cut"),
@@ -123,7 +124,7 @@ impl Default for FaultModel {
 
 impl FaultModel {
     /// The ready-made models, each with its name and its title. The first is the default.
-    pub fn ready_made() -> [(&'static str, &'static str, FaultModel); 7] {
+    pub fn ready_made() -> [(&'static str, &'static str, FaultModel); 8] {
         let of = |kinds: &[Kind], at_a_time, in_all| FaultModel {
             kinds: kinds.to_vec(),
             at_a_time,
@@ -133,10 +134,11 @@ impl FaultModel {
         [
             ("usual", text!("model.usual"), FaultModel::default()),
             ("one-crash", text!("model.one-crash"), of(&[Crash], 1, 1)),
+            ("one-kill", text!("model.one-kill"), of(&[Kill], 1, 1)),
             ("one-machine-at-a-time", text!("model.one-machine"), of(&[Crash, Pause, Slow], 1, 3)),
             ("one-zone", text!("model.one-zone"), FaultModel { zones: true, ..of(&[Crash, Cut], 1, 1) }),
             ("any-cut", text!("model.any-cut"), of(&[Cut, OneWayCut], 2, 3)),
-            ("everything-but-lost-disks", text!("model.but-disks"), of(&Kind::ALL[..8], 3, 4)),
+            ("everything-but-lost-disks", text!("model.but-disks"), of(&Kind::ALL[..9], 3, 4)),
             ("everything", text!("model.everything"), of(&Kind::ALL, 3, 4)),
         ]
     }

@@ -55,6 +55,9 @@ pub const OF_COUNTING_WORKERS: [&str; 12] = [
     "dead_letters",
 ];
 
+/// And those of workers on their own, which a counting service's have none of.
+pub const OF_PLAIN_WORKERS: [&str; 2] = ["attempts", "one_thread"];
+
 impl Kind {
     pub const ALL: [Kind; 11] = [
         Kind::Users,

@@ -23,6 +23,7 @@
 //! `crates/scenario/src/offered.rs`. Test: `crates/scenario/tests/suite/prices.rs`.
 
 use super::document::{parse_tree, read};
+use super::schema::MachineSection;
 use super::schema::{PriceOverride, Scenario};
 use serde::{Deserialize, Serialize};
 use std::sync::OnceLock;
@@ -37,6 +38,11 @@ const BUNDLED: [(&str, &str); 3] = [
 
 /// Items that one sheet may have.
 const ITEMS_MAX: usize = 10_000;
+
+/// From this size on, RDS for MySQL stripes a gp3 volume over four, which include four times the IOPS and throughput. Below it,
+/// none can be bought: whoever needs more pays for this size.
+const STRIPED_FROM_GB: f64 = 400.0;
+const STRIPES: f64 = 4.0;
 
 /// Of a machine's own volume, and of a managed database's.
 const STORAGE: [&str; 2] = ["EBS gp3 storage", "RDS gp3 storage Single-AZ"];
@@ -376,16 +382,27 @@ impl PriceSheet {
         self.usd(STORAGE[usize::from(is_managed)], PriceUnit::GbMonth).expect(WHOLE)
     }
 
-    /// What provisioned reads, writes and fsyncs a second and megabytes a second cost by the month, beyond
-    /// those that come with the volume.
-    pub fn io_usd_per_month(&self, is_managed: bool, iops: f64, mb_per_s: f64) -> f64 {
-        let at = usize::from(is_managed);
-        self.usd_above(IOPS[at], iops) + self.usd_above(THROUGHPUT[at], mb_per_s)
-    }
-
-    fn usd_above(&self, item: &str, provisioned: f64) -> f64 {
-        let price = self.items.iter().find(|price| price.item == item).expect(WHOLE);
-        (provisioned - price.included.unwrap_or(0.0)).max(0.0) * price.usd
+    /// What a machine's volume costs by the month: its gigabytes, and what is provisioned beyond the reads, writes, fsyncs and
+    /// megabytes a second that come with it.
+    pub fn volume_usd_per_month(&self, machine: &MachineSection) -> (f64, f64) {
+        let is_managed = is_managed(&machine.machine_type);
+        let asked = [(IOPS, machine.provisioned_iops), (THROUGHPUT, machine.provisioned_mb_per_s)].map(
+            |(item, asked)| {
+                let price =
+                    self.items.iter().find(|price| price.item == item[usize::from(is_managed)]).expect(WHOLE);
+                (asked, price.included.unwrap_or(0.0), price.usd)
+            },
+        );
+        let needs_more = asked.iter().any(|(asked, included, _)| asked > included);
+        let is_striped = self.is_run_by_vendor(&machine.machine_type)
+            && (needs_more || machine.storage_gb >= STRIPED_FROM_GB);
+        let (gigabytes, stripes) = if is_striped {
+            (machine.storage_gb.max(STRIPED_FROM_GB), STRIPES)
+        } else {
+            (machine.storage_gb, 1.0)
+        };
+        let io = asked.iter().map(|(asked, included, usd)| (asked - included * stripes).max(0.0) * usd).sum();
+        (gigabytes * self.storage_usd_per_gb_month(is_managed), io)
     }
 
     /// What a gigabyte of backups costs by the month.

@@ -23,6 +23,7 @@ pub enum Promise {
     NeverOlderThan { ms: f64 },
     EveryViewCountedOnce,
     Answered { percent: f64 },
+    Available { percent: f64 },
     P99Below { ms: f64 },
     BackWithin { ms: f64 },
     OnePrimary,
@@ -34,12 +35,13 @@ pub const LIMIT_MS_MAX: f64 = 600_000.0;
 
 impl Promise {
     /// Every promise, with the limit that it has if none is written.
-    pub const ALL: [Promise; 9] = [
+    pub const ALL: [Promise; 10] = [
         Promise::NoAcknowledgedWriteLost,
         Promise::Linearizable,
         Promise::NeverOlderThan { ms: 1_000.0 },
         Promise::EveryViewCountedOnce,
         Promise::Answered { percent: 95.0 },
+        Promise::Available { percent: 95.0 },
         Promise::P99Below { ms: 100.0 },
         Promise::BackWithin { ms: 10_000.0 },
         Promise::OnePrimary,
@@ -54,6 +56,7 @@ impl Promise {
             Promise::NeverOlderThan { .. } => "never-older-than",
             Promise::EveryViewCountedOnce => "every-view-counted-once",
             Promise::Answered { .. } => "answered",
+            Promise::Available { .. } => "available",
             Promise::P99Below { .. } => "p99-below",
             Promise::BackWithin { .. } => "back-within",
             Promise::OnePrimary => "one-primary",
@@ -67,9 +70,14 @@ impl Promise {
             Promise::NeverOlderThan { ms } | Promise::P99Below { ms } | Promise::BackWithin { ms } => {
                 Some((ms, "ms"))
             }
-            Promise::Answered { percent } => Some((percent, "%")),
+            Promise::Answered { percent } | Promise::Available { percent } => Some((percent, "%")),
             _ => None,
         }
+    }
+
+    /// Whether failed requests break it.
+    pub fn is_about_answers(self) -> bool {
+        matches!(self, Promise::Answered { .. } | Promise::Available { .. } | Promise::BackWithin { .. })
     }
 
     /// The same promise with another limit, if it has a limit.
@@ -77,7 +85,8 @@ impl Promise {
         if let Promise::NeverOlderThan { ms: own }
         | Promise::P99Below { ms: own }
         | Promise::BackWithin { ms: own }
-        | Promise::Answered { percent: own } = &mut self
+        | Promise::Answered { percent: own }
+        | Promise::Available { percent: own } = &mut self
         {
             *own = limit;
         }
@@ -92,6 +101,7 @@ impl Promise {
             Promise::NeverOlderThan { ms } => text!("promise.fresh", ms),
             Promise::EveryViewCountedOnce => text!("promise.counted").to_string(),
             Promise::Answered { percent } => text!("promise.answered", percent),
+            Promise::Available { percent } => text!("promise.available", percent),
             Promise::P99Below { ms } => text!("promise.fast", ms),
             Promise::BackWithin { ms } => text!("promise.back", seconds = ms / 1e3),
             Promise::OnePrimary => text!("promise.one-primary").to_string(),

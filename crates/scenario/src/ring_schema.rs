@@ -167,6 +167,9 @@ pub struct RingSection {
         only_with = &[("provisioned_mb_per_s", "storage")]
     )]
     pub machine: MachineSection,
+    /// After a crash, a kill or a restart, a node needs this long until it takes connections.
+    #[setting(default = 3_000.0, range = PAUSE_MS, label = "Time to start")]
+    pub start_ms: f64,
     /// Every ring node's disk.
     pub disk: DiskSection,
     /// Encryption, and what it costs.

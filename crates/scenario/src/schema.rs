@@ -413,7 +413,7 @@ pub struct MachineSection {
     #[setting(default = 0.0, range = 0.0..=1_000_000.0, label = "Storage", unit = "GB")]
     pub storage_gb: f64,
     /// Reads and fsyncs a second that its volume does at most, priced beyond what it includes; 0: not
-    /// bounded.
+    /// bounded. On RDS, more than 3,000 need a volume of 400 GB, which is billed and includes 12,000.
     #[setting(default = 0.0, range = zero_or(100.0, 256_000.0), label = "IOPS", unit = "IOPS")]
     pub provisioned_iops: f64,
     /// What its volume reads and writes in sequence at most, priced beyond what it includes; 0: what it

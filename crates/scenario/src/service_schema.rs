@@ -91,6 +91,9 @@ pub struct CollectorsSection {
     /// A video is hot if it has more than this share of a collector's views.
     #[setting(default = 0.05, range = above_zero(1.0), label = "Hot from", unit = "of the views")]
     pub hot_share: f64,
+    /// After a crash, a kill or a restart, a collector needs this long until it takes connections.
+    #[setting(default = 3_000.0, range = PAUSE_MS, label = "Time to start")]
+    pub start_ms: f64,
     /// What each collector runs on; a larger machine costs more.
     #[setting(
         label = "Machine of collectors", choices(super::offered::ec2_machines()), named = "{} of collectors",
@@ -160,6 +163,9 @@ pub struct LogSection {
     )]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub poll_interval_ms: Option<f64>,
+    /// After a crash, a kill or a restart, a broker needs this long until it takes connections.
+    #[setting(default = 3_000.0, range = PAUSE_MS, label = "Time to start")]
+    pub start_ms: f64,
     /// What each broker runs on; a larger machine costs more.
     #[setting(
         label = "Machine of brokers", choices(super::offered::ec2_machines()), named = "{} of brokers",
@@ -277,9 +283,18 @@ pub struct WorkersSection {
     /// Longest wait when the database does not answer.
     #[setting(default = 5_000.0, range = TIMEOUT_MS, label = "Longest wait")]
     pub backoff_ms_max: f64,
+    /// After so many attempts to write an event, it is skipped and lost; 0: a worker never gives up.
+    #[setting(default = 0, range = 0..=100, label = "Attempts until skipped", system("Spring Kafka", 10))]
+    pub attempts: u32,
+    /// One thread does the events of all partitions of a worker, as Spring Kafka's default.
+    #[setting(label = "One thread for all partitions")]
+    pub one_thread: bool,
     /// Malformed views go to a queue of their own; otherwise they block their partition.
     #[setting(default = true, label = "Dead-letter queue")]
     pub dead_letters: bool,
+    /// After a crash, a kill or a restart, a worker needs this long until it takes connections.
+    #[setting(default = 3_000.0, range = PAUSE_MS, label = "Time to start")]
+    pub start_ms: f64,
     /// What each worker runs on; a larger machine costs more.
     #[setting(
         label = "Machine of workers", choices(super::offered::ec2_machines()), named = "{} of workers",
@@ -332,6 +347,9 @@ pub struct ReadersSection {
     /// A reader no longer waits for the database after this.
     #[setting(default = 800.0, range = TIMEOUT_MS, label = "Time-out")]
     pub timeout_ms: f64,
+    /// After a crash, a kill or a restart, a reader needs this long until it takes connections.
+    #[setting(default = 3_000.0, range = PAUSE_MS, label = "Time to start")]
+    pub start_ms: f64,
     /// What each reader runs on; a larger machine costs more.
     #[setting(
         label = "Machine of readers", choices(super::offered::ec2_machines()), named = "{} of readers",

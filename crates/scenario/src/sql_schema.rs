@@ -169,6 +169,9 @@ pub struct SqlSection {
     /// What a commit waits for besides its own disk, so that it outlives its primary.
     #[setting(default = ReplicationMode::Asynchronous, label = "A commit waits for")]
     pub replication: ReplicationMode,
+    /// If a commit waits for no replica, it is sent to them this much later. A machine that dies in between takes it along.
+    #[setting(default = 0.5, range = PAUSE_MS, label = "Sent to replicas after")]
+    pub binlog_send_ms: f64,
     /// How many writes a replica applies at the same time.
     #[setting(default = 1, range = 1..=64, label = "Appliers", system("MySQL 8.4", 4))]
     pub appliers: u32,
@@ -182,6 +185,12 @@ pub struct SqlSection {
     #[setting(label = "Buffer pool")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub buffer_pool: Option<BufferPoolSection>,
+    /// After a crash, a kill or a restart, a server needs this long until it takes connections, and then it recovers.
+    #[setting(default = 3_000.0, range = PAUSE_MS, label = "Time to start")]
+    pub start_ms: f64,
+    /// The same for a proxy, and for a node of the configuration service.
+    #[setting(default = 500.0, range = PAUSE_MS, label = "Time to start a proxy")]
+    pub proxy_start_ms: f64,
     /// Recovery after a crash.
     pub recovery: RecoverySection,
     /// Transactions that want the same row.

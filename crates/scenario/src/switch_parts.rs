@@ -12,6 +12,7 @@ pub const PARTS: &[(&str, &str, &[&str])] = &[
             "query_proxies",
             "proxy_timeout_ms",
             "proxy_machine",
+            "proxy_start_ms",
             "query_proxy_service",
             "deadlines",
             "retries",
@@ -56,6 +57,7 @@ pub const PARTS: &[(&str, &str, &[&str])] = &[
             "binlog_sync.every_writes",
             "buffer_pool",
             "recovery",
+            "start_ms",
             "row_locks",
             "row_service",
             "schema_change",
@@ -63,7 +65,11 @@ pub const PARTS: &[(&str, &str, &[&str])] = &[
             "encryption",
         ],
     ),
-    ("sharded_sql", "Replication", &["replicas", "apply_service", "replication", "appliers"]),
+    (
+        "sharded_sql",
+        "Replication",
+        &["replicas", "apply_service", "replication", "binlog_send_ms", "appliers"],
+    ),
     ("sharded_sql", "Configuration service", &["health_check", "config_nodes", "failover"]),
     (
         "gossip_ring",

@@ -9,7 +9,8 @@ use serde::Deserialize;
 use serde_json::{Map, Value};
 
 /// Kinds of parts that have a file.
-pub const KINDS: [&str; 3] = ["database", "ring", "event_log"];
+pub const KINDS: [&str; 7] =
+    ["database", "ring", "event_log", "load_balancer", "service", "cache", "workers"];
 
 /// One real system.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -54,6 +55,10 @@ pub fn bundled() -> Vec<(&'static str, System)> {
         include_str!("../../../static/systems/database.json"),
         include_str!("../../../static/systems/ring.json"),
         include_str!("../../../static/systems/event_log.json"),
+        include_str!("../../../static/systems/load_balancer.json"),
+        include_str!("../../../static/systems/service.json"),
+        include_str!("../../../static/systems/cache.json"),
+        include_str!("../../../static/systems/workers.json"),
     ];
     let read = |file| serde_json::from_str::<Vec<System>>(file).expect("what is bundled can be read");
     KINDS

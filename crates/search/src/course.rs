@@ -139,8 +139,10 @@ impl Search {
 
     /// The schedule whose result counts next.
     pub fn trying(&self) -> Option<&Schedule> {
-        let (Job::Try { faults, .. } | Job::Show { faults } | Job::Remedy { faults, .. }) =
-            &self.round.front()?.job;
+        let (Job::Try { faults, .. }
+        | Job::Show { faults }
+        | Job::Remedy { faults, .. }
+        | Job::Pair { faults, .. }) = &self.round.front()?.job;
         Some(faults)
     }
 

@@ -4,10 +4,9 @@ use super::Schedule;
 use super::rig::moment;
 use super::stage::Stage;
 use super::words::steps;
-use faultline_check::violation::Broken;
 use faultline_engine::{SimDuration, SimTime};
 use faultline_quantity::Unit;
-use faultline_report::promises::Standing;
+use faultline_report::promises::{Standing, is_shown_by};
 use faultline_report::questions::look;
 use faultline_report::run_report::hash_digits;
 use faultline_scenario::Scenario;
@@ -16,6 +15,7 @@ use faultline_scenario::limits::SENTENCE_CHARS_MAX;
 use faultline_scenario::promise::Promise;
 use faultline_scenario::schema::{FencingMode, ReplicationMode};
 use faultline_session::Session;
+use faultline_session::frame::Evidence as LineEvidence;
 use faultline_session::link::ShareLink;
 use faultline_session::question::Sight;
 use faultline_texts::text;
@@ -155,7 +155,12 @@ impl Break {
             })
         });
         let at = mark.map_or(since, SimTime);
-        let told = session.narration().filter(|line| line.at_ns <= at.0);
+        // A strict promise about answers breaks before enough requests have failed to be worth a line.
+        let first_failures = session.narration().find(|line| line.evidence == Some(LineEvidence::Failures));
+        let until = first_failures
+            .filter(|_| stage.promise.is_about_answers())
+            .map_or(at.0, |line| line.at_ns.max(at.0));
+        let told = session.narration().filter(|line| line.at_ns <= until);
         let mut story: Vec<(f64, String)> =
             told.map(|line| (line.at_ns as f64 / 1e6, line.text.clone())).collect();
         story.drain(..story.len().saturating_sub(STORY_MAX));
@@ -193,10 +198,11 @@ impl Closest {
     }
 }
 
-/// A message outlives its sender here, which flatters replicas that nobody waits for.
+/// A binlog that is sent without any delay flatters replicas that nobody waits for.
 pub(super) fn doubt(stage: &Stage) -> Option<String> {
     let is_flattered = stage.design.databases().any(|(_, sql)| {
         sql.replicas > 0
+            && sql.binlog_send_ms == 0.0
             && sql.config_nodes > 0
             && sql.replication == ReplicationMode::Asynchronous
             && sql.failover.fencing != FencingMode::SemiSync
@@ -241,18 +247,10 @@ fn broken_since(promise: Promise, session: &mut Session) -> SimTime {
 /// The time of the first mark about this promise, from the look before `since` on.
 fn mark_near(promise: Promise, session: &Session, since: SimTime) -> Option<u64> {
     let from_ns = since.0.saturating_sub(session.end().0.div_ceil(LOOKS));
-    let shows = |violation: &faultline_check::violation::Violation| match (promise, violation.broken) {
-        (Promise::NeverOlderThan { ms }, Broken::StaleRead { .. }) => {
-            matches!(&violation.witnesses[..], [read, missed, ..] if read.invoked.since(missed.completed).as_ms_f64() > ms)
-        }
-        (_, Broken::StaleRead { .. }) => promise == Promise::Linearizable,
-        (Promise::OnePrimary, Broken::SplitBrain) | (Promise::NoAcknowledgedWriteLost, _) => true,
-        _ => false,
-    };
     session
         .state()
         .marks()
         .iter()
-        .find(|mark| mark.at_ns >= from_ns && shows(&mark.violation))
+        .find(|mark| mark.at_ns >= from_ns && is_shown_by(promise, &mark.violation))
         .map(|mark| mark.at_ns)
 }

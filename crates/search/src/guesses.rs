@@ -27,7 +27,10 @@ const STRONG: f64 = 0.75;
 pub fn guesses(stage: &Stage, lineage: &Lineage) -> Vec<Schedule> {
     let guesser = Guesser { stage };
     let families: &[fn(&Guesser, &Support) -> Vec<Schedule>] = match stage.promise {
-        Promise::Answered { .. } | Promise::P99Below { .. } | Promise::BackWithin { .. } => &[],
+        Promise::Answered { .. }
+        | Promise::Available { .. }
+        | Promise::P99Below { .. }
+        | Promise::BackWithin { .. } => &[],
         Promise::NoAcknowledgedWriteLost => &[misdate, take_all_copies, depose, interrupt_worker],
         Promise::EveryViewCountedOnce => &[interrupt_worker, take_all_copies],
         Promise::Linearizable | Promise::NeverOlderThan { .. } => {
@@ -141,11 +144,17 @@ fn take_all_copies(guesser: &Guesser, write: &Support) -> Vec<Schedule> {
             waits_ms.rotate_left(1);
         }
         let mut list = Vec::new();
-        for kind in [DiskLost, Crash, Pause, Cut, OneWayCut] {
+        for kind in [DiskLost, Crash, Kill, Pause, Cut, OneWayCut] {
             let at_once: Schedule = take(kind, write.acknowledged_ms + INSTANT_MS).collect();
             let is_alone = others.iter().all(|copy| copy.sent_ms > write.acknowledged_ms);
             list.extend(is_alone.then(|| at_once.clone()));
-            for way in [Cut, OneWayCut, Crash, Loss, Slow, Pause].into_iter().filter(|_| !others.is_empty()) {
+            // The answer may have left before the other copies, and still be on its way to the client.
+            let unsent_ms = others.iter().map(|copy| copy.sent_ms).reduce(f64::min).filter(|_| !is_alone);
+            let unsent_ms = unsent_ms.filter(|_| !is_confirmed(write, others));
+            list.extend(unsent_ms.map(|sent_ms| take(kind, sent_ms - INSTANT_MS).collect()));
+            for way in
+                [Cut, OneWayCut, Crash, Kill, Loss, Slow, Pause].into_iter().filter(|_| !others.is_empty())
+            {
                 for wait_ms in waits_ms {
                     // A node that was away has to be back to take over.
                     let for_ms = if way.has_sides() { wait_ms + 2_000.0 } else { wait_ms };
@@ -204,8 +213,11 @@ fn tear(guesser: &Guesser, write: &Support) -> Vec<Schedule> {
         write.hops.iter().filter(|hop| first.is_none_or(|first| hop.sent_ms >= first.arrived_ms)).collect();
     hops.dedup_by_key(|hop| (hop.from, hop.sent_ms));
     // A paused node goes on with what it knew before, and a crashed one forgets it.
-    let kinds =
-        if guesser.stage.promise == Promise::OnePrimary { [Pause, Cut, Crash] } else { [Crash, Pause, Cut] };
+    let kinds = if guesser.stage.promise == Promise::OnePrimary {
+        [Pause, Cut, Crash, Kill]
+    } else {
+        [Crash, Kill, Pause, Cut]
+    };
     let mut lists = Vec::new();
     for kind in kinds {
         // A caller must still be waiting when a paused node goes on.
@@ -222,7 +234,7 @@ fn tear(guesser: &Guesser, write: &Support) -> Vec<Schedule> {
 fn interrupt_worker(guesser: &Guesser, write: &Support) -> Vec<Schedule> {
     let mut list = Vec::new();
     for fetched in write.copies.iter().filter(|hop| matches!(guesser.stage.post(hop.to), Post::Worker(_))) {
-        for kind in [Crash, DiskLost, Pause, Cut] {
+        for kind in [Crash, Kill, DiskLost, Pause, Cut] {
             for after_ms in [INSTANT_MS, 1_100.0, 2_600.0] {
                 list.push(vec![guesser.hit(kind, fetched.to, fetched.arrived_ms + after_ms)]);
             }
@@ -238,8 +250,9 @@ fn leave_behind(guesser: &Guesser, write: &Support) -> Vec<Schedule> {
     let mut lists = Vec::new();
     // A write that waits for its copies goes on without them only when they are believed dead.
     let waits = is_confirmed(write, guesser.record(write).get(1..).unwrap_or_default());
-    for kind in
-        if waits { [Crash, Cut] } else { [Cut, Crash] }.into_iter().chain([Pause, OneWayCut, Slow, Loss])
+    for kind in if waits { [Crash, Cut] } else { [Cut, Crash] }
+        .into_iter()
+        .chain([Kill, Pause, OneWayCut, Slow, Loss])
     {
         let mut list = vec![guesser.prevent(kind, later, at_ms)];
         list.extend(later.iter().rev().map(|hop| guesser.prevent(kind, &[*hop], at_ms)));
@@ -267,8 +280,8 @@ fn misdate(guesser: &Guesser, write: &Support) -> Vec<Schedule> {
 fn block(guesser: &Guesser, lineage: &Lineage) -> Vec<Schedule> {
     let at_ms = lineage.from_ms;
     let kinds = match guesser.stage.promise {
-        Promise::P99Below { .. } => [Spike, Slow, Loss, Pause, Cut, Crash, OneWayCut, DiskLost],
-        _ => [Spike, Crash, DiskLost, Pause, Cut, Slow, OneWayCut, Loss],
+        Promise::P99Below { .. } => [Spike, Slow, Loss, Pause, Cut, Crash, Kill, OneWayCut, DiskLost],
+        _ => [Spike, Crash, Kill, DiskLost, Pause, Cut, Slow, OneWayCut, Loss],
     };
     let kinds = || kinds.into_iter().filter(|kind| guesser.stage.model.kinds.contains(kind));
     let mut list: Vec<Schedule> = Vec::new();

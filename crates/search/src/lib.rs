@@ -23,6 +23,7 @@ pub mod shrink;
 pub mod stage;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod threads;
+mod weighing;
 pub mod words;
 
 pub use course::{Alone, Search, find};

@@ -5,8 +5,8 @@
 
 use super::finding::Break;
 use super::lineage::Lineage;
-use super::remedies::{self, Weighed};
 use super::stage::{Stage, end_ms};
+use super::weighing::{Weighed, weigh, weigh_pair};
 use super::{Quest, QuestError, Schedule};
 use faultline_cluster::run::ClusterRun;
 use faultline_cluster::tap::Wanted;
@@ -38,6 +38,8 @@ pub enum Job {
     Show { faults: Schedule },
     /// Tries the remedy with this number against a schedule.
     Remedy { faults: Schedule, number: usize },
+    /// Tries it together with a second one.
+    Pair { faults: Schedule, number: usize },
 }
 
 /// The result of a job.
@@ -46,6 +48,8 @@ pub enum Done {
     Tried(Tried),
     Shown(Box<Break>),
     Weighed(Box<Weighed>),
+    /// No second remedy fits.
+    NoPair,
 }
 
 /// What came of one schedule.
@@ -80,8 +84,10 @@ impl Rig {
             Job::Try { faults, look_ms, is_whole } => Done::Tried(self.trial(faults, *look_ms, *is_whole)),
             Job::Show { faults } => Done::Shown(Box::new(Break::of(&self.stage, faults))),
             Job::Remedy { faults, number } => {
-                Done::Weighed(Box::new(remedies::weigh(&self.quest, &self.stage, faults, *number)))
+                Done::Weighed(Box::new(weigh(&self.quest, &self.stage, faults, *number)))
             }
+            Job::Pair { faults, number } => weigh_pair(&self.quest, &self.stage, faults, *number)
+                .map_or(Done::NoPair, |weighed| Done::Weighed(Box::new(weighed))),
         }
     }
 
@@ -139,7 +145,9 @@ pub(super) fn moment(ms: f64) -> SimTime {
 /// A promise with a limit is as close as its figure. The others are all or nothing, so signs of copies that disagree rank them.
 fn closeness(promise: Promise, standing: &Standing, run: &ClusterRun) -> (f64, String) {
     match promise {
-        Promise::Answered { .. } => return (100.0 - standing.amount, standing.said.clone()),
+        Promise::Answered { .. } | Promise::Available { .. } => {
+            return (100.0 - standing.amount, standing.said.clone());
+        }
         // Above all signs.
         _ if standing.amount > 0.0 => return (1_000.0 + standing.amount, standing.said.clone()),
         _ => {}

@@ -213,6 +213,7 @@ pub(super) fn fault_between(kind: Kind, (nodes, others): (Selector, Selector), s
     let one_of = |values: &[f64]| values[((strength * values.len() as f64) as usize).min(values.len() - 1)];
     match kind {
         Kind::Crash | Kind::DiskLost => FaultSpec::Crash { nodes, disk_lost: kind == Kind::DiskLost },
+        Kind::Kill => FaultSpec::Kill { nodes },
         Kind::Pause => FaultSpec::Pause { nodes },
         Kind::Cut => FaultSpec::Partition { groups: vec![nodes, others] },
         Kind::OneWayCut => FaultSpec::OneWayCut { from: nodes, to: others },
@@ -227,7 +228,7 @@ pub(super) fn fault_between(kind: Kind, (nodes, others): (Selector, Selector), s
 
 fn aftermath_ms(promise: Promise, design: &Design) -> Option<f64> {
     Some(match (promise, design.service()) {
-        (Promise::Answered { .. } | Promise::P99Below { .. }, _) => return None,
+        (Promise::Answered { .. } | Promise::Available { .. } | Promise::P99Below { .. }, _) => return None,
         (Promise::BackWithin { ms } | Promise::NeverOlderThan { ms }, _) => ms + AFTERMATH_MS,
         (_, Some(service)) => {
             let between_jobs_ms =

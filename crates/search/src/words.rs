@@ -29,6 +29,7 @@ fn step(stage: &Stage, scheduled: &ScheduledFault, is_first: bool) -> String {
         FaultSpec::Crash { nodes, disk_lost } => {
             text!("search.step.crash", who = who(nodes), time, is_disk_lost = disk_lost)
         }
+        FaultSpec::Kill { nodes } => text!("search.step.kill", who = who(nodes), time),
         FaultSpec::Pause { nodes } => text!("search.step.pause", who = who(nodes), time),
         FaultSpec::SlowMachine { nodes, factor } => text!("search.step.slow", who = who(nodes), factor, time),
         FaultSpec::SlowDisk { nodes, factor } => {

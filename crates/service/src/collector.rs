@@ -39,6 +39,11 @@ impl Collector {
         self.producer.held()
     }
 
+    /// For each of them, the broker that it waits for.
+    pub fn awaited(&self) -> impl Iterator<Item = NodeId> + '_ {
+        self.producer.awaited()
+    }
+
     pub fn on_start<P: ServiceHost>(&mut self, ctx: &mut Context<P>) {
         self.producer.on_start(ctx);
     }
@@ -77,6 +82,11 @@ impl Collector {
         }
     }
 
+    /// A broker has refused or reset the connection.
+    pub fn on_disconnected<P: ServiceHost>(&mut self, broker: NodeId, ctx: &mut Context<P>) {
+        self.producer.on_disconnected(broker, &mut answer, ctx);
+    }
+
     pub fn on_timer<P: ServiceHost>(&mut self, timer: LogTimer, ctx: &mut Context<P>) {
         self.producer.on_timer(timer, &mut answer, ctx);
     }
@@ -90,8 +100,8 @@ impl Collector {
 fn answer<P: ServiceHost>(event: &Request, viewer: NodeId, fate: Fate, ctx: &mut Context<P>) {
     let response = match fate {
         Fate::Written(offset) => written(event, Some(offset)),
-        Fate::NeverSent => Response::failed(event.id, Cause::TimedOut),
-        Fate::Unknown => Response::unknown(event.id, Cause::TimedOut),
+        Fate::NeverSent(cause) => Response::failed(event.id, cause),
+        Fate::Unknown(cause) => Response::unknown(event.id, cause),
     };
     ctx.send(viewer, response);
 }

@@ -30,8 +30,13 @@ pub struct Nodes {
     pub database: Vec<NodeId>,
     /// Where titles and names are asked for: the same, or another database.
     pub metadata: Vec<NodeId>,
-    /// Those of the database that are ring nodes, which answer heartbeats.
-    pub ring: Vec<NodeId>,
+}
+
+impl Nodes {
+    /// Where titles and names are asked for, or counts.
+    pub fn store(&self, is_metadata: bool) -> &[NodeId] {
+        if is_metadata { &self.metadata } else { &self.database }
+    }
 }
 
 /// Collectors: what viewers talk to, with a producer of the log in each.

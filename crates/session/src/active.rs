@@ -132,6 +132,7 @@ impl BegunFault {
         FaultTouch {
             messages: Touched::default(),
             operations: since.errors(),
+            rejected: since.rejected,
             lost_writes: since.lost_writes,
             stale_reads: if is_unusual { since.stale_reads } else { 0 },
             slower: slower(cluster, self.began),
@@ -193,7 +194,8 @@ fn never_begins(
 
 /// What a fault did, in words: first what people felt.
 pub fn describe(touch: &FaultTouch) -> String {
-    let FaultTouch { messages, operations, lost_writes, stale_reads, slower } = *touch;
+    let FaultTouch { messages, operations, rejected, lost_writes, stale_reads, slower } = *touch;
+    let operations = operations - rejected;
     let parts = [
         (lost_writes, text!("said.touched.lost", writes = whole(lost_writes))),
         (operations, text!("said.touched.operations", operations = whole(operations))),

@@ -119,7 +119,9 @@ pub fn effort(session: &Session, run: &ClusterRun) -> Effort {
         let if_it_lasts = |incident| (!comes_back).then_some((incident, acts_on));
         let work = match &fault.fault {
             FaultSpec::Crash { disk_lost: true, .. } => Some((Incident::DiskLost, acts_on)),
-            FaultSpec::Crash { .. } | FaultSpec::Pause { .. } => if_it_lasts(Incident::MachineDown),
+            FaultSpec::Crash { .. } | FaultSpec::Kill { .. } | FaultSpec::Pause { .. } => {
+                if_it_lasts(Incident::MachineDown)
+            }
             FaultSpec::SlowMachine { .. } | FaultSpec::SlowDisk { .. } => if_it_lasts(Incident::MachineSlow),
             FaultSpec::ClockSkew { .. } => if_it_lasts(Incident::ClockWrong),
             FaultSpec::Restart { .. } => Some((Incident::Restarted, acts_on)),

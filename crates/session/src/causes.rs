@@ -44,6 +44,7 @@ pub(super) fn of(run: &ClusterRun, notable: &Notable) -> Option<Evidence> {
         }
         Notable::Front(FrontEvent::Out { backend, by_check: true, .. }) => about(vec![*backend]),
         Notable::Front(FrontEvent::Out { .. } | FrontEvent::BreakerOpened { .. })
+        | Notable::Cause(_)
         | Notable::Failing { .. } => Some(Evidence::Failures),
         _ => None,
     }

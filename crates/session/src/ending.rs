@@ -29,6 +29,7 @@ pub struct Came {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Wrong {
     Nothing,
+    Rejected,
     Old,
     Behind,
     Failed,
@@ -44,7 +45,7 @@ pub fn columns() -> [&'static str; 4] {
 pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>) -> Ending {
     let (mut worst, mut worst_kind, mut counts, mut came) = (Wrong::Nothing, "", false, Vec::new());
     let (mut cause, mut are_replaced, mut has_log) = ("", false, false);
-    let mut all = Vec::new();
+    let (mut all, mut advice) = (Vec::new(), None);
     for (name, kind, figures) in designs {
         let wrong = wrong(figures);
         all.push((name, kind, wrong));
@@ -52,14 +53,17 @@ pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>
             (worst, worst_kind, counts) = (wrong, kind, figures.service.is_some());
             has_log = figures.writes_waiting.is_some();
             are_replaced = figures.overwritten_unseen * 2 > figures.lost_acknowledged_writes;
-            cause = figures.causes.iter().max_by_key(|(_, count)| *count).map_or("", |(cause, _)| cause);
+            let failures =
+                figures.causes.iter().filter(|(cause, _)| cause != text!("said.cause.condition_failed"));
+            cause = failures.max_by_key(|(_, count)| *count).map_or("", |(cause, _)| cause);
+            advice = figures.root_cause.as_ref().map(|(_, advice)| advice.as_str());
         }
         came.push(Came {
             name: name.to_string(),
             is_good: wrong <= Wrong::Old,
             sentence: sentence(figures, wrong),
             cells: [
-                share(figures.ok, ended(figures)),
+                share(answered(figures), ended(figures)),
                 whole(lost(figures)),
                 whole(figures.stale_reads),
                 format!("${}", whole(figures.usd_per_month.round() as u64)),
@@ -72,8 +76,9 @@ pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>
         (Wrong::Old, false) if has_log => text!("ending.next.old-log"),
         (Wrong::Old, false) => text!("ending.next.old"),
         (Wrong::Old, true) => text!("ending.next.old-ring"),
-        (Wrong::Failed, false) => against(cause),
-        (Wrong::Failed, true) => text!("ending.next.failed"),
+        (Wrong::Rejected, _) => text!("ending.next.too-late"),
+        (Wrong::Failed, false) => advice.unwrap_or(against(cause)),
+        (Wrong::Failed, true) => advice.unwrap_or(text!("ending.next.failed")),
         (Wrong::Lost, _) if counts => text!("ending.next.lost-views"),
         (Wrong::Lost, false) if are_replaced => text!("ending.next.replaced"),
         (Wrong::Lost, false) => text!("ending.next.lost"),
@@ -89,7 +94,7 @@ pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>
     Ending { designs: came, next }
 }
 
-/// What helps against what most requests failed by.
+/// What helps against what most requests failed by, where no root cause was found.
 fn against(cause: &str) -> &'static str {
     let full = [
         text!("said.cause.overloaded"),
@@ -99,15 +104,18 @@ fn against(cause: &str) -> &'static str {
     ];
     match cause {
         cause if cause == text!("said.cause.timed_out") => text!("ending.next.timed-out"),
-        cause if cause == text!("said.cause.condition_failed") => text!("ending.next.too-late"),
         cause if cause == text!("said.cause.no_primary") => text!("ending.next.no-primary"),
         cause if full.contains(&cause) => text!("ending.next.full"),
         _ => text!("ending.next.failed"),
     }
 }
 
+fn answered(figures: &Figures) -> u64 {
+    figures.ok + figures.rejected
+}
+
 fn ended(figures: &Figures) -> u64 {
-    figures.ok + figures.unanswered()
+    answered(figures) + figures.unanswered()
 }
 
 /// Writes that were confirmed and are gone, or views that were taken and should have been counted long ago.
@@ -116,7 +124,7 @@ fn lost(figures: &Figures) -> u64 {
 }
 
 fn is_answered(figures: &Figures) -> bool {
-    figures.ok as f64 >= ANSWERED_MIN * ended(figures) as f64
+    answered(figures) as f64 >= ANSWERED_MIN * ended(figures) as f64
 }
 
 fn wrong(figures: &Figures) -> Wrong {
@@ -125,6 +133,7 @@ fn wrong(figures: &Figures) -> Wrong {
         () if !is_answered(figures) => Wrong::Failed,
         () if figures.has_backlog => Wrong::Behind,
         () if figures.stale_reads > 0 => Wrong::Old,
+        () if figures.rejected > 0 => Wrong::Rejected,
         () => Wrong::Nothing,
     }
 }
@@ -133,7 +142,7 @@ fn sentence(figures: &Figures, wrong: Wrong) -> String {
     let failed = figures.unanswered();
     let share = share(failed, ended(figures));
     let was_old = || text!("ending.was-old", reads = whole(figures.stale_reads));
-    let gravest = match wrong {
+    let mut said = match wrong {
         Wrong::Lost => {
             let lost = match figures.service {
                 Some(_) => text!("ending.lost-views", views = whole(lost(figures))),
@@ -144,12 +153,18 @@ fn sentence(figures: &Figures, wrong: Wrong) -> String {
         }
         Wrong::Failed => text!("ending.failed", share),
         Wrong::Old | Wrong::Behind if figures.stale_reads > 0 => good(failed) + &was_old(),
-        Wrong::Old | Wrong::Behind | Wrong::Nothing => good(failed),
+        Wrong::Old | Wrong::Behind | Wrong::Rejected | Wrong::Nothing => good(failed),
     };
-    match figures.writes_waiting.filter(|_| figures.has_backlog) {
-        Some(writes) => gravest + &text!("ending.waiting", writes = whole(writes)),
-        None => gravest,
+    if let Some((cause, _)) = figures.root_cause.as_ref().filter(|_| !is_answered(figures)) {
+        said += &text!("ending.cause", cause);
     }
+    if figures.rejected > 0 {
+        said += &text!("ending.rejected", share = self::share(figures.rejected, ended(figures)));
+    }
+    if let Some(writes) = figures.writes_waiting.filter(|_| figures.has_backlog) {
+        said += &text!("ending.waiting", writes = whole(writes));
+    }
+    said
 }
 
 fn good(failed: u64) -> String {

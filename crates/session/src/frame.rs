@@ -161,8 +161,12 @@ pub struct Figures {
     pub ok: u64,
     pub failed: u64,
     pub unknown: u64,
+    /// Of the failed operations, those that were rejected on purpose.
+    pub rejected: u64,
     /// Failed and unknown by cause, most frequent first.
     pub causes: Vec<(String, u64)>,
+    /// When the run is over: the root cause of most failures, and what to try against it.
+    pub root_cause: Option<(String, String)>,
     pub throughput_per_second: f64,
     pub goodput_per_second: f64,
     pub read_latency_ms_p50: f64,
@@ -298,6 +302,8 @@ pub struct SeriesPoint {
     pub goodput: f32,
     /// Failed or unknown, per second.
     pub errors: f32,
+    /// Of those: rejected on purpose, per second.
+    pub rejected: f32,
     /// NaN where there was none.
     pub read_ms_p50: f32,
     pub read_ms_p99: f32,
@@ -342,6 +348,8 @@ pub struct FaultTouch {
     /// What happened to operations while it lasted: those that failed or whose outcome is unknown, acknowledged writes that
     /// are lost, and reads that got something old.
     pub operations: u64,
+    /// Of those operations, the ones that were rejected on purpose.
+    pub rejected: u64,
     pub lost_writes: u64,
     pub stale_reads: u64,
     /// How many times as long as before the slowest hundredth took in its worst second; 0 if that is not worth a word.
@@ -464,8 +472,8 @@ pub struct Inspector {
 }
 
 impl Figures {
-    /// Operations that failed or got no answer in time.
+    /// Operations that failed or got no answer in time. A rejection is an answer.
     pub fn unanswered(&self) -> u64 {
-        self.failed + self.unknown - self.cut_short
+        self.failed + self.unknown - self.cut_short - self.rejected
     }
 }

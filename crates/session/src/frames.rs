@@ -6,11 +6,13 @@ use super::frame::{
     MessageUse, NodeFrame, PartitionFrame, SeriesPoint, ServiceFigures, StopFrame,
 };
 use super::layout::{all_arcs, labels};
+use super::root_cause_words;
 use super::run::{Future, Session};
 use faultline_cluster::counted::PartitionNow;
 use faultline_cluster::message::{CLASS_REQUEST, CLASS_RESPONSE};
 use faultline_cluster::role::Role;
 use faultline_cluster::run::{Bucket, ClusterRun};
+use faultline_engine::node::Body;
 use faultline_engine::random::mix;
 use faultline_engine::world::InFlight;
 use faultline_engine::{NodeId, SimDuration};
@@ -78,7 +80,8 @@ fn series_point(bucket: &Bucket, length: SimDuration) -> SeriesPoint {
     SeriesPoint {
         throughput: per_second(counts.invoked),
         goodput: per_second(counts.ok),
-        errors: per_second(counts.failed + counts.unknown),
+        errors: per_second(counts.errors()),
+        rejected: per_second(counts.rejected),
         read_ms_p50: bucket.latency.read_ms_p50,
         read_ms_p99: bucket.latency.read_ms_p99,
         write_ms_p50: bucket.latency.write_ms_p50,
@@ -118,6 +121,10 @@ fn figures(session: &Session, run: &ClusterRun) -> Figures {
         invoked: summary.invoked,
         ok: summary.ok,
         failed: summary.failed,
+        rejected: counts.rejected,
+        root_cause: run.most_blamed().filter(|_| over).map(|blamed| {
+            (root_cause_words::describe(run, &blamed.cause), root_cause_words::advice(run, &blamed.cause))
+        }),
         unknown: if over { summary.unknown } else { counts.unknown },
         cut_short: if over { summary.unknown.saturating_sub(counts.unknown) } else { 0 },
         causes: if over { summary.causes } else { run.recorder().causes() },
@@ -254,14 +261,21 @@ fn is_in_conflict(run: &ClusterRun, node: NodeId) -> bool {
     takes_writes(run, node) && others().any(|other| takes_writes(run, *other))
 }
 
+/// Why no process listens at a node; none if one does.
+pub(super) fn down_words(body: &Body<Role>) -> Option<&'static str> {
+    body.is_down().then(|| match () {
+        () if body.is_switched_off() => text!("said.state.switched_off"),
+        () if body.is_machine_dead() => text!("said.state.down"),
+        () if body.is_starting() => text!("said.state.starting"),
+        () => text!("said.state.killed"),
+    })
+}
+
 /// What a node is now, in a few words; nothing where it is what it always is.
 fn state_words(run: &ClusterRun, node: NodeId) -> String {
     let body = run.world().body(node);
-    if body.is_switched_off() {
-        return text!("said.state.switched_off").to_string();
-    }
-    if body.is_down() {
-        return text!("said.state.down").to_string();
+    if let Some(words) = down_words(body) {
+        return words.to_string();
     }
     match run.world().process(node) {
         Role::MySql(server) => mysql_words(run, node, server),

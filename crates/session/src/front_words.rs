@@ -15,6 +15,9 @@ pub(super) fn state_words(role: &Role, now: SimTime) -> String {
             out => text!("said.state.leaves_out", backends = out),
         },
         Role::Service(service) if service.is_breaker_open() => text!("said.state.calls_nobody").to_string(),
+        Role::Service(service) if service.queued() > 0 => {
+            text!("said.state.wait_for_thread", waiting = service.queued())
+        }
         Role::Service(service) => match service.waiting() {
             0 => String::new(),
             waiting => text!("said.state.wait_for_connection", waiting),
@@ -49,6 +52,7 @@ pub(super) fn facts(run: &ClusterRun, node: NodeId, fact: &mut impl FnMut(&str, 
         }
         Role::Service(service) => {
             fact(text!("inspector.under_way"), service.in_flight().to_string());
+            fact(text!("inspector.waits_for_thread"), service.queued().to_string());
             fact(text!("inspector.waits_for_connection"), service.waiting().to_string());
             fact(text!("inspector.retries"), service.retries().to_string());
             let (hits, misses) = service.hits_and_misses();
@@ -110,6 +114,9 @@ pub(super) fn tell(run: &ClusterRun, event: &FrontEvent) -> Option<(Severity, St
         }
         FrontEvent::StoreBack { worker } => {
             (Severity::Plain, text!("said.database_back", node = name(worker)))
+        }
+        FrontEvent::Skipped { worker } => {
+            (Severity::Warning, text!("said.worker.skipped", node = name(worker)))
         }
         FrontEvent::Taken { .. } | FrontEvent::BuildsUpon { .. } | FrontEvent::Logged { .. } => return None,
     })

@@ -41,8 +41,8 @@ fn facts(run: &ClusterRun, node: NodeId) -> Vec<(String, String)> {
     let body = run.world().body(node);
     let mut facts: Vec<(String, String)> = Vec::new();
     let mut fact = |term: &str, text: String| facts.push((term.to_string(), text));
-    let condition = match (body.is_down(), body.is_paused()) {
-        (true, _) => text!("said.state.down").to_string(),
+    let condition = match (super::frames::down_words(body), body.is_paused()) {
+        (Some(words), _) => words.to_string(),
         (_, true) => text!("inspector.condition.paused").to_string(),
         _ if body.slow_factor() != 1.0 => text!("inspector.condition.slow", factor = body.slow_factor()),
         _ if body.disk_slow_factor() != 1.0 => {

@@ -34,6 +34,7 @@ pub mod protocol;
 pub mod question;
 pub mod redraw;
 pub mod replay;
+pub mod root_cause_words;
 pub mod run;
 pub mod script;
 mod service_words;

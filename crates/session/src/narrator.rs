@@ -10,7 +10,7 @@
 use super::frame::Severity;
 use super::service_words::tell as tell_service;
 use super::story::{Told, Topic};
-use super::{causes, front_words, sql_words};
+use super::{causes, front_words, root_cause_words, sql_words};
 use faultline_check::staleness::Stale;
 use faultline_cluster::run::ClusterRun;
 use faultline_cluster::watcher::{Findings, Notable};
@@ -159,6 +159,9 @@ impl Narrator {
                     cause = faultline_measure::cause::describe(*cause)
                 );
                 return Some((Some(Topic::Failing(*outage)), Severity::Warning, text));
+            }
+            Notable::Cause(cause) => {
+                (Severity::Warning, text!("said.root", cause = root_cause_words::describe(run, cause)))
             }
             Notable::Succeeding { errors, after } => {
                 (Severity::Good, text!("said.succeeding", errors = whole(*errors), after = duration(*after)))

@@ -114,7 +114,10 @@ impl State {
                     return;
                 }
                 self.begin_episode();
-                if let FaultSpec::Crash { nodes, .. } | FaultSpec::Restart { nodes } = &fault.fault {
+                if let FaultSpec::Crash { nodes, .. }
+                | FaultSpec::Kill { nodes }
+                | FaultSpec::Restart { nodes } = &fault.fault
+                {
                     self.forget_beliefs(nodes);
                 }
                 self.begun.push(BegunFault::begin(fault, &mut self.clusters));

@@ -365,6 +365,10 @@ pub enum SqlTimer {
     Buffer,
     /// A proxy asks for a newer map.
     MapRefresh,
+    /// The dump thread of a primary sends the binlog up to a transaction.
+    Dump {
+        upto: u64,
+    },
     /// A shard proxy asks replicas how far they are.
     LagProbe,
     /// The configuration service begins a round of health checks.

@@ -230,6 +230,8 @@ pub struct SqlSettings {
     pub pool: Pool,
     pub connections: Connections,
     pub replication: Replication,
+    /// From a commit that waits for no replica until the dump thread sends it.
+    pub binlog_send: SimDuration,
     /// Workers that apply the relay log at a replica.
     pub appliers: u32,
     pub storage: Storage,

@@ -33,6 +33,10 @@ use faultline_measure::load::Spare;
 use faultline_scenario::Scenario;
 use faultline_session::measured::{Measured, MeasuredViews};
 
+/// By so much the share of stale reads may differ from that of the design as it is, and is the same.
+const STALE_FACTOR: f64 = 1.25;
+const STALE_MORE: f64 = 0.002;
+
 /// Runs of a round, at most: as many can be under way at once.
 pub const ROUND_RUNS: usize = 8;
 /// Seeds that a configuration is tried with.
@@ -197,6 +201,15 @@ impl Search {
         (then > now + 1.0).then_some((then, now))
     }
 
+    /// The share of stale reads that no design may exceed, unless a limit is given or fewer copies are allowed: that of the design
+    /// as it is, and what another seed could add.
+    pub fn stale_share_held(&self) -> Option<f64> {
+        let runs = self.points.iter().take(1).flat_map(|point| point.runs.iter().flatten());
+        let now = runs.filter_map(|run| run.stale_share).reduce(f64::max)?;
+        (self.space.keeps_room && self.target.stale_share_max.is_none())
+            .then_some(now * STALE_FACTOR + STALE_MORE)
+    }
+
     /// What came of a run.
     pub fn hear(&mut self, job: Job, measured: Measured) {
         self.points[job.point].runs[(job.seed - self.first_seed) as usize] = Some(measured);
@@ -256,10 +269,14 @@ impl Search {
     fn judge(&mut self) {
         let mut decided = Vec::new();
         let spare = self.spare();
+        let target = Target {
+            stale_share_max: self.target.stale_share_max.or(self.stale_share_held()),
+            ..self.target
+        };
         for (place, point) in self.points.iter_mut().enumerate() {
             point.worst = point.runs.iter().flatten().copied().reduce(worse);
             let Some(worst) = &point.worst else { continue };
-            point.misses = self.target.misses(worst);
+            point.misses = target.misses(worst);
             if worst.spare < spare {
                 let limit = if worst.spare == Spare::Machine {
                     "room for a lost zone"

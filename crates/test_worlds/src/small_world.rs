@@ -11,6 +11,7 @@ pub fn machine(name: &str, cores: u16, queue_limit: u32) -> NodeSpec {
         queue_limit,
         disk: DiskSpeed::default(),
         clock_offset_ns: 0,
+        start_time: faultline_engine::SimDuration::ZERO,
     }
 }
 

@@ -1,4 +1,4 @@
-//! How the driver of a ring finds out that a node is back, without losing a request to it.
+//! How a driver finds out that a ring node or a query proxy is back, without losing a request to it.
 //!
 //! As in Cassandra's drivers, a node that is marked down gets no request until a reconnection succeeds
 //! (<https://docs.datastax.com/en/dev-app-drivers/docs/reconnectionPolicies.html>). Simplified: one time-out marks a node down,

@@ -305,10 +305,18 @@ pub enum Cause {
     UnknownField,
     /// A server has as many connections open as it takes.
     TooManyConnections,
+    /// A machine answered that no process listens there.
+    ConnectionRefused,
+    /// The connection was lost before the answer came.
+    ConnectionReset,
+    /// A load balancer believes all of its backends dead.
+    NoBackend,
+    /// Fewer replicas of a partition of a log are in sync than a write needs.
+    NotEnoughReplicas,
 }
 
 impl Cause {
-    pub const ALL: [Cause; 21] = [
+    pub const ALL: [Cause; 25] = [
         Cause::TimedOut,
         Cause::Overloaded,
         Cause::ClientBusy,
@@ -330,7 +338,16 @@ impl Cause {
         Cause::TooManySiblings,
         Cause::UnknownField,
         Cause::TooManyConnections,
+        Cause::ConnectionRefused,
+        Cause::ConnectionReset,
+        Cause::NoBackend,
+        Cause::NotEnoughReplicas,
     ];
+
+    /// Whether the system says no on purpose. That is an answer; shedding load is a failure.
+    pub fn is_rejection(self) -> bool {
+        self == Cause::ConditionFailed
+    }
 }
 
 /// How an operation ended.
@@ -346,6 +363,11 @@ pub enum Outcome {
 impl Outcome {
     /// What giving up on an answer means.
     pub const TIMED_OUT: Outcome = Outcome::Unknown(Cause::TimedOut);
+
+    /// The request reached no process.
+    pub const REFUSED: Outcome = Outcome::Failed(Cause::ConnectionRefused);
+    /// The process that had the request is gone.
+    pub const RESET: Outcome = Outcome::Unknown(Cause::ConnectionReset);
 
     pub fn is_ok(self) -> bool {
         self == Outcome::Ok
@@ -407,7 +429,7 @@ impl Response {
         Response { result, bytes, ..Response::ended(id, Outcome::Ok) }
     }
 
-    fn ended(id: OperationId, outcome: Outcome) -> Response {
+    pub fn ended(id: OperationId, outcome: Outcome) -> Response {
         Response {
             id,
             outcome,

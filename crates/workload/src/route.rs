@@ -1,10 +1,11 @@
 //! Whom a caller asks.
 //!
-//! It draws one of those that can answer, and avoids for a while one that did not answer in time. A caller that knows
+//! It draws one of those that can answer, and avoids for a while one that did not answer in time. If one refuses the
+//! connection, nothing was sent, so the request goes to another one at once. A caller that knows
 //! where each key is asks there: drivers of Cassandra and of sharded databases do. Who has a key can change while a
 //! caller runs; then it is told.
 //!
-//! The driver of a ring leaves a node out until it has answered a [heartbeat](super::heartbeat).
+//! The driver of a ring, or of a database with query proxies, leaves a node out until it has answered a [heartbeat](super::heartbeat).
 
 use super::heartbeat::{DownNodes, Heartbeat};
 use super::operation::{KeyId, Request};
@@ -169,7 +170,7 @@ impl Route {
         }
     }
 
-    /// An endpoint did not answer in time.
+    /// An endpoint did not answer in time, or lost or refused a connection.
     pub fn avoid(&mut self, endpoint: u16, now: SimTime) {
         if self.way.sends_heartbeats {
             self.down.mark_down(self.node(endpoint), now);
@@ -178,7 +179,13 @@ impl Route {
         }
     }
 
-    fn is_avoided(&self, endpoint: u16, now: SimTime) -> bool {
+    /// An endpoint has refused a connection: another one that can answer, and that is not avoided.
+    pub fn instead_of(&mut self, refused: u16, request: &Request, now: SimTime) -> Option<u16> {
+        self.avoid(refused, now);
+        Some(self.draw(request.key, request.is_write(), now)).filter(|other| !self.is_avoided(*other, now))
+    }
+
+    pub fn is_avoided(&self, endpoint: u16, now: SimTime) -> bool {
         self.avoid_until[usize::from(endpoint)] > now || self.down.contains(self.node(endpoint))
     }
 
@@ -187,8 +194,18 @@ impl Route {
         self.way.regions.as_ref().is_none_or(|regions| regions[endpoint] == self.region)
     }
 
-    /// One at random, of the key's own if it knows them; if it is avoided, the next that is not.
+    /// The endpoint for the next request.
     pub fn pick(&mut self, key: KeyId, is_write: bool, now: SimTime) -> u16 {
+        let endpoint = self.draw(key, is_write, now);
+        let avoided_until = self.avoid_until[usize::from(endpoint)];
+        if self.way.tries_one_first && avoided_until > SimTime::ZERO && avoided_until <= now {
+            self.avoid(endpoint, now);
+        }
+        endpoint
+    }
+
+    /// One at random, of the key's own if it knows them; if it is avoided, the next that is not.
+    fn draw(&mut self, key: KeyId, is_write: bool, now: SimTime) -> u16 {
         let topology = Rc::clone(&self.topology);
         let readers = topology.readers.as_ref().filter(|_| !is_write);
         let own = readers.or(topology.owners.as_ref()).map(|owners| owners.of(key)).unwrap_or_default();
@@ -209,12 +226,7 @@ impl Route {
         let turned = (0..count).map(|step| asked[(first + step) % count]);
         let turned = turned.filter(|at| self.may_ask(usize::from(*at)));
         let usable = turned.clone().find(|at| !self.is_avoided(*at, now));
-        let endpoint = usable.or(turned.clone().next()).unwrap_or(asked[first]);
-        let avoided_until = self.avoid_until[usize::from(endpoint)];
-        if self.way.tries_one_first && avoided_until > SimTime::ZERO && avoided_until <= now {
-            self.avoid(endpoint, now);
-        }
-        endpoint
+        usable.or(turned.clone().next()).unwrap_or(asked[first])
     }
 
     /// One of `count` endpoints from `first` on; if it is avoided, the next that is not.

@@ -1,15 +1,16 @@
 //! `faultline break`: looks for the fewest faults that break a promise.
 
-use super::input::{self, Unusable};
+use super::input;
 use super::journal::Journal;
 use super::right_size::cluster_of;
+use super::unusable::Unusable;
 use super::{UNKNOWN, VIOLATED, jobs_parser, output};
 use clap::{Args, value_parser};
 use faultline::scenario::Scenario;
 use faultline::scenario::fault_model::{FAULTS_MAX, FaultModel, LONGEST_MS_MAX};
 use faultline::scenario::parse::read_file;
 use faultline::scenario::promise::Promise;
-use faultline::search::remedies::{Weighed, remedies};
+use faultline::search::remedies::{Weighed, remedies, worth_a_second};
 use faultline::search::rig::{Done, Job, Rig};
 use faultline::search::{
     Break, Finding, Quest, QuestError, SCHEDULES, SCHEDULES_MAX, Search, likely_promise, threads,
@@ -204,19 +205,29 @@ fn model(options: &BreakOptions) -> Result<FaultModel, Unusable> {
     Ok(model)
 }
 
-/// Tries every remedy against a break, and hands each to `take` in order.
+/// Tries every remedy against a break, then pairs if none holds, and hands each to `take` in order.
 pub fn weigh(search: &Search, broken: &Break, jobs: usize, mut take: impl FnMut(Weighed)) {
-    let (quest, count) = (search.quest(), remedies(search.stage(), &broken.faults).len());
-    let work = |number: u64| {
-        let job = Job::Remedy { faults: broken.faults.clone(), number: number as usize };
-        Rig::new(quest).expect("the search has checked it").work(&job)
+    let (quest, faults) = (search.quest(), &broken.faults);
+    let mut run = |all: Vec<Job>| {
+        let work =
+            |place: u64| Rig::new(quest).expect("the search has checked it").work(&all[place as usize]);
+        let mut results: Vec<Weighed> = Vec::new();
+        in_order(jobs, all.len(), 0..all.len() as u64, work, |_, done| {
+            // Two remedies may each find the other.
+            if let Done::Weighed(weighed) = done
+                && !results.iter().any(|other| other.is_same_pair(&weighed))
+            {
+                results.push(Weighed::clone(&weighed));
+                take(*weighed);
+            }
+            true
+        });
+        results
     };
-    in_order(jobs, count, 0..count as u64, work, |_, done| {
-        if let Done::Weighed(weighed) = done {
-            take(*weighed);
-        }
-        true
-    });
+    let singles = 0..remedies(search.stage(), faults).len();
+    let singles = run(singles.map(|number| Job::Remedy { faults: faults.clone(), number }).collect());
+    let firsts = worth_a_second(quest.promise, &Vec::from_iter(&singles));
+    run(firsts.into_iter().map(|number| Job::Pair { faults: faults.clone(), number }).collect());
 }
 
 fn told(finding: &Finding, remedies: &[Weighed]) -> String {
@@ -236,7 +247,7 @@ fn told(finding: &Finding, remedies: &[Weighed]) -> String {
         let _ = writeln!(out, "\n{}", evidence.sentence);
     }
     if let Some(unchanged) = remedies.first() {
-        out += "\nWhat would have held? (Latency and cost are without faults.)\n";
+        out += "\nWhat would have held? (Answers, lost writes and old reads are under the faults; latency and cost are without them.)\n";
         for remedy in remedies {
             let figures = remedy.figures(unchanged).map(|(title, figure)| format!("{title} {figure}"));
             let _ = writeln!(out, "  {}\n    {}\n    {}", remedy.label, remedy.verdict, figures.join(", "));

@@ -1,7 +1,8 @@
 //! `faultline challenge`: tasks to solve by drawing, tried with a file, and held against their own proofs.
 
-use super::input::{self, Unusable};
+use super::input;
 use super::output::Answers;
+use super::unusable::Unusable;
 use super::{ChallengeCommand, UNUSABLE, VIOLATED, print};
 use faultline::challenge::attempt::design_in;
 use faultline::challenge::bundled::{self, Bundled, CHALLENGES};

@@ -1,6 +1,7 @@
 //! `faultline check`: reads a history and says whether it is linearizable.
 
-use super::input::{self, Unusable};
+use super::input;
+use super::unusable::Unusable;
 use super::{HistoryOptions, UNKNOWN, VIOLATED, print};
 use clap::ValueEnum;
 use faultline::check::assumptions::Assumptions;

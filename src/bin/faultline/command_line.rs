@@ -29,6 +29,7 @@ mod shrink;
 mod site;
 mod sweep;
 mod systems;
+mod unusable;
 
 use clap::builder::TypedValueParser;
 use clap::{Args, Parser, Subcommand};
@@ -215,9 +216,9 @@ that. With --from-ms, whatever went on for a while is told and drawn instead.")]
 struct ExplainOptions {
     #[command(flatten)]
     run: WhichRun,
-    /// Which violation, in the order in which they were found.
-    #[arg(long, value_name = "N", default_value_t = 1, allow_negative_numbers = true, value_parser = clap::value_parser!(u64).range(1..))]
-    number: u64,
+    /// Which violation, in the order in which they were found. Without it: what broke the scenario's promise, or the first.
+    #[arg(long, value_name = "N", allow_negative_numbers = true, value_parser = clap::value_parser!(u64).range(1..))]
+    number: Option<u64>,
     /// Looks at what went on from a time on, in simulated ms.
     #[arg(long, value_name = "MS", conflicts_with = "number")]
     from_ms: Option<u64>,

@@ -1,8 +1,11 @@
 //! `faultline explain`: what broke a promise in a run, or what went on for a while, as text and as a diagram.
 
-use super::input::{self, Unusable};
+use super::input;
+use super::unusable::Unusable;
 use super::{ExplainOptions, output};
 use faultline::engine::SimTime;
+use faultline::report::broken_promise::{BrokenPromise, clusters, first_broken, look_at_failures};
+use faultline::report::promises::is_shown_by;
 use faultline::report::space_time::of_run::{self, Told};
 use faultline::report::space_time::svg;
 use faultline::session::Session;
@@ -21,7 +24,7 @@ pub fn explain(options: &ExplainOptions) -> Result<ExitCode, Unusable> {
     let (session, cluster) = input::finished_run(&options.run)?;
     let explanation = match options.from_ms {
         Some(from_ms) => Explanation::of_time(&session, cluster, from_ms, options.to_ms),
-        None => Explanation::of_violation(&session, cluster, options.number as usize - 1),
+        None => Explanation::of(&session, cluster, options.number.map(|number| number as usize - 1)),
     };
     if let Some((path, told)) = options.out.as_ref().zip(explanation.told.as_ref()) {
         let title = if told.sentence.is_empty() { "What happened" } else { &told.sentence };
@@ -41,6 +44,8 @@ pub struct Explanation<'a> {
     marks: Vec<Rc<Mark>>,
     /// The place in `marks` of the violation that is told.
     explained: Option<usize>,
+    /// The promise of the scenario that is explained, with what was found, in sentences.
+    promise: Option<String>,
     /// The close look; none if the violation that was asked for does not exist.
     pub told: Option<Told>,
 }
@@ -49,11 +54,37 @@ impl<'a> Explanation<'a> {
     fn untold(session: &'a Session, cluster: Option<usize>) -> Self {
         let marks = session.state().marks().iter();
         let marks = marks.filter(|mark| cluster.is_none_or(|cluster| cluster == usize::from(mark.cluster)));
-        Explanation { session, marks: marks.cloned().collect(), explained: None, told: None }
+        Explanation { session, marks: marks.cloned().collect(), explained: None, promise: None, told: None }
     }
 
-    /// Looks at a violation, counted from 0.
-    pub fn of_violation(session: &'a Session, cluster: Option<usize>, place: usize) -> Self {
+    /// Looks at a violation, counted from 0. Without one: at what broke the scenario's own promise, else at the first violation,
+    /// else at why requests failed.
+    pub fn of(session: &'a Session, cluster: Option<usize>, place: Option<usize>) -> Self {
+        if let Some(place) = place {
+            return Self::of_violation(session, cluster, place);
+        }
+        let untold = Self::untold(session, cluster);
+        let Some(BrokenPromise { cluster: broken_in, promise, said }) = first_broken(session, cluster) else {
+            let failures =
+                || clusters(session, cluster).find_map(|cluster| look_at_failures(session, cluster));
+            return match untold.marks.is_empty() {
+                true => Explanation { told: failures(), ..untold },
+                false => Self::of_violation(session, cluster, 0),
+            };
+        };
+        let shows =
+            |mark: &Rc<Mark>| usize::from(mark.cluster) == broken_in && is_shown_by(promise, &mark.violation);
+        let explanation = match untold.marks.iter().position(shows) {
+            Some(place) => Self::of_violation(session, cluster, place),
+            None if promise.is_about_answers() => {
+                Explanation { told: look_at_failures(session, broken_in), ..untold }
+            }
+            None => untold,
+        };
+        Explanation { promise: Some(said), ..explanation }
+    }
+
+    fn of_violation(session: &'a Session, cluster: Option<usize>, place: usize) -> Self {
         let untold = Self::untold(session, cluster);
         let Some(mark) = untold.marks.get(place) else { return untold };
         let told = of_run::look(session, of_run::stretch_of(mark, session.end()), Some(&mark.violation));
@@ -78,15 +109,21 @@ impl<'a> Explanation<'a> {
     }
 
     fn text(&self) -> String {
+        let mut out = self.promise.as_ref().map_or(String::new(), |promise| format!("{promise}\n\n"));
         let Some(told) = &self.told else {
             return match self.violations() {
+                _ if self.promise.is_some() => out + "No single operation shows it.\n",
                 0 => "Nothing promised was broken.\n".to_string(),
                 count => format!("There are {count} violations; --number goes from 1 to {count}.\n"),
             };
         };
-        let mut out = String::new();
         if let Some(explained) = self.explained {
             list(&mut out, self.session, &self.marks, explained);
+        }
+        // The broken promise ends with the cause, which need not be said twice.
+        let sentence = format!("{}\n\n", told.sentence.replace("**", ""));
+        if !told.sentence.is_empty() && out.ends_with(&sentence) {
+            out.truncate(out.len() - sentence.len());
         }
         tell(&mut out, told);
         out
@@ -107,7 +144,8 @@ impl<'a> Explanation<'a> {
                 "operations": told.operations, "operations_shown": told.operations_shown, "steps": Value::from_iter(steps),
             })
         });
-        json!({"violations": Value::from_iter((1..).zip(&self.marks).map(violation)), "explained": explained})
+        json!({"violations": Value::from_iter((1..).zip(&self.marks).map(violation)), "explained": explained,
+            "promise": self.promise})
     }
 }
 

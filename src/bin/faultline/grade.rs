@@ -1,7 +1,8 @@
 //! `faultline grade`: hand-ins, run again and graded.
 
-use super::input::{self, Unusable};
+use super::input;
 use super::sweep::jobs;
+use super::unusable::Unusable;
 use super::{UNKNOWN, VIOLATED, jobs_parser, output};
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};

@@ -1,7 +1,7 @@
 //! `faultline interview` for files of format version 1.
 
-use super::input::Unusable;
 use super::output::{print, print_json};
+use super::unusable::Unusable;
 use faultline::interview::guided::check::{Checked, check, check_runs, strong, walked};
 use faultline::interview::guided::scorecard::Scorecard;
 use faultline::report::outcome::outcome;

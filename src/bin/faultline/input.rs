@@ -1,14 +1,13 @@
-//! Reads what a command names: scenarios, shared runs and recorded traffic. Says what cannot be used, and why.
+//! Reads what a command names: scenarios, shared runs and recorded traffic.
 
 use super::right_size::cluster_of;
+use super::unusable::Unusable;
 use super::{Traffic, WhichRun};
 use faultline::board::Drawing;
 use faultline::board::Kind;
 use faultline::check::calls::Call;
 use faultline::check::import::{self, Format, ImportError, json_lines};
 use faultline::file_kind::{Content, Kind as FileKind, Opened, content, recognise};
-use faultline::learn::mistake::Mistake;
-use faultline::report::history_check::CheckError;
 use faultline::scenario::design::as_drawn;
 use faultline::scenario::error::UnknownName;
 use faultline::scenario::limits::TEXT_BYTES_MAX;
@@ -19,86 +18,16 @@ use faultline::session::Session;
 use faultline::session::behaviour::remark_on;
 use faultline::session::link::{LinkError, ShareLink};
 use faultline::session::unknown_names;
-use faultline::sweep::plan::PlanError;
-use faultline::workload::recorded::{self, Recording, RecordingError, SkippedFor, SkippedLine};
+use faultline::workload::recorded::{self, Recording, SkippedFor, SkippedLine};
 use std::cell::RefCell;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Cursor, Read};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use thiserror::Error;
 
 /// The most that is read of a file that the page has saved. Pictures are the largest.
 const SAVED_BYTES_MAX: u64 = 16 << 20;
-
-/// Why nothing was run, or its results could not be written.
-#[derive(Debug, Error)]
-pub enum Unusable {
-    #[error("{unknown}")]
-    NoSuchScenario { unknown: Box<UnknownName> },
-    #[error("{unknown}; nor is there a file of this name")]
-    NoSuchNameOrFile { unknown: Box<UnknownName> },
-    #[error("{unknown}")]
-    NoSuchLesson { unknown: Box<UnknownName> },
-    #[error("{name}: {problem}")]
-    Incident { name: String, problem: String },
-    #[error("{}: {mistake}", path.display())]
-    Lesson { path: PathBuf, mistake: Box<Mistake> },
-    #[error("cannot read {}: {error}", path.display())]
-    Unreadable { path: PathBuf, error: io::Error },
-    #[error("{}: {error}", path.display())]
-    Scenario { path: PathBuf, error: ScenarioError },
-    #[error("nothing on this board runs yet: {why}")]
-    NothingRuns { why: String },
-    #[error("{error}")]
-    Link { error: LinkError },
-    #[error("{}: {}", path.display(), error.to_string().replace("the link", "the saved run"))]
-    Saved { path: PathBuf, error: LinkError },
-    #[error("{0}")]
-    Search(#[from] faultline::search::QuestError),
-    #[error("{error}")]
-    Options { error: ScenarioError },
-    #[error("{}: {error}", path.display())]
-    Recording { path: PathBuf, error: RecordingError },
-    #[error("{}: {error}", path.display())]
-    History { path: PathBuf, error: CheckError },
-    #[error("{error}")]
-    Plan { error: Box<PlanError> },
-    #[error(
-        "{} holds the rows of another sweep: {what}; name another file, or delete this one and its .plan.json",
-        path.display()
-    )]
-    OtherTable { path: PathBuf, what: String },
-    #[error("--defaults-of: {unknown}")]
-    NoSuchSystem { unknown: Box<UnknownName> },
-    #[error("--defaults-of: {system} is a part of the kind `{kind}`, and this scenario has none")]
-    NoPartFor { system: String, kind: &'static str },
-    #[error("{0}")]
-    Site(String),
-    #[error("cannot talk to the assistant: {problem}")]
-    Assistant { problem: String },
-    #[error("--twist: {unknown}")]
-    NoSuchTwist { unknown: Box<UnknownName> },
-    #[error("--cluster: {unknown}")]
-    NoSuchCluster { unknown: Box<UnknownName> },
-    #[error("there are several clusters; say by --cluster which one is meant: {}", names.join(", "))]
-    WhichCluster { names: Vec<String> },
-    #[error(
-        "there is nothing to keep: give at least one of --read-p99-ms, --write-p99-ms, --success-min, --stale-share-max, --lost-writes-max, and for a counting service --shown-p99-ms, --views-missing-max, --views-twice-max"
-    )]
-    NoTarget,
-    #[error(
-        "--shown-p99-ms, --views-missing-max and --views-twice-max are about views that are counted, and {cluster} has no `service`; leave them out, or take a scenario that has one, such as count-views"
-    )]
-    NoService { cluster: String },
-    #[error("{}: it lasts longer than the four hours that a run may; take its busiest minutes", path.display())]
-    LongRecording { path: PathBuf },
-    #[error("cannot write {}: {error}", path.display())]
-    Unwritable { path: PathBuf, error: io::Error },
-    #[error("cannot print: {error}")]
-    Output { error: io::Error },
-}
 
 /// Whether a path means standard input.
 pub fn is_standard(path: &Path) -> bool {

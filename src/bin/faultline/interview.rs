@@ -1,8 +1,9 @@
 //! `faultline interview`: checks a question's file, shows a made-up candidate's verdict, or judges a design.
 
-use super::input::{self, Unusable};
+use super::input;
 use super::listing::ListOptions;
 use super::output::{Answers, print_json};
+use super::unusable::Unusable;
 use super::{VIOLATED, guided_interview, print, questions};
 use clap::Subcommand;
 use clap::builder::PossibleValuesParser;

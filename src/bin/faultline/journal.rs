@@ -3,8 +3,8 @@
 //! The file has a first line that says what it is, then one line of JSON for each run: a hash of everything that the
 //! result depends on, and the result. Lines of other searches, and a last line that was cut off, are passed over.
 
-use super::input::Unusable;
 use super::sweep::progress;
+use super::unusable::Unusable;
 use faultline::search::descent::fingerprint;
 use faultline::search::rig::{Done, Job, Tried};
 use faultline::search::threads::Follower;

@@ -1,6 +1,7 @@
 //! `faultline ledger`: what became of the writes that both sides of a cut had accepted.
 
-use super::input::{self, Unusable};
+use super::input;
+use super::unusable::Unusable;
 use super::{LedgerOptions, VIOLATED, output};
 use faultline::check::split::Fate;
 use faultline::report::csv::line;

@@ -1,8 +1,9 @@
 //! `faultline lesson`: what a teacher writes, held against its runs.
 
-use super::input::{self, Unusable};
+use super::input;
 use super::output;
 use super::sweep::jobs;
+use super::unusable::Unusable;
 use super::{UNUSABLE, VIOLATED, jobs_parser, print};
 use clap::{Args, Subcommand};
 use faultline::learn::lesson::LESSON_BYTES_MAX;

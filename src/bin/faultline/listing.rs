@@ -1,7 +1,7 @@
 //! The lists of what comes with the program: one line for each entry, with its name first.
 
-use super::input::Unusable;
 use super::output::{print, print_json};
+use super::unusable::Unusable;
 use clap::Args;
 use serde_json::Value;
 use std::process::ExitCode;

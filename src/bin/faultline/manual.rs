@@ -1,6 +1,6 @@
 //! `faultline completions` and `faultline man`: what shells and `man` need, made from the same text as `--help`.
 
-use super::input::Unusable;
+use super::unusable::Unusable;
 use super::{CommandLine, output};
 use clap::builder::PossibleValuesParser;
 use clap::{Arg, Command, CommandFactory, ValueHint};

@@ -1,8 +1,9 @@
 //! `faultline on-call`: incidents with hidden faults, shown as text, and checked over many seeds.
 
-use super::input::{self, Unusable};
+use super::input;
 use super::listing::ListOptions;
 use super::output::{Answers, json_text};
+use super::unusable::Unusable;
 use super::{UNUSABLE, VIOLATED, print};
 use clap::Subcommand;
 use faultline::on_call::bundled::{self, INCIDENTS};

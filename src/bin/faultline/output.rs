@@ -1,6 +1,6 @@
 //! Writes answers: to standard output, or to the file that an option names. The name `-` means standard output.
 
-use super::input::Unusable;
+use super::unusable::Unusable;
 use serde::Serialize;
 use serde_json::Value;
 use std::fs::File;

@@ -1,6 +1,7 @@
 //! `faultline lesson pack`: a lesson as a package for a learning management system.
 
-use super::input::{self, Unusable};
+use super::input;
+use super::unusable::Unusable;
 use super::{lesson, output, site};
 use clap::Args;
 use faultline::learn::files::name_of;

@@ -1,6 +1,7 @@
 //! The interview questions that come with the program. The page reads the same files from its site.
 
-use super::input::{self, Unusable};
+use super::input;
+use super::unusable::Unusable;
 use faultline::scenario::error::UnknownName;
 use serde_json::Value;
 use std::path::Path;

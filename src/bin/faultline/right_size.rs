@@ -1,7 +1,8 @@
 //! `faultline right-size`: searches, and prints the frontier that was found, or all that was tried.
 
-use super::input::{self, Unusable};
+use super::input;
 use super::sweep::{jobs, progress};
+use super::unusable::Unusable;
 use super::{RightSizeOptions, VIOLATED, output};
 use faultline::measure::load::Spare;
 use faultline::report::run_report::hash_digits;
@@ -131,6 +132,13 @@ fn as_text(scenario: &Scenario, search: &Search) -> String {
         let _ = writeln!(
             text,
             "No design holds fewer copies of the data than now, or one node in place of several ({copies}); --fewer-copies lets it."
+        );
+    }
+    if let Some(most) = search.stale_share_held() {
+        let _ = writeln!(
+            text,
+            "No design shows more old data than now (at most {:.1} % of reads); --stale-share-max sets another limit.",
+            most * 100.0
         );
     }
     text.push_str(match search.spare() {

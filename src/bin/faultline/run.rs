@@ -1,7 +1,8 @@
 //! `faultline run`: opens a session, runs it to its end, and writes what came of it.
 
-use super::input::{self, Unusable};
+use super::input;
 use super::output::{self, Sink};
+use super::unusable::Unusable;
 use super::{DURATION_MS_MAX, RunOptions, VIOLATED, print};
 use faultline::engine::SimTime;
 use faultline::report::run_report::{RecordingReport, RunReport, hash_digits};

@@ -1,7 +1,8 @@
 //! `faultline list`, `show` and `schema`: the scenarios that come with the program, and their format.
 
-use super::input::{self, Unusable};
+use super::input;
 use super::output::{self, json_text};
+use super::unusable::Unusable;
 use clap::Args;
 use faultline::scenario::design::draw;
 use faultline::scenario::json_schema::json_schema;

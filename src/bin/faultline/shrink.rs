@@ -1,7 +1,8 @@
 //! `faultline shrink`: looks for a smaller run that still breaks the same promise.
 
-use super::input::{self, Unusable};
+use super::input;
 use super::sweep::progress;
+use super::unusable::Unusable;
 use super::{ShrinkOptions, VIOLATED, output};
 use faultline::search::shrink::{Shrink, Size, link_to};
 use serde_json::{Value, json};

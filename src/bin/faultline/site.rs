@@ -3,8 +3,8 @@
 //! `build.rs` puts it inside during `cargo install --git`, and `cargo xtask package` for a download. A developer's build has
 //! none, and takes the checkout's `dist/`.
 
-use super::input::Unusable;
 use super::output::{self, print};
+use super::unusable::Unusable;
 use clap::Args;
 use serde_json::json;
 use site_server::Server;

@@ -4,7 +4,8 @@
 //! keeps the rows that are there, drops the last one if it is torn, and runs the rest. With another plan
 //! it refuses, whatever the file holds.
 
-use super::input::{self, Unusable};
+use super::input;
+use super::unusable::Unusable;
 use super::{SweepOptions, output, print};
 use faultline::session::behaviour::{BEHAVIOUR, FIRST_BEHAVIOUR};
 use faultline::sweep::limits::WAITING_PER_JOB_MAX;

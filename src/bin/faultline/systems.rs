@@ -1,6 +1,6 @@
 //! `faultline systems`, and `--defaults-of`.
 
-use super::input::Unusable;
+use super::unusable::Unusable;
 use faultline::scenario::Scenario;
 use faultline::scenario::design::draw;
 use faultline::scenario::document::fits;

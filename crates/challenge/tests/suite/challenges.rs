@@ -40,6 +40,82 @@ fn all_content_each_is_won_by_several_designs_and_lost_by_the_ways_round_it() {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long content"]
+fn all_content_a_switch_that_wins_by_itself_is_among_the_designs_that_must_win() {
+    let switches: Vec<Value> =
+        serde_json::from_str(include_str!("../../../../static/switches.json")).expect("it is JSON");
+    let mut unlisted = Vec::new();
+    for bundled in CHALLENGES {
+        let challenge = challenge(bundled.name);
+        // The start misses the first goal. Most changes miss it too, and one run shows that.
+        let mut first = challenge.clone();
+        first.runs.truncate(1);
+        first.goals.truncate(1);
+        let start = first.scenarios(&challenge.start).expect("it can be run");
+        let mut tried = 0;
+        for (pointer, value) in single_changes(&challenge.start, &switches) {
+            let difference = pointer.rsplit('/').fold(value.clone(), |inner, field| match field {
+                "" => inner,
+                _ => json!({field: inner}),
+            });
+            let design = challenge.design(&difference);
+            // Facts and values out of range are refused, and a default changes nothing.
+            let is_new = first.scenarios(&design).is_ok_and(|scenarios| scenarios != start);
+            let is_listed = challenge.wins.iter().any(|win| win.design.pointer(&pointer).is_some());
+            let wins = |of: &Challenge| of.judge(&design).is_ok_and(|verdict| verdict.is_won);
+            tried += usize::from(is_new);
+            if is_new && !is_listed && wins(&first) && wins(&challenge) {
+                unlisted.push(format!("{}: {pointer} = {value}", bundled.name));
+            }
+        }
+        assert!(tried >= 50, "{}: only {tried} changes could be run", bundled.name);
+    }
+    assert!(unlisted.is_empty(), "add these to `wins`, or stop them by a goal:\n{}", unlisted.join("\n"));
+}
+
+/// What one switch of the page can make of a design: the JSON Pointer of a setting, and its new value.
+fn single_changes(design: &Value, switches: &[Value]) -> Vec<(String, Value)> {
+    let mut changes = Vec::new();
+    for (name, part) in design["parts"].as_object().expect("it has parts") {
+        let kind = part.as_object().and_then(|part| part.keys().next()).expect("it has a kind").as_str();
+        let cluster = match kind {
+            "database" => "sharded_sql",
+            "ring" => "gossip_ring",
+            "service" => "service_part",
+            _ => kind,
+        };
+        let pointer = |path: &str| format!("/parts/{name}/{kind}/{}", path.replace('.', "/"));
+        for switch in switches.iter().filter(|switch| switch["cluster"] == cluster) {
+            if switch["when"].as_str().is_none_or(|when| design.pointer(&pointer(when)).is_some()) {
+                let at = pointer(switch["path"].as_str().expect("it has a path"));
+                let values = values_of(switch, design.pointer(&at).unwrap_or(&switch["default"]));
+                changes.extend(values.into_iter().map(|value| (at.clone(), value)));
+            }
+        }
+    }
+    changes
+}
+
+/// Every value of a toggle or a choice; of a number, a tenth and ten times of what it is; of nodes, also 2 to 5.
+fn values_of(switch: &Value, now: &Value) -> Vec<Value> {
+    if let Some(choices) = switch["choices"].as_array() {
+        return choices.iter().map(|choice| choice["value"].clone()).collect();
+    }
+    if switch["control"] == "toggle" {
+        return vec![switch["on"].clone(), switch["off"].clone()];
+    }
+    let mut values = match (now.as_u64(), now.as_f64()) {
+        (Some(whole), _) => vec![json!(whole.div_ceil(10)), json!(whole.max(1) * 10)],
+        (None, Some(number)) => vec![json!(number / 10.0), json!(number * 10.0)],
+        (None, None) => Vec::new(),
+    };
+    if switch["path"] == "nodes" {
+        values.extend((2..=5_u64).map(Value::from));
+    }
+    values
+}
+
+#[test]
 fn every_challenge_names_the_ways_round_it_that_people_find() {
     for bundled in CHALLENGES {
         let challenge = challenge(bundled.name);
@@ -166,9 +242,10 @@ fn a_fault_finds_its_victim_under_any_name() {
         "parts": {"people": {"users": {}}, "hidden": {"service": {}}, "db": {"database": {}}},
         "wires": [["people", "hidden"], ["hidden", "db"]], "plain_names": true,
     });
-    for scenario in challenge.scenarios(&renamed).expect("it can be run") {
+    let scenarios = challenge.scenarios(&renamed).expect("it can be run");
+    for (scenario, kind) in scenarios.iter().zip(["crash", "crash", "kill"]) {
         let fault = serde_json::to_value(&scenario.faults[0].fault).expect("it is JSON");
-        assert_eq!(fault["crash"]["nodes"]["nodes"], json!(["hidden-service-1"]));
+        assert_eq!(fault[kind]["nodes"]["nodes"], json!(["hidden-service-1"]));
     }
 }
 
@@ -184,7 +261,7 @@ fn of_two_parts_that_a_fault_fits_each_run_loses_another() {
     });
     let hit = |scenario: &Scenario| {
         let fault = serde_json::to_value(&scenario.faults[0].fault).expect("it is JSON");
-        fault["crash"]["nodes"]["nodes"].clone()
+        fault.get("crash").unwrap_or(&fault["kill"])["nodes"]["nodes"].clone()
     };
     let hit: Vec<Value> = challenge.scenarios(&two).expect("it can be run").iter().map(hit).collect();
     assert_eq!(hit, [json!(["left-service-1"]), json!(["right-service-1"]), json!(["left-service-1"])]);

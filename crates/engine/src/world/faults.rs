@@ -1,4 +1,4 @@
-//! What faults do to the nodes of a world: crashes, pauses, power, slowness and wrong clocks.
+//! What faults do to the nodes of a world: crashes, kills, pauses, power, slowness and wrong clocks.
 
 use super::World;
 use crate::event::Event;
@@ -36,6 +36,11 @@ impl<P: Process> World<P> {
             FaultKind::Crash { disk_lost, .. } => {
                 let lost = self.crash(node, *disk_lost);
                 self.nodes[node.index()].body.crashes += 1;
+                self.kernel.fault_mut(id).touched.stopped += lost;
+            }
+            FaultKind::Kill { .. } => {
+                let lost = self.kill(node);
+                self.nodes[node.index()].body.kills += 1;
                 self.kernel.fault_mut(id).touched.stopped += lost;
             }
             FaultKind::Pause { .. } => {
@@ -79,7 +84,14 @@ impl<P: Process> World<P> {
 
     fn lift_from_node(&mut self, node: NodeId, kind: &FaultKind<P::Control>) {
         match kind {
-            FaultKind::Crash { .. } => self.restart(node),
+            FaultKind::Crash { .. } => {
+                self.nodes[node.index()].body.crashes -= 1;
+                self.boot(node);
+            }
+            FaultKind::Kill { .. } => {
+                self.nodes[node.index()].body.kills -= 1;
+                self.start_unless_down(node);
+            }
             FaultKind::Pause { .. } => self.resume(node),
             FaultKind::Control { lift, .. } => self.tell(node, lift.clone()),
             FaultKind::SlowMachine { .. } | FaultKind::SlowDisk { .. } | FaultKind::ClockSkew { .. } => {
@@ -93,17 +105,28 @@ impl<P: Process> World<P> {
         }
     }
 
-    /// Memory and everything scheduled are gone, and so are the connections that
-    /// stall; returns the messages lost with the process.
+    /// The machine dies; returns the messages lost with it.
     fn crash(&mut self, node: NodeId, disk_lost: bool) -> u64 {
-        for link in self.kernel.network.links.iter_mut().filter(|link| link.from == node) {
-            self.kernel.network.traffic.lost += link.stalled.len() as u64;
-            link.stalled.clear();
+        self.lose_unsent(node) + self.end_process(node, disk_lost)
+    }
+
+    /// The process dies, and the operating system tidies up after it; returns the messages lost with it.
+    fn kill(&mut self, node: NodeId) -> u64 {
+        let body = &mut self.nodes[node.index()].body;
+        body.disk.write_back();
+        if body.started {
+            self.reset_connections(node);
         }
+        self.end_process(node, false)
+    }
+
+    /// Memory and everything scheduled are gone; returns the messages that the process had taken in.
+    fn end_process(&mut self, node: NodeId, disk_lost: bool) -> u64 {
         let place = &mut self.nodes[node.index()];
         let body = &mut place.body;
         body.incarnation += 1;
         body.started = false;
+        body.is_starting = false;
         body.deferred.clear();
         body.disk.crash(disk_lost);
         place.process = place.pristine.clone();
@@ -113,7 +136,7 @@ impl<P: Process> World<P> {
     pub(super) fn power_off(&mut self, node: NodeId, off_for: SimDuration) {
         let now = self.kernel.now;
         self.kernel.trace.fold(now, TraceKind::PowerOff, node.0.into(), off_for.0);
-        if !self.nodes[node.index()].body.is_down() {
+        if !self.nodes[node.index()].body.is_machine_dead() {
             self.crash(node, false);
         }
         let off_until = &mut self.nodes[node.index()].body.off_until;
@@ -126,20 +149,25 @@ impl<P: Process> World<P> {
         if body.off_until.is_some_and(|until| until <= self.kernel.now) {
             body.off_until = None;
             self.kernel.trace.fold(self.kernel.now, TraceKind::PowerOn, node.0.into(), 0);
+            self.boot(node);
+        }
+    }
+
+    /// A machine that is back knows none of its former connections. Simplified: peers hear that at once, and not at their
+    /// next retransmission.
+    fn boot(&mut self, node: NodeId) {
+        if !self.nodes[node.index()].body.is_machine_dead() {
+            self.reset_connections(node);
             self.start_unless_down(node);
         }
     }
 
-    fn restart(&mut self, node: NodeId) {
-        self.nodes[node.index()].body.crashes -= 1;
-        self.start_unless_down(node);
-    }
-
     fn start_unless_down(&mut self, node: NodeId) {
-        let body = &self.nodes[node.index()].body;
+        let body = &mut self.nodes[node.index()].body;
         if !body.is_down() {
+            body.is_starting = body.start_time > SimDuration::ZERO;
             let start = Event::Start { node, incarnation: body.incarnation };
-            self.kernel.queue.push(self.kernel.now, start);
+            self.kernel.queue.push(self.kernel.now + body.start_time, start);
         }
     }
 
@@ -186,6 +214,7 @@ impl<P: Process> World<P> {
                 | FaultKind::SlowDisk { .. }
                 | FaultKind::ClockSkew { .. }
                 | FaultKind::Crash { .. }
+                | FaultKind::Kill { .. }
                 | FaultKind::Pause { .. }
                 | FaultKind::Control { .. }
                 | FaultKind::Partition { .. }

@@ -57,7 +57,7 @@ fn the_trace_hash_of_a_small_world_is_what_it_has_always_been() {
         .map(|kind| Scheduled { at_ms: 50 + 60 * u64::from(kind), for_ms: 150, kind, node: kind % 5 })
         .collect();
     let fingerprint = run(1, &faults, RUN_MS);
-    assert_eq!(format!("{:016x}", fingerprint.trace_hash), "c3345439f0700257");
+    assert_eq!(format!("{:016x}", fingerprint.trace_hash), "dea2df8e31ba4501");
 }
 
 proptest! {

@@ -70,8 +70,8 @@ fn written(event: &Request, version: u64) -> Response {
 fn answer(event: &Request, viewer: NodeId, fate: Fate, ctx: &mut Context<Part>) {
     let response = match fate {
         Fate::Written(offset) => written(event, offset + 1),
-        Fate::NeverSent => Response::failed(event.id, Cause::TimedOut),
-        Fate::Unknown => Response::unknown(event.id, Cause::TimedOut),
+        Fate::NeverSent(cause) => Response::failed(event.id, cause),
+        Fate::Unknown(cause) => Response::unknown(event.id, cause),
     };
     ctx.send(viewer, response);
 }

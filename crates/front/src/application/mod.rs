@@ -1,24 +1,28 @@
 //! A service without data of its own: it does the steps of a request over its wires, and answers.
 //!
 //! Models: a process such as a Spring Boot application on Tomcat (11) with HikariCP (6) before its database. It has a
-//! bound on requests at once and turns more away; a small pool of connections to each server of a database, with a queue;
+//! bound on requests at once, and more wait for a thread or are turned away; a small pool of connections to each server of a database, with a queue;
 //! a time-out for each call; retries within a budget, and a circuit breaker, where they are switched on. A read looks
 //! into the cache first, if there is one, then into the first store that has such data. A write goes to every such store,
 //! one after the other: if the second does not take it, the first has it and the second has not, and nobody puts that
 //! right. Afterwards the cache is told. If the cache writes behind, it takes the write in place of the first store. An event log
-//! takes writes in place of all stores: the answer says that the log has it (Kafka's `acks=all`), and
-//! [workers](super::consumer) bring it to the stores.
+//! takes writes in place of all stores: the answer says that the log has it, and [workers](super::consumer) bring it to the
+//! stores. A call whose connection is refused goes to another address at once, if one can answer it, and otherwise fails.
 //!
 //! Simplified: all core time of a request is spent before its first call. What a read found is put into the cache
 //! without waiting for the cache. Left out: transactions over several rows or stores, threads that compete for memory.
 
+mod admission;
+mod caching;
+mod connection;
 mod publishing;
 
 pub(super) use publishing::logged;
 
 use super::courses::{Courses, Next};
 use super::message::{FrontEvent, FrontHost, FrontMessage, FrontTimer};
-use super::settings::{AppSettings, CacheWay, Caching, Callee};
+use super::settings::{AppSettings, CacheWay, Callee};
+use admission::Backlog;
 use faultline_call::breaker::{CircuitBreaker, Passage};
 use faultline_call::pool::{Admission, ConnectionPool};
 use faultline_call::retry::{RetryBudget, Verdict, backoff, judge};
@@ -29,8 +33,6 @@ use faultline_workload::operation::{
     Cause, Cell, KeyId, OperationId, OperationKind, Outcome, Request, Response, ServedBy,
 };
 use faultline_workload::route::{Route, Topology};
-use faultline_workload::steps::Steps;
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// Where a request is.
@@ -80,6 +82,7 @@ pub struct Application {
     /// By operation.
     tasks: Table<Task>,
     courses: Courses,
+    backlog: Backlog,
     called: Vec<Called>,
     publisher: Option<Producer>,
     calls: PendingTable<OperationId>,
@@ -114,6 +117,7 @@ impl Application {
             publisher,
             tasks: Table::default(),
             courses: Courses::default(),
+            backlog: Backlog::default(),
             called: settings.callees.iter().enumerate().map(called).collect(),
             calls: PendingTable::new(settings.timeout, settings.in_flight_max),
             look_ups: PendingTable::new(settings.cache_timeout, settings.in_flight_max),
@@ -136,18 +140,13 @@ impl Application {
         self.called.iter().flat_map(|called| &called.pools).map(ConnectionPool::waiting).sum()
     }
 
-    /// Whom most of its requests wait for, if it has about as many as it takes.
-    pub fn is_crowded_by(&self) -> Option<NodeId> {
-        if self.pool_share() < 0.95 {
-            return None;
-        }
-        let mut waiting: BTreeMap<NodeId, u32> = BTreeMap::new();
-        for (_, task) in self.tasks.iter() {
-            if let (Step::Call(place), Some((_, endpoint))) = (task.step, task.call) {
-                *waiting.entry(self.called[usize::from(place)].route.node(endpoint)).or_default() += 1;
-            }
-        }
-        waiting.into_iter().max_by_key(|(_, requests)| *requests).map(|(node, _)| node)
+    /// For each request that waits for another node, that node.
+    pub fn awaited(&self) -> impl Iterator<Item = NodeId> + '_ {
+        let calls = self.tasks.iter().filter_map(|(_, task)| match (task.step, task.call?) {
+            (Step::Call(place), (_, endpoint)) => Some(self.called[usize::from(place)].route.node(endpoint)),
+            _ => Some(self.settings.cache.as_ref()?.nodes.of(task.request.key)),
+        });
+        calls.chain(self.publisher.iter().flat_map(Producer::awaited))
     }
 
     /// The share of its room for requests that is taken.
@@ -172,7 +171,7 @@ impl Application {
 
     /// Core time for one request. One that is turned away costs none (simplified: it costs a little).
     pub fn service_time(&self, stream: &mut Stream) -> SimDuration {
-        if self.tasks.len() >= self.settings.in_flight_max {
+        if self.turns_away() {
             return SimDuration::ZERO;
         }
         self.settings.service.sample(stream)
@@ -184,36 +183,6 @@ impl Application {
         if let Some(publisher) = &mut self.publisher {
             publisher.on_start(ctx);
         }
-    }
-
-    pub fn on_request<P: FrontHost>(&mut self, client: NodeId, request: Request, ctx: &mut Context<P>) {
-        // It came twice: the answer to the first is the answer to both.
-        if self.tasks.contains(request.id.0) {
-            return;
-        }
-        if self.is_full(client, request.id, ctx) {
-            return;
-        }
-        self.begin(client, request, 0, ctx);
-    }
-
-    /// A request of several steps.
-    pub fn on_steps<P: FrontHost>(&mut self, client: NodeId, steps: Steps, ctx: &mut Context<P>) {
-        if self.is_full(client, steps.id(), ctx) {
-            return;
-        }
-        if let Some(first) = self.courses.begin(client, steps) {
-            self.begin(client, first, 0, ctx);
-        }
-    }
-
-    /// Turns a request away if there are as many as it takes.
-    fn is_full<P: FrontHost>(&self, client: NodeId, id: OperationId, ctx: &mut Context<P>) -> bool {
-        let is_full = self.tasks.len() >= self.settings.in_flight_max;
-        if is_full {
-            ctx.send(client, Response::failed(id, Cause::Overloaded));
-        }
-        is_full
     }
 
     fn begin<P: FrontHost>(&mut self, client: NodeId, request: Request, place: u8, ctx: &mut Context<P>) {
@@ -271,87 +240,6 @@ impl Application {
         }
     }
 
-    // The cache.
-
-    /// What the cache is told of a write.
-    fn news(&self, task: &Task) -> FrontMessage {
-        let Request { id, key, bytes, .. } = task.request;
-        let through =
-            self.settings.cache.as_ref().is_some_and(|cache| cache.caching == Caching::WriteThrough);
-        match task.answer {
-            // Of a row that was counted up, nobody here knows what is in it now.
-            Some(answer)
-                if through && matches!(task.request.kind, OperationKind::Write | OperationKind::Replace) =>
-            {
-                let cell = Cell { content: answer.result, bytes, count: 0 };
-                FrontMessage::Put { id, key, cell }
-            }
-            _ => FrontMessage::Remove { id, key },
-        }
-    }
-
-    fn ask_cache<P: FrontHost>(&mut self, id: OperationId, message: FrontMessage, ctx: &mut Context<P>) {
-        let (Some(cache), Some(task)) = (&self.settings.cache, self.tasks.get_mut(id.0)) else { return };
-        match self.look_ups.insert(ctx.monotonic(), id) {
-            Ok(ticket) => {
-                task.call = Some((ticket, 0));
-                ctx.send(cache.nodes.of(task.request.key), message);
-                if let Some(at) = self.look_ups.arm() {
-                    ctx.set_timer_at(at, FrontTimer::LookUps);
-                }
-            }
-            Err(_) => self.without_cache(id, ctx),
-        }
-    }
-
-    /// The cache does not answer: a read goes to the store, and of a write it may keep the old row.
-    fn without_cache<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
-        let Some(task) = self.tasks.get(id.0) else { return };
-        if let (Step::Tell, Some(answer)) = (task.step, task.answer) {
-            self.finish(id, answer, ctx);
-            return;
-        }
-        self.misses += 1;
-        let step = self.first_call(&task.request);
-        if let Some(task) = self.tasks.get_mut(id.0) {
-            (task.step, task.call) = (step, None);
-        }
-        self.go(id, ctx);
-    }
-
-    pub fn on_message<P: FrontHost>(&mut self, from: NodeId, message: FrontMessage, ctx: &mut Context<P>) {
-        match message {
-            FrontMessage::Check { round } => ctx.send(from, FrontMessage::Healthy { round }),
-            FrontMessage::Found { id, cell } if self.is_at(id, Step::Look) => {
-                self.forget_look_up(id);
-                let Some(task) = self.tasks.get(id.0) else { return };
-                match cell.filter(|cell| cell.content.version >= task.request.after) {
-                    Some(cell) => {
-                        self.hits += 1;
-                        let response = Response::ok(id, cell.content, cell.bytes);
-                        self.finish(id, Response { served_by: ServedBy::Cache, ..response }, ctx);
-                    }
-                    None => self.without_cache(id, ctx),
-                }
-            }
-            FrontMessage::Done { id } if self.is_at(id, Step::Tell) => {
-                self.forget_look_up(id);
-                self.without_cache(id, ctx);
-            }
-            _ => {}
-        }
-    }
-
-    fn is_at(&self, id: OperationId, step: Step) -> bool {
-        self.tasks.get(id.0).is_some_and(|task| task.step == step)
-    }
-
-    fn forget_look_up(&mut self, id: OperationId) {
-        if let Some((ticket, _)) = self.tasks.get_mut(id.0).and_then(|task| task.call.take()) {
-            self.look_ups.remove(ticket);
-        }
-    }
-
     // Stores and other services.
 
     fn call<P: FrontHost>(&mut self, id: OperationId, place: usize, ctx: &mut Context<P>) {
@@ -366,10 +254,21 @@ impl Application {
             return;
         }
         let endpoint = called.route.pick(task.request.key, task.request.is_write(), now);
+        self.connect(id, (place, endpoint), ctx);
+    }
+
+    /// Takes a connection to an endpoint for a request, or a place in the queue for one.
+    fn connect<P: FrontHost>(
+        &mut self,
+        id: OperationId,
+        (place, endpoint): (usize, u16),
+        ctx: &mut Context<P>,
+    ) {
+        let Some(task) = self.tasks.get_mut(id.0) else { return };
         task.call = Some((Ticket::default(), endpoint));
-        match called.pools.get_mut(usize::from(endpoint)) {
+        match self.called[place].pools.get_mut(usize::from(endpoint)) {
             None => self.send(id, ctx),
-            Some(pool) => match pool.ask(now, &self.settings.pool, id) {
+            Some(pool) => match pool.ask(ctx.monotonic(), &self.settings.pool, id) {
                 (Admission::Connected, _) => self.send(id, ctx),
                 (Admission::Queued, _) => self.arm_pool_timer(ctx),
                 (Admission::TurnedAway, _) => self.failed(id, Outcome::Failed(Cause::Overloaded), ctx),
@@ -503,7 +402,7 @@ impl Application {
             Outcome::Failed(cause) if is_done_in_part => Outcome::Unknown(cause),
             other => other,
         };
-        self.finish(id, Response { outcome, ..Response::failed(id, Cause::TimedOut) }, ctx);
+        self.finish(id, Response::ended(id, outcome), ctx);
     }
 
     fn finish<P: FrontHost>(&mut self, id: OperationId, response: Response, ctx: &mut Context<P>) {
@@ -515,9 +414,10 @@ impl Application {
                 if let Some(seen) = seen {
                     ctx.output(FrontEvent::BuildsUpon { id: request.id, key: request.key, seen });
                 }
-                self.begin(task.client, request, task.place + 1, ctx);
+                return self.begin(task.client, request, task.place + 1, ctx);
             }
         }
+        self.admit(ctx);
     }
 
     /// A person has pointed callers to another primary.
@@ -564,23 +464,6 @@ impl Application {
             | FrontTimer::Asked
             | FrontTimer::Retry
             | FrontTimer::Tell => {}
-        }
-    }
-
-    fn calls_time_out<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
-        self.calls.timer_fired();
-        while let Some(id) = self.calls.pop_expired(ctx.monotonic()) {
-            let Some(task) = self.tasks.get(id.0) else { continue };
-            let (Step::Call(place), Some((_, endpoint))) = (task.step, task.call) else { continue };
-            let place = usize::from(place);
-            self.called[place].route.avoid(endpoint, ctx.monotonic());
-            // The connection is closed, and another one opened in its place.
-            self.connection_free(place, endpoint, ctx);
-            self.tell_breaker(place, Outcome::TIMED_OUT, ctx);
-            self.failed(id, Outcome::TIMED_OUT, ctx);
-        }
-        if let Some(at) = self.calls.arm() {
-            ctx.set_timer_at(at, FrontTimer::Calls);
         }
     }
 

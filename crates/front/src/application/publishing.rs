@@ -2,10 +2,10 @@
 
 use super::{Application, Step};
 use crate::message::{FrontEvent, FrontHost};
-use faultline_engine::Context;
+use faultline_engine::{Context, NodeId};
 use faultline_event_log::message::{LogMessage, LogTimer};
 use faultline_event_log::producer::Fate;
-use faultline_workload::operation::{Cause, OperationId, Outcome, Request, Response, Versioned};
+use faultline_workload::operation::{OperationId, Outcome, Request, Response, Versioned};
 
 impl Application {
     pub(super) fn publish<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
@@ -31,6 +31,14 @@ impl Application {
         self.published(ended, ctx);
     }
 
+    /// A broker has refused or reset the connection.
+    pub fn on_broker_disconnected<P: FrontHost>(&mut self, broker: NodeId, ctx: &mut Context<P>) {
+        let Some(publisher) = &mut self.publisher else { return };
+        let mut ended = Vec::new();
+        publisher.on_disconnected(broker, &mut |event, _, fate, _| ended.push((event.id, fate)), ctx);
+        self.published(ended, ctx);
+    }
+
     /// What has become of events.
     fn published<P: FrontHost>(&mut self, ended: Vec<(OperationId, Fate)>, ctx: &mut Context<P>) {
         for (id, fate) in ended {
@@ -45,8 +53,8 @@ impl Application {
                     ctx.output(FrontEvent::Logged { key: request.key, content });
                     self.is_written(id, Response::ok(id, content, 0), None, ctx);
                 }
-                Fate::NeverSent => self.failed(id, Outcome::Failed(Cause::TimedOut), ctx),
-                Fate::Unknown => self.failed(id, Outcome::TIMED_OUT, ctx),
+                Fate::NeverSent(cause) => self.failed(id, Outcome::Failed(cause), ctx),
+                Fate::Unknown(cause) => self.failed(id, Outcome::Unknown(cause), ctx),
             }
         }
     }

@@ -3,7 +3,7 @@
 use super::{Asked, Consumer, Part, Stage};
 use crate::message::{FrontHost, FrontTimer};
 use crate::settings::Telling;
-use faultline_engine::{Context, SimDuration, SimTime, Ticket};
+use faultline_engine::{Context, NodeId, SimDuration, SimTime, Ticket};
 use faultline_event_log::batch::Batch;
 use faultline_event_log::message::{Fetched, LogEvent, LogMessage, LogRefusal, WHERE_THE_GROUP_IS};
 use faultline_event_log::settings::Acks;
@@ -113,7 +113,7 @@ impl Consumer {
         }
     }
 
-    pub(super) fn on_refused<P: FrontHost>(
+    pub(super) fn on_log_refusal<P: FrontHost>(
         &mut self,
         asked: &Asked,
         refusal: LogRefusal,
@@ -156,10 +156,23 @@ impl Consumer {
         }
     }
 
+    /// What a broker was asked whose process is gone, the next one is asked.
+    pub(super) fn reset_questions<P: FrontHost>(&mut self, broker: NodeId, ctx: &mut Context<P>) {
+        let (parts, brokers) = (&self.parts, &self.settings.log.brokers);
+        let is_there = |asked: &Asked| {
+            parts.get(asked.partition.into()).is_some_and(|part| brokers[part.leader] == broker)
+        };
+        let place = brokers.iter().position(|other| *other == broker);
+        let hint = place.map(|place| brokers[(place + 1) % brokers.len()]);
+        for asked in self.asked.remove_where(is_there) {
+            self.on_log_refusal(&asked, LogRefusal::NotLeader { hint }, ctx);
+        }
+    }
+
     pub(super) fn questions_time_out<P: FrontHost>(&mut self, at: SimTime, ctx: &mut Context<P>) {
         self.asked.timer_fired();
         while let Some(asked) = self.asked.pop_expired(at) {
-            self.on_refused(&asked, LogRefusal::NotLeader { hint: None }, ctx);
+            self.on_log_refusal(&asked, LogRefusal::NotLeader { hint: None }, ctx);
         }
         self.try_again(ctx);
         if let Some(at) = self.asked.arm() {

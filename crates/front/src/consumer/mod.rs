@@ -1,10 +1,11 @@
 //! A worker: it takes events out of an event log, and writes them to stores.
 //!
-//! Models: a consumer such as a Spring Boot application with a listener of Spring for Apache Kafka, one thread for each
-//! partition that it has. It belongs to the group of all workers of its part, which share the partitions. Events of a
+//! Models: a consumer such as a Spring Boot application with a listener of Spring for Apache Kafka. It has a thread
+//! for each of its partitions or, as Spring's default, one for all. It belongs to the group of all workers of its part, which share the partitions. Events of a
 //! partition are done one after the other, in their order. Each is written to every store that is wired for it; one that
 //! does not take it is asked again, after a longer and longer while, and what comes behind waits. So a slow or broken store
-//! costs nobody an answer: events wait in the log.
+//! costs nobody an answer: events wait in the log. If attempts are limited, as Spring's are to ten, the event is skipped
+//! after the last one, and its write is lost.
 //!
 //! ```text
 //! log      │ 40 41 42 43 44 45 46 47 48 │
@@ -55,6 +56,8 @@ enum Stage {
     Fetching,
     /// That the log knows how far it is, before it goes on.
     Telling,
+    /// For the one thread, which does another partition.
+    Queued,
     /// That the first of its events has had its core time, and that its stores take it.
     Writing,
 }
@@ -206,6 +209,7 @@ impl Consumer {
             }
             _ => {}
         }
+        self.give_thread(ctx);
     }
 
     pub fn on_token<P: FrontHost>(&mut self, token: FrontToken, ctx: &mut Context<P>) {
@@ -219,6 +223,7 @@ impl Consumer {
             FrontToken::QuestionsExpire(at) => self.questions_time_out(at, ctx),
             FrontToken::CallsExpire(at) => self.calls_time_out(at, ctx),
         }
+        self.give_thread(ctx);
     }
 
     pub fn on_log_message<P: FrontHost>(&mut self, message: LogMessage, ctx: &mut Context<P>) {
@@ -231,18 +236,27 @@ impl Consumer {
                 let Some(asked) = self.asked.remove(ticket) else { return };
                 match outcome {
                     Ok(fetched) => self.on_fetched(&asked, &fetched, ctx),
-                    Err(refusal) => self.on_refused(&asked, refusal, ctx),
+                    Err(refusal) => self.on_log_refusal(&asked, refusal, ctx),
                 }
             }
             LogMessage::Produced { ticket, outcome } => {
                 let Some(asked) = self.asked.remove(ticket) else { return };
                 match outcome {
                     Ok(_) => self.on_told(&asked, ctx),
-                    Err(refusal) => self.on_refused(&asked, refusal, ctx),
+                    Err(refusal) => self.on_log_refusal(&asked, refusal, ctx),
                 }
             }
             _ => {}
         }
+        self.give_thread(ctx);
+    }
+
+    /// A store has reset its connections, or a broker has refused or reset one.
+    pub fn on_disconnected<P: FrontHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
+        self.member.on_disconnected(&self.settings.log, from);
+        self.reset_questions(from, ctx);
+        self.reset_calls(from, ctx);
+        self.give_thread(ctx);
     }
 
     fn numbers(&self, is_wanted: impl Fn(&Part) -> bool) -> Vec<u16> {

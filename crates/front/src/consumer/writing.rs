@@ -1,15 +1,22 @@
 //! The events of a partition are written to the stores, one after the other, until each store has taken each.
 
-use super::{Consumer, Stage, TROUBLE_AFTER};
+use super::{Consumer, Part, Stage, TROUBLE_AFTER};
 use crate::message::{FrontEvent, FrontHost, FrontTimer, FrontToken};
 use crate::settings::Telling;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime};
-use faultline_workload::operation::Response;
+use faultline_workload::operation::{OperationId, Request, Response};
 
 impl Consumer {
     /// The first event of a partition is done next.
     pub(super) fn begin<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
+        let is_at_work =
+            |(_, part): &(u64, Part)| part.stage == Stage::Writing && part.partition != partition;
+        let has_to_wait = self.settings.has_one_thread && self.parts.iter().any(is_at_work);
         let Some(part) = self.parts.get_mut(partition.into()) else { return };
+        if has_to_wait {
+            part.stage = Stage::Queued;
+            return;
+        }
         (part.stage, part.store, part.attempt) = (Stage::Writing, 0, 0);
         let (Some(event), Some(next)) = (part.events.front().copied(), part.next) else { return };
         ctx.output(FrontEvent::Logged { key: event.key, content: crate::application::logged(&event, next) });
@@ -18,6 +25,17 @@ impl Consumer {
         part.is_processing = true;
         let core_time = self.settings.service.sample(ctx.random());
         ctx.submit_work(core_time, FrontToken::Processed { partition, generation: part.generation });
+    }
+
+    /// The one thread, if it is free, goes to the partition that has waited longest.
+    pub(super) fn give_thread<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+        if !self.settings.has_one_thread {
+            return;
+        }
+        let queued = self.parts.iter().map(|(_, part)| part).filter(|part| part.stage == Stage::Queued);
+        if let Some(partition) = queued.min_by_key(|part| part.fetched_at).map(|part| part.partition) {
+            self.begin(partition, ctx);
+        }
     }
 
     /// Writes the first event of a partition to the store whose turn it is, or to the next that is for it.
@@ -31,27 +49,75 @@ impl Consumer {
         };
         part.store = place;
         let endpoint = self.routes[place].pick(event.key, true, ctx.monotonic());
+        self.send(partition, endpoint, ctx);
+    }
+
+    fn send<P: FrontHost>(&mut self, partition: u16, endpoint: u16, ctx: &mut Context<P>) {
+        let Some(part) = self.parts.get_mut(partition.into()) else { return };
+        let Some(event) = part.events.front().copied() else { return };
         // There is room for one call of each partition.
         let Ok(ticket) = self.calls.insert(ctx.monotonic(), (partition, part.generation)) else { return };
         part.call = Some((ticket, endpoint));
-        self.routes[place].send(endpoint, event, ctx);
+        self.routes[part.store].send(endpoint, event, ctx);
         if let Some(at) = self.calls.arm() {
             ctx.set_timer_at(at, FrontTimer::Calls);
         }
     }
 
-    pub fn on_response<P: FrontHost>(&mut self, from: NodeId, response: &Response, ctx: &mut Context<P>) {
-        let Some(partition) = self.under_way.get(response.id.0).copied() else { return };
-        let Some(part) = self.parts.get_mut(partition.into()) else { return };
-        let is_first = part.events.front().is_some_and(|event| event.id == response.id);
-        let Some((ticket, endpoint)) = part.call.filter(|_| is_first) else { return };
-        if self.routes[part.store].node(endpoint) != from || self.calls.remove(ticket).is_none() {
-            return;
+    /// Takes out the call of an event, if it is under way to this node: its partition and its endpoint.
+    fn take_call(&mut self, id: OperationId, node: NodeId) -> Option<(u16, u16)> {
+        let partition = *self.under_way.get(id.0)?;
+        let part = self.parts.get_mut(partition.into())?;
+        let is_first = part.events.front().is_some_and(|event| event.id == id);
+        let (ticket, endpoint) = part.call.filter(|_| is_first)?;
+        if self.routes[part.store].node(endpoint) != node || self.calls.remove(ticket).is_none() {
+            return None;
         }
         part.call = None;
-        if !response.outcome.is_ok() {
-            return self.store_failed(partition, ctx);
+        Some((partition, endpoint))
+    }
+
+    pub fn on_response<P: FrontHost>(&mut self, from: NodeId, response: &Response, ctx: &mut Context<P>) {
+        match self.take_call(response.id, from) {
+            Some((partition, _)) if response.outcome.is_ok() => self.is_written(partition, ctx),
+            Some((partition, _)) => self.store_failed(partition, ctx),
+            None => {}
         }
+        self.give_thread(ctx);
+    }
+
+    /// No process listens where an event went: it goes to another endpoint, if there is one.
+    pub fn on_refused<P: FrontHost>(&mut self, from: NodeId, event: &Request, ctx: &mut Context<P>) {
+        let Some((partition, endpoint)) = self.take_call(event.id, from) else { return };
+        let Some(part) = self.parts.get(partition.into()) else { return };
+        match self.routes[part.store].instead_of(endpoint, event, ctx.monotonic()) {
+            Some(other) => self.send(partition, other, ctx),
+            None => self.store_failed(partition, ctx),
+        }
+        self.give_thread(ctx);
+    }
+
+    /// A process of a store is gone, and with it all events that it had.
+    pub(super) fn reset_calls<P: FrontHost>(&mut self, node: NodeId, ctx: &mut Context<P>) {
+        let is_there =
+            |part: &Part| part.call.is_some_and(|(_, at)| self.routes[part.store].node(at) == node);
+        for partition in self.numbers(is_there) {
+            self.give_up(partition, ctx);
+        }
+    }
+
+    fn give_up<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
+        let Some(part) = self.parts.get_mut(partition.into()) else { return };
+        if let Some((ticket, endpoint)) = part.call.take() {
+            self.calls.remove(ticket);
+            self.routes[part.store].avoid(endpoint, ctx.monotonic());
+            self.store_failed(partition, ctx);
+        }
+    }
+
+    /// A store has taken the first event of a partition.
+    fn is_written<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
+        let Some(part) = self.parts.get_mut(partition.into()) else { return };
         (part.store, part.attempt) = (part.store + 1, 0);
         if self.is_in_trouble() {
             ctx.output(FrontEvent::StoreBack { worker: ctx.id() });
@@ -78,6 +144,10 @@ impl Consumer {
             }
             return self.let_go(partition, ctx);
         }
+        if self.settings.attempts.is_some_and(|most| attempt >= most) {
+            ctx.output(FrontEvent::Skipped { worker: ctx.id() });
+            return self.is_done(partition, ctx);
+        }
         let full = SimDuration(self.settings.backoff_first.0.saturating_mul(1 << doublings));
         // Between half of it and all of it, so that workers do not come back together.
         let wait = full.min(self.settings.backoff_max).scaled(0.5 + 0.5 * ctx.random().unit());
@@ -87,11 +157,8 @@ impl Consumer {
     pub(super) fn calls_time_out<P: FrontHost>(&mut self, at: SimTime, ctx: &mut Context<P>) {
         self.calls.timer_fired();
         while let Some((partition, generation)) = self.calls.pop_expired(at) {
-            let own = self.parts.get_mut(partition.into()).filter(|part| part.generation == generation);
-            let Some(part) = own else { continue };
-            if let Some((_, endpoint)) = part.call.take() {
-                self.routes[part.store].avoid(endpoint, ctx.monotonic());
-                self.store_failed(partition, ctx);
+            if self.parts.get(partition.into()).is_some_and(|part| part.generation == generation) {
+                self.give_up(partition, ctx);
             }
         }
         if let Some(at) = self.calls.arm() {
@@ -99,7 +166,7 @@ impl Consumer {
         }
     }
 
-    /// All stores have the first event of a partition.
+    /// All stores have the first event of a partition, or it is skipped.
     fn is_done<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
         self.forget_event(partition);
         let Some(part) = self.parts.get_mut(partition.into()) else { return };

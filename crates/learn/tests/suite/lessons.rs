@@ -2,13 +2,17 @@
 //! run that is not so.
 
 use faultline_content::presets;
+use faultline_learn::claim::Verdict;
 use faultline_learn::examination::{Scenarios, examine};
 use faultline_learn::figure::Control;
 use faultline_learn::glossary::Glossary;
 use faultline_learn::lesson::{Block, Lesson};
 use faultline_learn::lessons::{self, LESSONS};
+use faultline_learn::task::Task;
 use faultline_learn::text::{Address, Inline, lines, words};
-use std::collections::BTreeSet;
+use faultline_learn::trial::Trial;
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
 
 const PRESETS: Scenarios = &|name| {
     let preset = presets::find(name).ok_or("there is none of this name")?;
@@ -25,9 +29,8 @@ fn every_lesson() -> Vec<(&'static str, Lesson)> {
 
 #[test]
 fn the_index_lists_them_in_order_as_they_call_themselves() {
-    let index: serde_json::Value =
-        serde_json::from_str(include_str!("../../../../static/lessons/index.json"))
-            .expect("the index is JSON");
+    let index: Value = serde_json::from_str(include_str!("../../../../static/lessons/index.json"))
+        .expect("the index is JSON");
     let lessons = every_lesson();
     assert!(lessons.len() >= 14, "there are {}", lessons.len());
     assert_eq!(index.as_array().map(Vec::len), Some(lessons.len()));
@@ -128,4 +131,136 @@ fn all_content_every_lesson_is_won_by_its_idea_and_lost_without_and_its_numbers_
             examine(&lesson, PRESETS, 2, None).iter().map(ToString::to_string).collect();
         assert!(findings.is_empty(), "{name}:\n{}", findings.join("\n"));
     }
+}
+
+/// A lesson, a switch of its task, the values that win when only this switch is set, and those that lose.
+/// A value is the label of a choice, `on`, `off` or a number.
+type Tried = (&'static str, &'static str, &'static [&'static str], &'static [&'static str]);
+
+/// Before you list a value as a win, read what the task says when it is reached: that must be true of this value too.
+#[rustfmt::skip]
+const TRIED: &[Tried] = &[
+    ("latency-and-queues", "mysql_machine", &["m6i.xlarge, 4 cores", "m6i.2xlarge, 8 cores", "m6i.4xlarge, 16 cores"], &["m6i.large, 2 cores"]),
+    ("latency-and-queues", "mysql_machine.queue_limit", &[], &["1", "10", "5000"]),
+    ("replication-and-lag", "replicas", &[], &["0", "2", "5"]),
+    ("replication-and-lag", "appliers", &["2", "16"], &[]),
+    ("failover-and-lost-writes", "replicas", &[], &["0", "1", "4"]),
+    ("failover-and-lost-writes", "replication", &["some replicas, for a while"], &["no replica", "all replicas"]),
+    ("failover-and-lost-writes", "health_check.interval_ms", &[], &["50", "2000", "3000", "60000"]),
+    ("split-brain-and-fencing", "failover.fencing", &["by lease", "switch it off", "commits always wait for a replica (Vitess)"], &["none"]),
+    ("split-brain-and-fencing", "config_nodes", &[], &["none: a person promotes", "1", "3, by majority"]),
+    ("caching-and-staleness", "cache.entries", &[], &["on", "off", "1", "20", "10000"]),
+    ("caching-and-staleness", "cache.ttl_ms", &["100", "400"], &["1", "600"]),
+    ("sharding-and-hot-keys", "hash_shards", &[], &["on", "off", "1", "64"]),
+    ("sharding-and-hot-keys", "cache.entries", &["on", "10"], &["off"]),
+    ("sharding-and-hot-keys", "mysql_machine", &["m6i.2xlarge, 8 cores", "m6i.4xlarge, 16 cores"], &["m6i.large, 2 cores", "m6i.xlarge, 4 cores"]),
+    ("consistent-hashing", "virtual_nodes", &["16", "256"], &["4"]),
+    ("consistent-hashing", "nodes", &[], &["1", "2", "7", "48"]),
+    ("gossip-with-three-neighbours", "gossip.neighbours", &["3"], &["2"]),
+    ("gossip-with-three-neighbours", "gossip.interval_ms", &["10", "60000"], &["100", "5000"]),
+    ("failure-detection", "failure_detection", &["phi accrual", "time-out", "SWIM"], &[]),
+    ("failure-detection", "failure_detection.time_out.after_ms", &["2000"], &["300", "1000", "8000", "60000"]),
+    ("quorums", "r", &["3"], &["2"]),
+    ("quorums", "w", &["3"], &["2"]),
+    ("hinted-handoff-and-read-repair", "hinted_handoff", &["on"], &["off"]),
+    ("hinted-handoff-and-read-repair", "read_repair", &[], &["none", "after the answer", "before the answer"]),
+    ("clocks-and-last-write-wins", "r", &[], &["2", "3"]),
+    ("clocks-and-last-write-wins", "w", &[], &["2", "3"]),
+    ("clocks-and-last-write-wins", "versions", &["siblings", "counter, up", "counter, up and down", "compare and set"], &["last wins"]),
+    ("retries-and-metastable-failure", "retries.max", &["1"], &["2", "8"]),
+    ("retries-and-metastable-failure", "retries.budget", &["0.1", "0.5"], &["2"]),
+    ("retries-and-metastable-failure", "mysql_machine.queue_limit", &["1", "1000"], &["2000"]),
+    ("counting-exactly-once", "service.workers.delivery", &["effectively once"], &["at most once", "at least once"]),
+    ("counting-exactly-once", "service.workers.checkpoint_ms", &["100"], &["500", "60000"]),
+    ("cost", "mysql_machine", &["m6i.large, 2 cores", "m6i.xlarge, 4 cores"], &["m6i.2xlarge, 8 cores", "m6i.4xlarge, 16 cores"]),
+    ("cost", "replicas", &[], &["0", "2"]),
+    ("finding-what-breaks-it", "replicas", &[], &["2", "4"]),
+    ("finding-what-breaks-it", "replication", &["all replicas"], &["no replica", "some replicas, for a while"]),
+    ("finding-what-breaks-it", "health_check.interval_ms", &[], &["50", "5000", "60000"]),
+];
+
+/// The values that the page lists for a switch, by their labels. A number has none.
+fn listed_values(switch: &str) -> Vec<(String, Value)> {
+    let entries: Vec<Value> =
+        serde_json::from_str(include_str!("../../../../static/switches.json")).expect("a list of switches");
+    let mut values = Vec::new();
+    for entry in &entries {
+        let (Some(cluster), Some(path)) = (entry["cluster"].as_str(), entry["path"].as_str()) else {
+            continue;
+        };
+        if !switch.ends_with(&format!(".{cluster}.{path}")) {
+            continue;
+        }
+        if entry["control"] == "toggle" {
+            values.extend(["on", "off"].map(|side| (side.to_string(), entry[side].clone())));
+        }
+        for choice in entry["choices"].as_array().into_iter().flatten() {
+            values.push((choice["label"].as_str().expect("a label").to_string(), choice["value"].clone()));
+        }
+    }
+    values
+}
+
+/// Whether a task is won by setting one switch. If it is, what the task then says of the run must hold.
+fn is_won_by(lesson: &Lesson, task: &Task, switch: &str, value: Value) -> bool {
+    // As on the page, a value with several fields leaves the fields beside them as they are.
+    let changes: BTreeMap<String, Value> = match value {
+        Value::Object(fields) if fields.len() > 1 => {
+            fields.into_iter().map(|(field, value)| (format!("{switch}.{field}"), value)).collect()
+        }
+        value => BTreeMap::from([(switch.to_string(), value)]),
+    };
+    let figure = &lesson.figure(&task.figure).expect("a task has a figure").figure;
+    let scenario = PRESETS(&figure.scenario).expect("it is bundled");
+    let trial = Trial::new(figure, &scenario, None, &changes, Vec::new());
+    let outcome = trial.unwrap_or_else(|error| panic!("{changes:?}: {error}")).outcome(None);
+    let is_won = task.is_reached(&outcome.report).expect("it can be asked")
+        && task.is_survived(&outcome.scenario).expect("it can be searched");
+    for claim in task.claims_when_done().into_iter().filter(|_| is_won) {
+        let holds = matches!(claim.judge(&outcome.report), Ok(Verdict::True | Verdict::Other(_)));
+        assert!(holds, "{}: `{}` is not true with {changes:?}", lesson.title, claim.text);
+    }
+    is_won
+}
+
+#[test]
+#[ignore = "cargo xtask test --long content"]
+fn all_content_every_switch_of_a_task_wins_and_loses_as_it_is_listed() {
+    let (mut wrong, mut rows) = (Vec::new(), 0);
+    for (name, lesson) in every_lesson() {
+        for task in lesson.tasks() {
+            let switches = &lesson.figure(&task.figure).expect("a task has a figure").figure.switches;
+            for switch in switches {
+                let field = switch.splitn(3, '.').last().expect("a path has a step");
+                let Some(&(_, _, wins, loses)) = TRIED.iter().find(|row| (row.0, row.1) == (name, field))
+                else {
+                    // A number of one choice, such as the period of SWIM, cannot be set alone.
+                    if !switches.iter().any(|other| switch.starts_with(&format!("{other}."))) {
+                        wrong.push(format!("{name}: {field} is not tried"));
+                    }
+                    continue;
+                };
+                rows += 1;
+                let listed = listed_values(switch);
+                for (label, _) in &listed {
+                    if !wins.iter().chain(loses).any(|tried| *tried == label.as_str()) {
+                        wrong.push(format!("{name}: {field} = {label} is not tried"));
+                    }
+                }
+                for &label in wins.iter().chain(loses) {
+                    let value: Value = match listed.iter().find(|(other, _)| other.as_str() == label) {
+                        Some((_, value)) => value.clone(),
+                        None => serde_json::from_str(label).expect("a label or a number"),
+                    };
+                    let is_won = is_won_by(&lesson, task, switch, value);
+                    if is_won != wins.contains(&label) {
+                        let result = if is_won { "wins" } else { "loses" };
+                        wrong.push(format!("{name}: {field} = {label} {result}"));
+                    }
+                }
+            }
+        }
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert_eq!(rows, TRIED.len(), "a row names a switch that no task offers");
 }

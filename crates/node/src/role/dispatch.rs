@@ -3,7 +3,7 @@
 //! The matches name every message, so that the compiler asks who receives a new one. A role that is not named for a message
 //! drops it, as a server drops a packet that it cannot parse.
 
-use super::Role;
+use super::{Role, connection};
 use crate::message::Message;
 use faultline_engine::{Context, NodeId};
 use faultline_front::message::FrontMessage;
@@ -51,7 +51,7 @@ pub(super) fn deliver(role: &mut Role, from: NodeId, message: Message, ctx: &mut
             _ => {}
         },
         Message::Heartbeat(_) => match role {
-            Role::Ring(_) => ctx.send(from, Heartbeat::Reply),
+            Role::Ring(_) | Role::QueryProxy(_) => ctx.send(from, Heartbeat::Reply),
             Role::Client(client) => client.on_heartbeat(from),
             Role::Service(service) => service.on_heartbeat(from),
             Role::Cache(cache) => cache.on_heartbeat(from),
@@ -61,8 +61,8 @@ pub(super) fn deliver(role: &mut Role, from: NodeId, message: Message, ctx: &mut
             _ => {}
         },
         Message::Steps(steps) => match role {
-            Role::LoadBalancer(balancer) => balancer.on_steps(from, steps, ctx),
-            Role::Service(service) => service.on_steps(from, steps, ctx),
+            Role::LoadBalancer(balancer) => balancer.on_request(from, (steps.0[0], Some(steps)), ctx),
+            Role::Service(service) => service.on_request(from, (steps.0[0], Some(steps)), ctx),
             _ => {}
         },
         Message::Stepped(stepped) => match role {
@@ -97,12 +97,14 @@ pub(super) fn deliver(role: &mut Role, from: NodeId, message: Message, ctx: &mut
         },
         Message::Front(message) => match (role, message) {
             (Role::LoadBalancer(balancer), FrontMessage::Healthy { round }) => {
-                balancer.on_healthy(from, round, ctx);
+                balancer.on_checked(from, round, true, ctx);
             }
             (Role::Service(service), message) => service.on_message(from, message, ctx),
             (Role::Cache(cache), message) => cache.on_message(from, message, ctx),
             _ => {}
         },
+        Message::Refused(refused) => connection::on_refused(role, from, &refused, ctx),
+        Message::Reset => connection::on_reset(role, from, ctx),
     }
 }
 
@@ -113,8 +115,8 @@ fn on_request(role: &mut Role, from: NodeId, request: Request, ctx: &mut Context
         Role::MySql(server) => server.on_request(from, request, ctx),
         Role::ShardProxy(proxy) => proxy.on_request(from, request, ctx),
         Role::QueryProxy(proxy) => proxy.on_request(from, request, ctx),
-        Role::LoadBalancer(balancer) => balancer.on_request(from, request, ctx),
-        Role::Service(service) => service.on_request(from, request, ctx),
+        Role::LoadBalancer(balancer) => balancer.on_request(from, (request, None), ctx),
+        Role::Service(service) => service.on_request(from, (request, None), ctx),
         Role::Cache(cache) => cache.on_request(from, request, ctx),
         Role::Collector(collector) => collector.on_request(from, request, ctx),
         Role::Reader(reader) => reader.on_request(from, request, ctx),

@@ -118,7 +118,9 @@ fn a_crash_and_a_pause_differ_in_age_and_pings_and_chance_alone_tells_nothing() 
         Monitoring::watch(scenario).unwrap().0
     };
     let nodes = json!({"nodes": ["service-1"]});
-    for (kind, age_ms, unreached) in [("crash", 9_500.0, 1.0), ("pause", 20_000.0, 0.0)] {
+    for (kind, age_ms, unreached) in
+        [("crash", 6_500.0, 1.0), ("kill", 6_500.0, 0.0), ("pause", 20_000.0, 0.0)]
+    {
         let monitoring = watched(json!({kind: {"nodes": nodes}}));
         let ages = &machine(&monitoring, "service-1").signal(Metric::Uptime).unwrap().readings;
         assert_eq!(ages[18], None, "{kind}: the process gives no numbers");

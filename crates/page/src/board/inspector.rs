@@ -255,7 +255,7 @@ impl View for PartSettings {
         html! {
             <div class="design board-settings">
                 <>{ for stored.iter().chain(&few).filter_map(row) }</>
-                if let Some(scope) = scope.filter(|_| KINDS.contains(&self.kind)) {
+                if let Some(scope) = scope.filter(|scope| KINDS.contains(&self.kind) && !design.scopes[*scope].counts_views()) {
                     <RealSystems kind={self.kind} {scope} design={design.clone()} change={change.clone()} />
                 }
                 if !others.is_empty() || !design.search.is_empty() {

@@ -52,7 +52,7 @@ pub fn answer(hunt: &Hunt, finding: &Finding, act: &Callback<Act>, send: &Callba
                     { open_at_moment(broken, send) }
                     if hunt.remedies.is_empty() { <button onclick={act.reform(|_| Act::Remedies)}>{ text!("break.remedies") }</button> }
                 </div>
-                if !hunt.remedies.is_empty() { { remedies(&hunt.remedies, act, send) } }
+                if !hunt.remedies.is_empty() { { remedies(hunt, act, send) } }
             } else {
                 if let Some(closest) = &finding.closest { <p>{ closest.sentence.clone() }</p> }
                 <div class="form-foot">
@@ -117,7 +117,11 @@ fn story(broken: &Break) -> Html {
     }
 }
 
-fn remedies(all: &[(String, Option<Weighed>)], act: &Callback<Act>, send: &Callback<Message>) -> Html {
+fn remedies(hunt: &Hunt, act: &Callback<Act>, send: &Callback<Message>) -> Html {
+    let pairs = hunt.pairs.iter().map(|pair| (pair.label.clone(), Some(pair.clone())));
+    let waiting = hunt.firsts.first().map(|_| (text!("break.two-at-once").to_string(), None));
+    let all: Vec<(String, Option<Weighed>)> =
+        hunt.remedies.iter().cloned().chain(pairs).chain(waiting).collect();
     let row = |(number, (label, weighed)): (usize, &(String, Option<Weighed>))| {
         let Some((weighed, unchanged)) = weighed.as_ref().zip(all[0].1.as_ref()) else {
             return html! { <li>{ icon("open") }<div><b>{ label.clone() }</b><p class="hint">{ text!("break.waits") }</p></div></li> };

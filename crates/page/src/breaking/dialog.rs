@@ -11,6 +11,7 @@ use crate::route::Route;
 use crate::worker_pool::Heard;
 use faultline_scenario::{self as scenario, Scenario};
 use faultline_search::remedies::remedies;
+use faultline_session::link::ShareLink;
 use faultline_session::protocol::ToWorker;
 use faultline_texts::text;
 use std::cell::RefCell;
@@ -135,7 +136,11 @@ fn apply(hunt: &Hunt, number: usize, BreakPanel { running, send, .. }: &BreakPan
     let mut scenario = scenario::parse(&running.text).ok()?;
     let place = scenario.clusters.iter().position(|cluster| cluster.name() == stage.design.name)?;
     let are_beside = scenario.clusters.iter().all(|cluster| cluster.kind() == "design");
-    scenario.clusters[place] = remedies(stage, &broken.faults).swap_remove(number).scenario.clusters.pop()?;
+    let mut changed = match number.checked_sub(hunt.remedies.len()) {
+        None => remedies(stage, &broken.faults).swap_remove(number).scenario,
+        Some(pair) => ShareLink::decode(hunt.pairs.get(pair)?.address.as_ref()?).ok()?.scenario,
+    };
+    scenario.clusters[place] = changed.clusters.pop()?;
     let proposed = Some(serde_json::to_string(&scenario).ok()?.into());
     send.emit(Message::ClosePopup);
     send.emit(Message::ShowBoards(Boards { proposed, are_beside, ..Boards::one(Some(place as u8), None) }));

@@ -215,6 +215,7 @@ fn meaning(promise: Promise) -> &'static str {
         Promise::NeverOlderThan { .. } => text!("break.means.fresh"),
         Promise::EveryViewCountedOnce => text!("break.means.counted"),
         Promise::Answered { .. } => text!("break.means.answered"),
+        Promise::Available { .. } => text!("break.means.available"),
         Promise::P99Below { .. } => text!("break.means.fast"),
         Promise::BackWithin { .. } => text!("break.means.back"),
         Promise::OnePrimary => text!("break.means.one-primary"),

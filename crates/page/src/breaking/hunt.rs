@@ -2,7 +2,7 @@
 
 use crate::worker_pool::{Heard, WorkerPool, pool_size};
 use faultline_scenario::document::{parse_tree, read};
-use faultline_search::remedies::{Weighed, remedies};
+use faultline_search::remedies::{Weighed, remedies, worth_a_second};
 use faultline_search::rig::{Done, Job};
 use faultline_search::{Finding, Quest, Search};
 use faultline_session::protocol::{FromWorker, ToWorker};
@@ -16,6 +16,7 @@ const WORKERS_MAX: usize = 32;
 enum Task {
     Ticket(u32),
     Remedy(usize),
+    Pair(usize),
 }
 
 pub struct Hunt {
@@ -24,6 +25,9 @@ pub struct Hunt {
     pub finding: Option<Finding>,
     /// The label of each remedy that was asked for, and its result once it is there.
     pub remedies: Vec<(String, Option<Weighed>)>,
+    /// If none of them holds: those that are still to get a second remedy, and the pairs so far.
+    pub firsts: Vec<usize>,
+    pub pairs: Vec<Weighed>,
     pub failure: Option<String>,
     /// The quest as workers get it.
     quest: String,
@@ -38,6 +42,8 @@ impl Hunt {
             search,
             finding: None,
             remedies: Vec::new(),
+            firsts: Vec::new(),
+            pairs: Vec::new(),
             failure: None,
             quest: text,
             workers: WorkerPool::new(),
@@ -50,7 +56,9 @@ impl Hunt {
 
     /// Whether there is work left, be it under way or not.
     pub fn has_work(&self) -> bool {
-        !self.search.is_over() || self.remedies.iter().any(|(_, weighed)| weighed.is_none())
+        !self.search.is_over()
+            || self.remedies.iter().any(|(_, weighed)| weighed.is_none())
+            || !self.firsts.is_empty()
     }
 
     /// Starts workers on every core but one, which is the page's. Pass what `heard` gets on to [`Hunt::hear`].
@@ -91,7 +99,18 @@ impl Hunt {
         match (self.workers.finish(worker), done) {
             (Some(Task::Ticket(ticket)), Some(done)) => self.search.hear(ticket, done),
             (Some(Task::Remedy(number)), Some(Done::Weighed(weighed))) => {
-                self.remedies[number].1 = Some(*weighed)
+                self.remedies[number].1 = Some(*weighed);
+                let all: Option<Vec<&Weighed>> =
+                    self.remedies.iter().map(|(_, weighed)| weighed.as_ref()).collect();
+                self.firsts = all.map_or(Vec::new(), |all| worth_a_second(self.search.quest().promise, &all));
+            }
+            (Some(Task::Pair(number)), Some(done)) => {
+                self.firsts.retain(|first| *first != number);
+                if let Done::Weighed(pair) = done
+                    && !self.pairs.iter().any(|other| other.is_same_pair(&pair))
+                {
+                    self.pairs.push(*pair);
+                }
             }
             _ => return self.fail(faultline_texts::text!("break.not-understood").to_string()),
         }
@@ -123,11 +142,15 @@ impl Hunt {
         if let Some((ticket, job)) = self.search.take() {
             return Some((Task::Ticket(ticket), job));
         }
-        let is_taken = |number| self.workers.tasks().any(|task| *task == Task::Remedy(number));
-        let number = (0..self.remedies.len())
-            .find(|number| self.remedies[*number].1.is_none() && !is_taken(*number))?;
+        let singles = (0..self.remedies.len()).filter(|number| self.remedies[*number].1.is_none());
+        let mut left = singles.map(Task::Remedy).chain(self.firsts.iter().copied().map(Task::Pair));
+        let task = left.find(|task| self.workers.tasks().all(|taken| taken != task))?;
         let faults = self.finding.as_ref()?.broken.as_ref()?.faults.clone();
-        Some((Task::Remedy(number), Job::Remedy { faults, number }))
+        match task {
+            Task::Remedy(number) => Some((task, Job::Remedy { faults, number })),
+            Task::Pair(number) => Some((task, Job::Pair { faults, number })),
+            Task::Ticket(_) => None,
+        }
     }
 }
 

@@ -1,6 +1,6 @@
 //! A part of a design, a cluster, or what all clusters share: where the paths of switches begin.
 
-use faultline_board::{Drawing, Kind, OF_COUNTING_WORKERS};
+use faultline_board::{Drawing, Kind, OF_COUNTING_WORKERS, OF_PLAIN_WORKERS};
 use faultline_texts::text;
 use serde_json::Value;
 
@@ -56,7 +56,7 @@ impl Scope {
             kind: kind.to_string(),
             part: None,
             stem: "",
-            without: &[],
+            without: &["workers.attempts", "workers.one_thread"],
             path: path.iter().map(|field| field.to_string()).collect(),
             number,
         };
@@ -75,7 +75,11 @@ impl Scope {
             let kind = Kind::of(kind)?;
             let (of, stem) = switches_of(kind);
             let name = kind.name_of(key, given);
-            let without = if kind == Kind::Workers && !counts_views { &OF_COUNTING_WORKERS[..] } else { &[] };
+            let without = match kind {
+                Kind::Workers if counts_views => &OF_PLAIN_WORKERS[..],
+                Kind::Workers => &OF_COUNTING_WORKERS[..],
+                _ => &[],
+            };
             Some(Scope { name, kind: of.to_string(), part: Some(key.clone()), stem, without, path, number })
         };
         parts.iter().filter_map(part).collect()
@@ -100,10 +104,17 @@ impl Scope {
         self.path.first().is_some_and(|field| field == "design")
     }
 
+    /// Whether it is the workers of a counting service, for which no real system stands.
+    pub fn counts_views(&self) -> bool {
+        self.without == OF_PLAIN_WORKERS
+    }
+
     /// Where a path of the list leads from here; none if it belongs to another scope.
     pub fn path_of<'p>(&self, path: &'p str) -> Option<&'p str> {
         let is_of_parts = |path: &&str| self.is_drawn() && self.part.is_none() && path.contains('.');
-        let is_without = |path: &&str| self.without.iter().any(|field| path.split('.').next() == Some(field));
+        let is_without = |path: &&str| {
+            self.without.iter().any(|field| path == field || path.split('.').next() == Some(field))
+        };
         path.strip_prefix(self.stem).filter(|path| !is_of_parts(path) && !is_without(path))
     }
 

@@ -67,6 +67,7 @@ macro_rules! kinds {
 kinds! {
     Partition: First, Breaks, "partition", "partition", text!("faults.partition");
     Crash: First, Breaks, "crash", "crash", text!("faults.crash");
+    Kill: First, Breaks, "kill", "kill", text!("faults.kill");
     Pause: First, Breaks, "pause", "pause_node", text!("faults.pause");
     SlowMachine: First, Breaks, "slow_machine", "slow_machine", text!("faults.slow-machine");
     Loss: First, Breaks, "loss", "loss", text!("faults.loss");
@@ -89,7 +90,7 @@ kinds! {
     Switchover: More, Changes, "switchover", "restart_node", text!("faults.switchover");
     Rebuild: More, Changes, "rebuild", "restore", text!("faults.rebuild");
     LongTransaction: More, Changes, "long_transaction", "pause_node", text!("faults.long-transaction");
-    KillWorker: Service, Breaks, "crash", "crash", text!("faults.kill-worker");
+    KillWorker: Service, Breaks, "kill", "kill", text!("faults.kill-worker");
     ScaleWorkers: Service, Changes, "scale_workers", "split", text!("faults.scale-workers");
     DatabaseDown: Service, Breaks, "partition", "partition", text!("faults.database-down");
     SlowDatabase: Service, Breaks, "slow_machine", "slow_machine", text!("faults.slow-database");
@@ -186,6 +187,9 @@ impl Kind {
             }),
             Kind::Crash => ask(text!("faults.crash-about"), Whom::Nodes, |draft, layout| {
                 Ok(FaultSpec::Crash { nodes: draft.nodes(layout)?, disk_lost: draft.disk_lost })
+            }),
+            Kind::Kill => ask(text!("faults.kill-about"), Whom::Nodes, |draft, layout| {
+                Ok(FaultSpec::Kill { nodes: draft.nodes(layout)? })
             }),
             Kind::Pause => ask(text!("faults.pause-about"), Whom::Nodes, |draft, layout| {
                 Ok(FaultSpec::Pause { nodes: draft.nodes(layout)? })
@@ -297,7 +301,7 @@ impl Kind {
             .with(shard()),
             Kind::KillWorker => ask(text!("faults.kill-worker-about"), Whom::Given, |draft, _| {
                 let nodes = Selector::node(&format!("worker-{}", draft.amount));
-                Ok(FaultSpec::Crash { nodes, disk_lost: false })
+                Ok(FaultSpec::Kill { nodes })
             })
             .with(numbers(text!("faults.which-worker"), &[1.0, 2.0, 3.0, 4.0], 1.0)),
             Kind::ScaleWorkers => ask(text!("faults.scale-workers-about"), Whom::Given, |draft, _| {

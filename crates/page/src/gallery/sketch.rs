@@ -20,11 +20,14 @@ const PARTITION_FRAMES: &str = "M82 12H122V18H82ZM82 21H122V27H82ZM82 30H122V36H
 
 pub fn sketch(card: &Card) -> Html {
     // A crash is the heart of a scenario, whatever prepares it.
-    let crash = card.faults.iter().find(|fault| *fault == "crash");
+    let crash = card.faults.iter().find(|fault| ["crash", "kill"].contains(&fault.as_str()));
     let fault = crash.or(card.faults.first()).map_or("", String::as_str);
     let is_hit = |index: usize| {
         index == 3
-            && matches!(fault, "crash" | "restart" | "pause" | "slow_machine" | "slow_disk" | "clock_skew")
+            && matches!(
+                fault,
+                "crash" | "kill" | "restart" | "pause" | "slow_machine" | "slow_disk" | "clock_skew"
+            )
     };
     let node = |class: &'static str, index: usize, (x, y): (i32, i32)| {
         html! { <circle class={classes!("sketch-node", class, is_hit(index).then_some("hit"))} cx={x.to_string()} cy={y.to_string()} r="8" /> }
@@ -59,7 +62,7 @@ fn path(card: &Card, fault: &str) -> Html {
     };
     let own = if has("sharded_sql") { "k0" } else { "k1" };
     let hit = match fault {
-        "crash" => "M145 19L155 29M155 19L145 29",
+        "crash" | "kill" => "M145 19L155 29M155 19L145 29",
         "partition" => "M178 8L170 28L180 38L172 58",
         "poison" | "counting_bug" => "M98 20L106 28M106 20L98 28",
         "hot_key" | "load_spike" => "M22 30L30 16L36 22L46 4M38 4H46V12",
@@ -86,7 +89,7 @@ fn path(card: &Card, fault: &str) -> Html {
 fn overlay(fault: &str, has_left: bool, has_right: bool) -> Html {
     let path = match fault {
         "partition" | "one_way_cut" => "M62 6L56 34L70 46L60 82M206 4L192 36L206 50L190 84",
-        "crash" | "restart" => "M73 21L83 31M83 21L73 31M189 69L199 79M199 69L189 79",
+        "crash" | "kill" | "restart" => "M73 21L83 31M83 21L73 31M189 69L199 79M199 69L189 79",
         "pause" => "M75 21V31M81 21V31M191 69V79M197 69V79",
         "slow_machine" | "slow_disk" | "delay" => "M68 8Q73 -1 78 5T88 2M184 88Q189 79 194 85T204 82",
         "clock_skew" => "M78 18V26L84 30M194 66V74L200 78",

@@ -318,7 +318,12 @@ fn describe(measure: Measure, data: &ChartData) -> String {
             }
             (Some(value), Measure::Cost) => number::dollars(value),
             (Some(value), Measure::LogLag | Measure::Missing) => number::count(value as u64),
-            (Some(value), Measure::Goodput | Measure::StaleReads) => number::per_second(value),
+            (Some(value), Measure::Goodput) => number::per_second(value),
+            (Some(value), Measure::StaleReads) => {
+                let lost =
+                    text!("measure.lost", writes = number::count(faultline_report::chart::lost_in(points)));
+                format!("{} ({lost})", number::per_second(value))
+            }
         }
     };
     let clusters = data.series.iter().zip(data.names.iter()).enumerate();

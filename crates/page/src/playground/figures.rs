@@ -42,6 +42,8 @@ const LOG_LAG_BAD: u64 = 100_000;
 /// Shares of what clients asked for that succeed.
 const GOODPUT_WATCH: f64 = 0.97;
 const GOODPUT_BAD: f64 = 0.75;
+/// The place of rejected requests among the figures of a database.
+const AFTER_FAILED: usize = 5;
 
 #[derive(PartialEq)]
 pub struct FigureRow {
@@ -101,12 +103,13 @@ impl FigureRow {
 fn figures(figures: &Figures) -> Vec<Figure> {
     let broken = figures.unanswered();
     let broken_share = broken as f64 / figures.invoked.max(1) as f64;
+    let failures = figures.causes.iter().filter(|(cause, _)| cause != text!("said.cause.condition_failed"));
     let causes: Vec<String> =
-        figures.causes.iter().map(|(cause, count)| format!("{cause}: {}", number::count(*count))).collect();
+        failures.map(|(cause, count)| format!("{cause}: {}", number::count(*count))).collect();
     let failed = figure(
         "failed / unknown",
         text!("cluster.failed"),
-        format!("{} / {}", number::count(figures.failed), number::count(figures.unknown)),
+        format!("{} / {}", number::count(figures.failed - figures.rejected), number::count(figures.unknown)),
         if causes.is_empty() { text!("cluster.failed-about").to_string() } else { causes.join(", ") },
         tone(broken > 0, broken_share > 0.01),
     );
@@ -129,9 +132,15 @@ fn figures(figures: &Figures) -> Vec<Figure> {
 }
 
 fn of_database(figures: &Figures, failed: Figure, cost: Figure) -> Vec<Figure> {
-    let share = figures.goodput_per_second / figures.throughput_per_second.max(1e-9);
+    // A rejected request has had its answer.
+    let rejected_share = figures.rejected as f64 / figures.invoked.max(1) as f64;
+    let share = figures.goodput_per_second / figures.throughput_per_second.max(1e-9) + rejected_share;
+    let rejected = (figures.rejected > 0).then(|| {
+        let about = text!("cluster.rejected-about").to_string();
+        figure("rejected", text!("cluster.rejected"), number::count(figures.rejected), about, Tone::Plain)
+    });
     let asked = figures.throughput_per_second > 0.0;
-    vec![
+    let mut all = vec![
         figure(
             "goodput",
             text!("cluster.goodput"),
@@ -178,7 +187,9 @@ fn of_database(figures: &Figures, failed: Figure, cost: Figure) -> Vec<Figure> {
             ),
         },
         cost,
-    ]
+    ];
+    all.splice(AFTER_FAILED..AFTER_FAILED, rejected);
+    all
 }
 
 /// Of a counting service, since the start: what viewers were promised against what is counted.

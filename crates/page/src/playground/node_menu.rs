@@ -62,7 +62,7 @@ impl View for NodeMenu {
                 close.emit(event);
             });
             let words = match fault.name.as_str() {
-                "crash" => text!("node.start").to_string(),
+                "crash" | "kill" => text!("node.start").to_string(),
                 _ => text!("node.lift", fault = fault.label),
             };
             html! { <button class="lifts" {onclick}>{ icon("ok") }<span>{ words }</span></button> }
@@ -73,7 +73,8 @@ impl View for NodeMenu {
         };
         // Users have no machines here, and an object store has those of somebody else: they can only be cut off.
         let has_machine = !["client", "object-store"].contains(&first.role.as_str());
-        let has_crashed = self.faults.iter().filter(acts_on).any(|fault| fault.name == "crash");
+        let has_crashed =
+            self.faults.iter().filter(acts_on).any(|fault| ["crash", "kill"].contains(&fault.name.as_str()));
         let for_ms = self.for_ms;
         let inspect = {
             let address = address.clone();
@@ -91,6 +92,7 @@ impl View for NodeMenu {
                     if has_machine && !has_crashed {
                         { begin("crash", text!("node.crash"), FaultSpec::Crash { nodes: all(), disk_lost: false }, for_ms) }
                         { begin("crash", text!("node.crash-disk"), FaultSpec::Crash { nodes: all(), disk_lost: true }, for_ms) }
+                        { begin("kill", text!("node.kill"), FaultSpec::Kill { nodes: all() }, for_ms) }
                         { begin("restart_node", text!("node.restart"), FaultSpec::Restart { nodes: all() }, None) }
                         { begin("pause_node", text!("node.pause"), FaultSpec::Pause { nodes: all() }, for_ms) }
                     }

@@ -149,6 +149,10 @@ fn the_runs_of_the_table_touch_every_mechanism_and_every_fault() {
                 other => other,
             };
             parts.push((name, section));
+            // The switches of drawn workers are listed with those of a counting service, below `workers`.
+            if kind == "workers" {
+                parts.push(("service", part.1));
+            }
         }
     }
     let switches: Vec<Value> =

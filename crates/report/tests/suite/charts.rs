@@ -52,6 +52,22 @@ fn every_measure_is_drawn_and_its_lines_are_named() {
 }
 
 #[test]
+fn lost_writes_rise_to_their_sum_and_stay_there() {
+    let mut points = [SeriesPoint::default(); 20];
+    assert!(!svg(Measure::StaleReads, &points).contains("lost"));
+    (points[5].lost_writes, points[9].lost_writes) = (100.0, 13.0);
+    let text = svg(Measure::StaleReads, &points);
+    let labels: Vec<&str> = text.lines().map(str::trim).collect();
+    assert!(labels.contains(&"113 lost"), "{text}");
+    let red =
+        text.lines().find(|line| line.starts_with("<polyline") && line.contains("#C2293F")).expect("a line");
+    let (_, points) = red.split_once("points=\"").expect("its points");
+    let down: Vec<u32> =
+        points.split(' ').filter_map(|point| point.split_once(',')?.1.parse().ok()).collect();
+    assert!(down.is_sorted_by(|one, next| one >= next) && down[0] > down[down.len() - 1] + 40, "{down:?}");
+}
+
+#[test]
 fn a_chart_of_nothing_is_drawn_without_lines() {
     assert!(!svg(Measure::ReadLatency, &[]).contains("SQL"));
 }

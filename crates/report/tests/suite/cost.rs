@@ -148,7 +148,12 @@ fn provisioned_io_is_paid_beyond_what_the_volume_includes() {
     assert_eq!(cost(0.0, sheet), 0.0);
     assert_eq!(cost(3_000.0, sheet), 0.0, "so many are included");
     let servers = 4.0;
-    assert!(close(cost(6_000.0, sheet), servers * 3_000.0 * 0.02, 1e-9), "{}", cost(6_000.0, sheet));
+    assert_eq!(
+        cost(12_000.0, sheet),
+        0.0,
+        "more takes a volume of 400 GB, which includes four times as many"
+    );
+    assert!(close(cost(15_000.0, sheet), servers * 3_000.0 * 0.02, 1e-9), "{}", cost(15_000.0, sheet));
     assert_eq!(cost(6_000.0, "own-hardware"), 0.0, "one's own drive does them anyway");
 }
 

@@ -138,7 +138,8 @@ fn a_lone_server_that_restarts_serves_again_without_anybody_who_tells_it_what_it
     let parts = json!({"people": {"users": {}}, "db": {"database": {}}});
     let session = run(drawn(json!({}), parts, json!([["people", "db"]]), crash));
     let run = &session.clusters()[0];
-    let late = run.history().filter(|operation| operation.invoked.as_ms_f64() > 5_000.0);
+    // Its machine is back after three seconds, and it needs three more to start.
+    let late = run.history().filter(|operation| operation.invoked.as_ms_f64() > 7_000.0);
     let late: Vec<bool> = late.map(|operation| operation.outcome.is_ok()).collect();
     assert!(
         late.len() > 500 && late.iter().all(|ok| *ok),
@@ -213,21 +214,22 @@ fn a_cache_takes_reads_off_the_store_and_old_rows_show_only_where_writes_leave_t
 }
 
 #[test]
-fn a_load_balancer_passes_by_a_dead_process_once_its_health_checks_missed_it() {
+fn a_load_balancer_passes_by_a_dead_machine_once_its_health_checks_missed_it() {
     let parts = json!({
         "people": {"users": {}}, "balancer": {"load_balancer": {"health_check": {}, "max_fails": 0, "timeout_ms": 500}},
         "app": {"service": {"nodes": 3}}, "db": {"database": {}}
     });
     let wires = json!([["people", "balancer"], ["balancer", "app"], ["app", "db"]]);
     let crash = json!([{"at_ms": 1_000, "do": {"crash": {"nodes": {"nodes": ["app-service-2"]}}}}]);
-    let session = run(drawn(json!({"reads": 0.0}), parts, wires, crash));
+    let session =
+        run(Scenario { duration_ms: 15_000.0, ..drawn(json!({"reads": 0.0}), parts, wires, crash) });
     let run = &session.clusters()[0];
     let failed = |from: f64, to: f64| {
         let within = run.history().filter(|operation| (from..to).contains(&operation.invoked.as_ms_f64()));
         within.filter(|operation| !operation.outcome.is_ok()).count()
     };
-    assert!(failed(1_000.0, 4_000.0) > 100, "one write in three went to a dead process");
-    assert_eq!(failed(9_000.0, 9_900.0), 0, "three missed checks, two seconds apart, and it is left out");
+    assert!(failed(1_000.0, 4_000.0) > 100, "one write in three went to a dead machine");
+    assert_eq!(failed(13_000.0, 14_900.0), 0, "three checks, each two seconds after the last has timed out");
 }
 
 #[test]
@@ -427,12 +429,13 @@ fn the_story_says_which_part_is_full_and_whom_a_service_waits_for() {
     };
     let busy = told(json!({"service": {"constant_ms": 8}}), json!([]));
     assert!(
-        busy.contains("**app-service-1** is busy all the time") && !busy.contains("circuit breaker"),
+        busy.contains("**app-service-1** has more work than its cores can do")
+            && !busy.contains("circuit breaker"),
         "{busy}"
     );
     let crash = json!([{"at_ms": 1_000, "do": {"crash": {"nodes": {"parts": ["db"]}}}}]);
     let waits = told(json!({}), crash);
-    assert!(waits.contains("Most of them wait for **db-mysql-1-1**"), "{waits}");
+    assert!(waits.contains("Their waiting ends at **db-mysql-1-1**"), "{waits}");
 }
 
 #[test]
@@ -472,7 +475,7 @@ fn a_service_leaves_a_dead_ring_node_out_and_takes_it_back() {
             "parts": {"people": {"users": {}}, "app": {"service": {"timeout_ms": 500}}, "ring": {"ring": {}}},
             "wires": [["people", "app"], ["app", "ring"]],
         }}],
-        "faults": [{"at_ms": 1000, "for_ms": 10000, "do": {"crash": {"nodes": {"nodes": ["ring-ring-1"]}}}}],
+        "faults": [{"at_ms": 1000, "for_ms": 7000, "do": {"crash": {"nodes": {"nodes": ["ring-ring-1"]}}}}],
     })));
     let run = &session.clusters()[0];
     // A third of the requests of one time-out, and then one try at a time.

@@ -100,7 +100,7 @@ fn the_rate_of_handoff_is_kept() {
         back.map(|line| line.at_ns as f64 / 1e9)
     };
     let (fast, slow) = (waited(10_000.0).expect("all is delivered"), waited(10.0).unwrap_or(20.0));
-    assert!(fast < 12.5, "it is back at 10 s, and has all at {fast} s");
+    assert!(fast < 15.5, "it has started at 13 s, and has all at {fast} s");
     assert!(slow > fast + 1.0, "{slow} s at ten a second, {fast} s at ten thousand");
 }
 

@@ -313,7 +313,7 @@ fn after_a_crash_the_commit_log_is_replayed_and_the_longer_it_is_the_longer_that
         let storage =
             json!({"memtable_mb": memtable_mb, "commit_log_mb": 50, "replay_service": {"constant_ms": 1}});
         let mut ring = on_disk(storage);
-        merge(&mut ring, &json!({"commit_log_sync": "every_write"}));
+        merge(&mut ring, &json!({"commit_log_sync": "every_write", "start_ms": 0}));
         let scenario = json!({
             "version": 1, "name": "replay", "title": "Replay", "duration_ms": 15_000,
             "workload": {"rate_per_s": 600, "reads": 0, "keys": 5_000, "payload_bytes": 1000},
@@ -352,9 +352,8 @@ fn nothing_acknowledged_and_synced_is_lost_when_every_node_restarts() {
         json!({"rate_per_s": 500, "reads": 0.4, "deletes": 0.2, "keys": 300, "payload_bytes": 1000});
     let storage = json!({"memtable_mb": 0.05, "compaction": {"size_tiered": {}}});
     let mut common = on_disk(storage);
-    merge(&mut common, &json!({"commit_log_sync": "every_write"}));
-    let restart =
-        |at_ms: u32| json!({"at_ms": at_ms, "do": {"restart": {"nodes": {"roles": ["ring-node"]}}}});
+    merge(&mut common, &json!({"commit_log_sync": "every_write", "start_ms": 0}));
+    let restart = |at_ms: u32| json!({"at_ms": at_ms, "for_ms": 1, "do": {"crash": {"nodes": {"roles": ["ring-node"]}}}});
     let faults = json!([restart(3_000), restart(6_010), restart(6_060), restart(9_025)]);
     let levelled = json!({"storage": {"memtable_mb": 0.05, "block_cache_mb": 0,
                                       "compaction": {"levelled": {"table_mb": 0.05, "fan_out": 3}}}});

@@ -180,7 +180,7 @@ fn deleted_rows_come_back_if_a_repair_job_takes_longer_than_the_grace_period() {
 
 #[test]
 fn a_read_that_asks_one_replica_repairs_nothing_and_a_read_of_a_quorum_does() {
-    let one = json!({"nodes": 3, "read_from": "needed", "digest_reads": true, "read_repair": "blocking"});
+    let one = json!({"nodes": 3, "read_from": "needed", "digest_reads": true, "read_repair": "blocking", "start_ms": 0});
     let faults = json!([{"at_ms": 1500, "for_ms": 10, "do": {"crash": {"nodes": {"nodes": ["ring-1"]}, "disk_lost": true}}}]);
     let workload = json!({"rate_per_s": 600, "reads": 0.95, "keys": 60, "zipf_theta": 0});
     let session = runs::pair("gossip_ring", workload, [one, json!({"read_level": "quorum"})], faults, 3_000);
@@ -200,7 +200,7 @@ fn a_read_that_asks_one_replica_repairs_nothing_and_a_read_of_a_quorum_does() {
 #[test]
 fn hints_that_outlive_tombstones_bring_rows_back_unless_they_are_dropped() {
     let common = json!({"nodes": 3, "r": 2, "w": 2, "gc_grace_ms": 1000, "hinted_handoff": {"rate_per_s": 60},
-                        "commit_log_sync": "every_write", "gossip": {"interval_ms": 20}});
+                        "commit_log_sync": "every_write", "gossip": {"interval_ms": 20}, "start_ms": 0});
     // One node keeps a write for ring-2, another one the later delete. That tombstone is dropped as soon as it arrives.
     let faults = json!([
         {"at_ms": 0, "for_ms": 6000, "do": {"crash": {"nodes": {"nodes": ["ring-2"]}}}},

@@ -68,7 +68,8 @@ fn the_ledger_has_every_acknowledged_write_once_and_names_the_rule() {
 fn replicas_agree_again_sooner_with_hints_than_without() {
     let ring = |hints: Value| {
         json!({"gossip_ring": {
-            "nodes": 3, "n": 3, "r": 1, "w": 1, "read_repair": "none", "hinted_handoff": hints, "commit_log_sync": "every_write"
+            "nodes": 3, "n": 3, "r": 1, "w": 1, "read_repair": "none", "hinted_handoff": hints, "commit_log_sync": "every_write",
+            "start_ms": 0
         }})
     };
     let away = json!([

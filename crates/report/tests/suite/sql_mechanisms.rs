@@ -34,7 +34,7 @@ fn one_shard() -> Value {
 fn buffering_turns_the_failures_of_a_failover_into_waiting() {
     let session = pair(
         json!({"rate_per_s": 200, "reads": 0, "keys": 5000, "timeout_ms": 12000}),
-        json!({"shards": one_shard(), "replicas": 2, "proxy_timeout_ms": 10000, "cache": {"entries": 0},
+        json!({"shards": one_shard(), "replicas": 2, "start_ms": 0, "proxy_timeout_ms": 10000, "cache": {"entries": 0},
                "retries": {"max": 1, "attempt_timeout_ms": 10000}}),
         json!({"buffering": {}}),
         // The primary answers, and says that it is none any more: a restart.
@@ -191,7 +191,7 @@ fn more_appliers_keep_a_replica_up_with_its_source() {
 fn a_buffer_pool_is_cold_after_a_restart() {
     let session = pair(
         json!({"rate_per_s": 300, "reads": 1, "keys": 20000, "zipf_theta": 0.5}),
-        json!({"shards": one_shard(), "replicas": 0, "cache": {"entries": 0}, "disk": {"read": {"constant_ms": 2}}}),
+        json!({"shards": one_shard(), "replicas": 0, "start_ms": 0, "cache": {"entries": 0}, "disk": {"read": {"constant_ms": 2}}}),
         json!({"buffer_pool": {"pages": 2000, "rows_per_page": 10}}),
         json!([{"at_ms": 5000, "do": {"restart": {"nodes": {"nodes": ["mysql-1-1"]}}}}]),
         20_000,
@@ -219,7 +219,7 @@ fn recovery_takes_longer_the_more_there_is_to_recover() {
     let unavailable = |checkpoint_every_ms: u32| {
         let session = pair(
             json!({"rate_per_s": 1000, "reads": 0, "keys": 5000}),
-            json!({"shards": one_shard(), "replicas": 0, "cache": {"entries": 0},
+            json!({"shards": one_shard(), "replicas": 0, "start_ms": 0, "cache": {"entries": 0},
                    "recovery": {"service": {"constant_ms": 0.5}}}),
             json!({"recovery": {"checkpoint_every_ms": checkpoint_every_ms, "service": {"constant_ms": 0.5}}}),
             json!([{"at_ms": 9500, "do": {"restart": {"nodes": {"nodes": ["mysql-1-1"]}}}}]),
@@ -244,7 +244,7 @@ fn logs_that_are_not_synced_lose_what_was_acknowledged() {
             json!({"rate_per_s": 400, "reads": 0.5, "keys": 500}),
             json!({"shards": one_shard(), "replicas": 0, "cache": {"entries": 0}}),
             json!({"redo_log_sync": policy, "binlog_sync": policy}),
-            json!([{"at_ms": 5000, "do": {"restart": {"nodes": {"nodes": ["mysql-1-1"]}}}}]),
+            json!([{"at_ms": 5000, "for_ms": 1, "do": {"crash": {"nodes": {"nodes": ["mysql-1-1"]}}}}]),
             10_000,
         );
         let [safe, fast] = reports(&session);

@@ -160,7 +160,8 @@ fn nobody_is_promoted_while_the_old_primary_may_still_have_a_replica() {
 
 #[test]
 fn without_a_time_out_writes_stand_still_while_the_replica_is_gone() {
-    let session = semi_sync(1, crash(1_000..4_000, "mysql-1-2"));
+    let session = semi_sync(1, crash(1_000..1_100, "mysql-1-2"));
+    // With its start, the replica is away for three seconds.
     assert_eq!(fails(&session, 0..4_000), [NONE, WRITES], "the price");
     assert_eq!(fails(&session, 6_000..8_000), [NONE, NONE], "the replica is back");
     assert_told(&session, "cannot confirm writes");
@@ -181,8 +182,11 @@ fn a_diverged_server_stays_out_until_a_person_rebuilds_it() {
         );
         assert_told(&session, "until a person rebuilds it");
     }
-    let session =
-        pair(json!({}), by_hand(), &[split(), crash(5_000..5_100, "mysql-1-1"), order(7_000, "rebuild")]);
+    let session = pair(
+        json!({"start_ms": 0}),
+        by_hand(),
+        &[split(), crash(5_000..5_100, "mysql-1-1"), order(7_000, "rebuild")],
+    );
     assert_eq!(first_server(&session, |server| server.executed().epoch == 2), BOTH, "it follows again");
     let [off, on] = reports(&session);
     assert!(on.errant_transactions > 0, "they are counted");

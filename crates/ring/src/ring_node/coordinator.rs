@@ -122,6 +122,14 @@ impl Coordinated {
 }
 
 impl RingNode {
+    /// For each request that it has not answered, the replicas that it waits for.
+    pub fn awaited(&self) -> impl Iterator<Item = NodeId> + '_ {
+        let open = self.pending.iter().filter(|request| !request.responded);
+        let silent = open
+            .flat_map(|request| bits(request.asked & !request.answered).map(|place| request.nodes[place]));
+        silent.filter_map(|node| self.settings.nodes.get(usize::from(node)).copied())
+    }
+
     pub fn on_request<P: RingHost>(&mut self, client: NodeId, request: Request, ctx: &mut Context<P>) {
         match self.settings.versions {
             _ if request.kind.has_rows() => self.on_scan(client, &request, ctx),

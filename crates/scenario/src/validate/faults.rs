@@ -44,6 +44,7 @@ fn fault(known: &Known, path: &str, fault: &FaultSpec) -> Checked {
     let at = |field: &str| format!("{path}.{field}");
     match fault {
         FaultSpec::Crash { nodes, .. }
+        | FaultSpec::Kill { nodes }
         | FaultSpec::Restart { nodes }
         | FaultSpec::Pause { nodes }
         | FaultSpec::SlowMachine { nodes, .. }

@@ -48,6 +48,11 @@ fn whole(
     let at = |field: &str| format!("{path}.{field}");
     log(&at("log"), &service.log)?;
     spares(&at("workers.spares"), &service.workers)?;
+    let is_set = [service.workers.attempts > 0, service.workers.one_thread];
+    if let Some((field, _)) = crate::kind::OF_PLAIN_WORKERS.iter().zip(is_set).find(|(_, is_set)| *is_set) {
+        let problem = "is for workers that write events to a store, and these count views; leave it out";
+        return Err(ScenarioError::wrong(at(&format!("workers.{field}")), problem));
+    }
     for (field, part) in [
         ("collectors.machine", &service.collectors.machine),
         ("log.machine", &service.log.machine),

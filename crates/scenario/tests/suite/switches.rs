@@ -5,6 +5,7 @@
 
 use faultline_content::presets;
 use faultline_scenario::json_schema::json_schema;
+use faultline_scenario::kind::OF_PLAIN_WORKERS;
 use faultline_scenario::switches::switches_file;
 use faultline_scenario::{Scenario, parse};
 use serde_json::{Value, json};
@@ -104,6 +105,16 @@ fn drawn() -> Value {
         },
         "wires": [["people", "balancer"], ["balancer", "app"], ["app", "memory"], ["app", "db"]],
     }})
+}
+
+fn with_plain_workers(workers: Value) -> Value {
+    json!({"version": 1, "name": "later", "title": "Later", "duration_ms": 1000, "workload": {"rate_per_s": 10}, "clusters": [{"design": {
+        "parts": {
+            "people": {"users": {}}, "app": {"service": {}}, "log": {"event_log": {}}, "work": {"workers": workers},
+            "db": {"database": {}},
+        },
+        "wires": [["people", "app"], ["app", "log"], ["app", "db"], ["work", "log"], ["work", "db"]],
+    }}]})
 }
 
 /// What the format makes of a scenario.
@@ -333,6 +344,19 @@ fn everything_that_a_switch_writes_can_be_run_and_is_known_again() {
     default["workload"]["keys"] = json!(500);
     let default = full(&default);
     for switch in &all {
+        // These are for workers that write events to a store, which only a drawn design has.
+        if let Some(field) =
+            text(switch, "path").strip_prefix("workers.").filter(|field| OF_PLAIN_WORKERS.contains(field))
+        {
+            for new in writes(switch) {
+                let read = full(&with_plain_workers(json!({field: new}))).expect(field);
+                assert!(
+                    fits(new, &read["clusters"][0]["design"]["parts"]["work"]["workers"][field]),
+                    "{field}: {new}"
+                );
+            }
+            continue;
+        }
         let scenario = with_shown(switch, &all, default.as_ref().expect("valid"));
         for new in writes(switch).into_iter().chain(switch.get("default")) {
             let mut changed = scenario.clone();

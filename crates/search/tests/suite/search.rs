@@ -192,11 +192,29 @@ fn a_remedy_that_only_dodges_the_schedule_is_told_from_one_that_holds() {
 }
 
 #[test]
+fn no_remedy_switches_on_a_cache_and_each_names_its_part() {
+    let mut quest = known("One server");
+    quest.promise = "answered".parse().expect("a promise");
+    let mut tree = serde_json::to_value(&quest.scenario).expect("it is JSON");
+    tree["clusters"][0]["design"]["parts"]["db"]["database"]["query_proxies"] = json!(1);
+    quest.scenario = serde_json::from_value(tree).expect("it is a scenario");
+    let all = remedies(&Stage::new(&quest).expect("it is valid"), &Vec::new());
+    assert!(all.iter().any(|remedy| remedy.change.contains("query_proxies")), "none adds proxies");
+    for remedy in &all[1..] {
+        let design = serde_json::to_value(&remedy.scenario.clusters[0]).expect("it is JSON");
+        let database = &design["design"]["parts"]["db"]["database"];
+        assert!(database["shard_proxies"] == 0 || database["cache"]["entries"] == 0, "{}", remedy.label);
+        assert!(remedy.change.starts_with("db: "), "{}", remedy.change);
+    }
+}
+
+#[test]
 fn every_remedy_changes_some_design_and_names_promises_that_exist() {
     let mut all = quests(BREAKABLE, 1);
     let careless = json!({"design": {
         "parts": {
-            "people": {"users": {}}, "front": {"load_balancer": {}}, "app": {"service": {}}, "log": {"event_log": {"in_sync": {}}}, "work": {"workers": {}},
+            "people": {"users": {}}, "front": {"load_balancer": {}}, "app": {"service": {"acks": "leader"}}, "log": {"event_log": {"in_sync": {}}},
+            "work": {"workers": {"attempts": 10}},
             "db": {"database": {"query_proxies": 1, "shard_proxies": 1, "retries": {}, "binlog_sync": {"every_ms": 1000}}}, "ring": {"ring": {}},
         },
         "wires": [["people", "front"], ["front", "app"], ["app", "db"], ["app", "log"], ["work", "log"], ["work", "db"], ["work", "ring"]],
@@ -227,12 +245,13 @@ fn promises_with_a_limit_measure_what_a_known_outage_did() {
     let amount = |scenario: Scenario, promise: &str| {
         judge(&scenario, 0, &promise.parse().expect("a promise")).expect("it runs").amount
     };
-    let answered = amount(crash(json!(5000)), "answered");
+    // The machine is away for two seconds, and the server needs three to start.
+    let answered = amount(crash(json!(2000)), "answered");
     assert!((70.0..80.0).contains(&answered), "a quarter of the run is an outage, and {answered} % succeed");
-    let back_ms = amount(crash(json!(5000)), "back-within");
+    let back_ms = amount(crash(json!(2000)), "back-within");
     assert!(
-        (1.0..=1_200.0).contains(&back_ms),
-        "the last requests time out within a second, not {back_ms} ms"
+        (3_000.0..=4_200.0).contains(&back_ms),
+        "it starts, and the last requests time out within a second, not {back_ms} ms"
     );
     assert!(amount(crash(Value::Null), "back-within") > 14_500.0, "a server that stays down is not back");
 }

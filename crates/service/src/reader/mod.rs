@@ -20,17 +20,18 @@
 //!
 //! Simplified: a name is a number that goes up when it is changed; caches are not told of changes.
 
+mod connection;
 mod renaming;
 
 use super::message::{ServiceEvent, ServiceHost, ServiceMessage, ServiceTimer};
 use super::object_store::{Object, ObjectName};
 use super::settings::{ServiceSettings, Stored};
 use super::worker::counting::{ranked, raw_views};
+use crate::endpoints::Endpoints;
 use faultline_engine::lru::LruList;
 use faultline_engine::table::Table;
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, SimTime, Stream};
 use faultline_workload::client::followed;
-use faultline_workload::heartbeat::DownNodes;
 use faultline_workload::operation::{
     Cause, KeyId, OperationId, OperationKind, Outcome, Request, Response, Selected, SelectedRow, ServedBy,
     Versioned,
@@ -43,8 +44,6 @@ use std::rc::Rc;
 const FIRST_READER_CLIENT: u32 = 1 << 21;
 /// Requests that one reader answers at a time.
 const QUERIES_MAX: usize = 16_384;
-/// An endpoint of the database that did not answer is avoided for so long.
-const AVOID_FOR: SimDuration = SimDuration::from_ms(1_000);
 /// Core time for an answer of the database, and for each row in it.
 const ANSWER_SERVICE: SimDuration = SimDuration(3_000);
 const ROW_SERVICE: SimDuration = SimDuration(200);
@@ -86,7 +85,7 @@ struct Query {
 struct Open {
     part: Part,
     until: SimTime,
-    endpoint: usize,
+    endpoint: NodeId,
 }
 
 #[derive(Clone, Copy)]
@@ -120,8 +119,7 @@ pub struct Reader {
     cold: PendingTable<u64>,
     timer_set: bool,
     queries: Table<Query>,
-    avoided: Option<(NodeId, SimTime)>,
-    down: DownNodes,
+    endpoints: Endpoints,
     cache: Table<Remembered>,
     used: LruList,
     hits: u64,
@@ -141,8 +139,7 @@ impl Reader {
             cold: PendingTable::new(settings.reading.timeout, QUERIES_MAX),
             timer_set: false,
             queries: Table::default(),
-            avoided: None,
-            down: DownNodes::default(),
+            endpoints: Endpoints::default(),
             cache: Table::default(),
             used: LruList::default(),
             hits: 0,
@@ -255,7 +252,11 @@ impl Reader {
         let part = Part::Cold(number);
         // Its number comes back as a part of the ticket would; requests of a reader have one table.
         let Ok(ticket) = self.cold.insert(ctx.monotonic(), self.next_number) else { return };
-        self.open.entry(self.next_number, || Open { part, until, endpoint: 0 });
+        self.open.entry(self.next_number, || Open {
+            part,
+            until,
+            endpoint: self.settings.nodes.object_store,
+        });
         self.next_number += 1;
         if let Some(query) = self.queries.get_mut(number) {
             query.left += 1;
@@ -321,14 +322,8 @@ impl Reader {
 
     fn ask<P: ServiceHost>(&mut self, part: Part, request: Request, ctx: &mut Context<P>) {
         let settings = Rc::clone(&self.settings);
-        let is_metadata = matches!(part, Part::Name(_) | Part::Title(_) | Part::Rename(_));
-        let endpoints = if is_metadata { &settings.nodes.metadata } else { &settings.nodes.database };
-        let mut endpoint = ctx.random().below(endpoints.len() as u32) as usize;
-        if self.avoided.is_some_and(|(node, until)| node == endpoints[endpoint] && ctx.monotonic() < until) {
-            endpoint = (endpoint + 1) % endpoints.len();
-        }
-        let endpoint = self.down.next_up(endpoints, endpoint);
-        self.down.send_heartbeats(ctx);
+        let is_metadata = part.is_metadata();
+        let endpoint = self.endpoints.pick(settings.nodes.store(is_metadata), ctx);
         let id = OperationId::new(FIRST_READER_CLIENT + self.index as u32, self.next_number);
         let until = ctx.monotonic() + settings.reading.timeout;
         self.open.entry(self.next_number, || Open { part, until, endpoint });
@@ -340,7 +335,7 @@ impl Reader {
             query.queries += 1;
             query.joined += u16::from(is_metadata);
         }
-        ctx.send(endpoints[endpoint], Request { id, ..request });
+        ctx.send(endpoint, Request { id, ..request });
         self.arm(ctx);
     }
 
@@ -363,7 +358,7 @@ impl Reader {
 
     /// A node has answered a heartbeat.
     pub fn on_heartbeat(&mut self, from: NodeId) {
-        self.down.mark_up(from);
+        self.endpoints.mark_up(from);
     }
 
     pub fn on_response<P: ServiceHost>(&mut self, response: &Response, ctx: &mut Context<P>) {
@@ -378,22 +373,10 @@ impl Reader {
                 self.timer_set = false;
                 let now = ctx.monotonic();
                 while let Some(first) = self.open.first_key() {
-                    let Some(open) = self.open.get(first).copied().filter(|open| open.until <= now) else {
+                    if self.open.get(first).is_some_and(|open| open.until > now) {
                         break;
-                    };
-                    self.open.remove(first);
-                    let nodes = &self.settings.nodes;
-                    let is_metadata = matches!(open.part, Part::Name(_) | Part::Title(_) | Part::Rename(_));
-                    let endpoints = if is_metadata { &nodes.metadata } else { &nodes.database };
-                    if matches!(open.part, Part::Cold(_)) {
-                        while self.cold.pop_expired(now).is_some() {}
-                    } else if nodes.ring.contains(&endpoints[open.endpoint]) {
-                        self.down.mark_down(endpoints[open.endpoint], now);
-                    } else {
-                        self.avoided = Some((endpoints[open.endpoint], now + AVOID_FOR));
                     }
-                    let response = Response::unknown(OperationId::default(), Cause::TimedOut);
-                    self.part_done(open, &response, &[], ctx);
+                    self.give_up(first, Outcome::TIMED_OUT, ctx);
                 }
                 self.arm(ctx);
             }

@@ -41,7 +41,7 @@ mod writing;
 use super::message::{ServiceEvent, ServiceHost, ServiceMessage, ServiceTimer, ServiceToken};
 use super::settings::{ServiceSettings, Trigger};
 use faultline_engine::table::Table;
-use faultline_engine::{Context, Heaviest, PendingTable, SimDuration, SimTime, Ticket};
+use faultline_engine::{Context, Heaviest, NodeId, PendingTable, SimDuration, SimTime, Ticket};
 use faultline_event_log::group::Assignment;
 use faultline_event_log::member::Member;
 use faultline_event_log::message::{LogMessage, LogRefusal};
@@ -229,8 +229,21 @@ impl Worker {
     }
 
     /// A node has answered a heartbeat.
-    pub fn on_heartbeat(&mut self, from: faultline_engine::NodeId) {
-        self.store.down.mark_up(from);
+    pub fn on_heartbeat(&mut self, from: NodeId) {
+        self.store.endpoints.mark_up(from);
+    }
+
+    /// An endpoint of the database has reset its connections, or a broker has refused or reset one.
+    pub fn on_disconnected<P: ServiceHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
+        self.reset_requests(from, ctx);
+        self.member.on_disconnected(&self.settings.log, from);
+        let (parts, brokers) = (&self.parts, &self.settings.log.brokers);
+        let is_there = |(partition, _): &(u16, u64)| {
+            parts.get(u64::from(*partition)).is_some_and(|part| brokers[part.leader] == from)
+        };
+        for (partition, generation) in self.fetches.remove_where(is_there) {
+            self.fetch_failed(partition, generation, LogRefusal::NotLeader { hint: None }, ctx);
+        }
     }
 
     pub fn on_response<P: ServiceHost>(&mut self, response: &Response, ctx: &mut Context<P>) {

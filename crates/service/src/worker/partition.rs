@@ -50,7 +50,7 @@ pub(super) struct Part {
     pub generation: u64,
     pub stage: Stage,
     /// Who leads it, as far as is known: a place among the brokers.
-    leader: usize,
+    pub leader: usize,
     /// What is before this offset is counted.
     pub next: u64,
     /// What was last known to be written in the log.

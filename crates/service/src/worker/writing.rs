@@ -2,13 +2,13 @@
 
 use super::Worker;
 use super::counting::RowKind;
+use crate::endpoints::Endpoints;
 use crate::message::{ServiceEvent, ServiceHost, ServiceTimer, ServiceToken};
 use crate::settings::{Delivery, ServiceSettings};
 use crate::view::VIEW_BYTES;
 use faultline_engine::lru::LruList;
 use faultline_engine::table::Table;
-use faultline_engine::{Context, SimDuration, SimTime};
-use faultline_workload::heartbeat::DownNodes;
+use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 use faultline_workload::operation::{KeyId, OperationId, OperationKind, Outcome, Request, Response};
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -19,8 +19,6 @@ const ROW_BYTES: u32 = 32;
 const SPILLED_TOGETHER: usize = 256;
 /// Reading or writing so many in sequence: 8 KB at 200 MB/s, and a seek.
 const SPILL_TIME: SimDuration = SimDuration(200_000);
-/// An endpoint of the database that did not answer is avoided for so long.
-const AVOID_FOR: SimDuration = SimDuration::from_ms(1_000);
 /// Rounds of failures in a row after which the database is said to be in trouble.
 const TROUBLE_AFTER: u32 = 3;
 
@@ -41,7 +39,7 @@ enum Asked {
 struct Open {
     asked: Asked,
     until: SimTime,
-    endpoint: usize,
+    endpoint: NodeId,
     is_metadata: bool,
 }
 
@@ -63,8 +61,7 @@ pub(super) struct Store {
     /// Rounds of failures in a row, and until when nothing is tried.
     failures: u32,
     blocked_until: SimTime,
-    avoided: Option<(usize, SimTime)>,
-    pub down: DownNodes,
+    pub endpoints: Endpoints,
     /// Videos that were looked up.
     remembered: Option<(LruList, usize)>,
 }
@@ -85,8 +82,7 @@ impl Store {
             holds_back: false,
             failures: 0,
             blocked_until: SimTime::ZERO,
-            avoided: None,
-            down: DownNodes::default(),
+            endpoints: Endpoints::default(),
             remembered: settings.processing.lookups.map(|entries| (LruList::default(), entries)),
         }
     }
@@ -128,18 +124,12 @@ impl Store {
         ctx: &mut Context<P>,
     ) {
         let is_metadata = matches!(asked, Asked::LookUp { .. });
-        let endpoints = if is_metadata { &settings.nodes.metadata } else { &settings.nodes.database };
-        let mut endpoint = ctx.random().below(endpoints.len() as u32) as usize;
-        if self.avoided.is_some_and(|(avoided, until)| avoided == endpoint && ctx.monotonic() < until) {
-            endpoint = (endpoint + 1) % endpoints.len();
-        }
-        let endpoint = self.down.next_up(endpoints, endpoint);
-        self.down.send_heartbeats(ctx);
+        let endpoint = self.endpoints.pick(settings.nodes.store(is_metadata), ctx);
         let id = OperationId::new(self.client, self.next_number);
         let until = ctx.monotonic() + settings.processing.write_timeout;
         self.open.entry(self.next_number, || Open { asked, until, endpoint, is_metadata });
         self.next_number += 1;
-        ctx.send(endpoints[endpoint], Request { value, ..Request::point(id, kind, key, bytes) });
+        ctx.send(endpoint, Request { value, ..Request::point(id, kind, key, bytes) });
         if let Some(at) = self.arm() {
             ctx.set_timer_at(at, ServiceTimer::DatabaseTimeOut);
         }
@@ -298,21 +288,40 @@ impl Worker {
         let now = ctx.monotonic();
         self.store.timer_set = false;
         while let Some(first) = self.store.open.first_key() {
-            let Some(open) = self.store.open.get(first).copied().filter(|open| open.until <= now) else {
+            if self.store.open.get(first).is_some_and(|open| open.until > now) {
                 break;
-            };
-            self.store.open.remove(first);
-            let nodes = &self.settings.nodes;
-            let node = if open.is_metadata { &nodes.metadata } else { &nodes.database }[open.endpoint];
-            if nodes.ring.contains(&node) {
-                self.store.down.mark_down(node, now);
-            } else {
-                self.store.avoided = Some((open.endpoint, now + AVOID_FOR));
             }
-            self.ended(open, Outcome::TIMED_OUT, ctx);
+            self.give_up(first, Outcome::TIMED_OUT, ctx);
         }
         if let Some(at) = self.store.arm() {
             ctx.set_timer_at(at, ServiceTimer::DatabaseTimeOut);
+        }
+    }
+
+    /// No process listens where a request went: it goes to another endpoint, if there is one.
+    pub fn on_refused<P: ServiceHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
+        let Some(open) = self.store.open.get_mut(request.id.number()) else { return };
+        match self.store.endpoints.instead_of(from, self.settings.nodes.store(open.is_metadata), ctx) {
+            Some(other) => {
+                open.endpoint = other;
+                ctx.send(other, request);
+            }
+            None => self.give_up(request.id.number(), Outcome::REFUSED, ctx),
+        }
+    }
+
+    /// The process at an endpoint is gone, and with it all requests that it had.
+    pub(super) fn reset_requests<P: ServiceHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
+        let there = self.store.open.iter().filter(|(_, open)| open.endpoint == from);
+        for number in there.map(|(number, _)| *number).collect::<Vec<_>>() {
+            self.give_up(number, Outcome::RESET, ctx);
+        }
+    }
+
+    fn give_up<P: ServiceHost>(&mut self, number: u64, outcome: Outcome, ctx: &mut Context<P>) {
+        if let Some(open) = self.store.open.remove(number) {
+            self.store.endpoints.mark_down(open.endpoint, ctx.monotonic());
+            self.ended(open, outcome, ctx);
         }
     }
 

@@ -18,7 +18,7 @@ fn a_link_gives_back_the_very_same_run() {
         text.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'-' | b'_')),
         "{text}"
     );
-    assert!(text.len() < 2_500, "{} characters", text.len());
+    assert!(text.len() < 2_600, "{} characters", text.len());
     assert_eq!(ShareLink::decode(&text), Ok(link()));
     assert_eq!(ShareLink::decode(&format!("#{text}")), Ok(link()), "with its #");
 }

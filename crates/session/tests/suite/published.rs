@@ -50,7 +50,8 @@ fn writes_are_answered_while_the_store_is_down_and_get_there_when_it_is_back() {
     let (written, waiting) = written_and_waiting(run);
     assert!(written > 2_900 && waiting > 2_000, "{waiting} of {written} wait");
     assert_eq!(run.lost_acknowledged_writes(), 0, "what waits is not lost");
-    let healed = ran(json!({}), json!({}), json!([crash("db", 3_000, 2_000)]));
+    let healed =
+        ran(json!({}), json!({"db": {"database": {"start_ms": 0}}}), json!([crash("db", 3_000, 2_000)]));
     let run = &healed.clusters()[0];
     let (written, waiting) = written_and_waiting(run);
     assert!(waiting < 30, "{waiting} of {written} wait");
@@ -66,7 +67,7 @@ fn what_a_crash_of_the_worker_costs_is_as_it_was_set() {
     let slow = json!({"write_service": {"constant_ms": 20}});
     let outcome = |delivery: &str, keys: u32| {
         let settings = json!({
-            "db": {"database": slow}, "workers": {"workers": {"delivery": delivery, "nodes": 2}}
+            "db": {"database": slow}, "workers": {"workers": {"delivery": delivery, "nodes": 2, "start_ms": 0}}
         });
         let workload = json!({"keys": keys, "reads": 0.5, "rate_per_s": 200});
         let quiet = json!({"at_ms": 5_000, "do": {"load_spike": {"factor": 0.0}}});

@@ -7,13 +7,23 @@ use serde_json::json;
 #[test]
 fn the_simplest_part_answers_with_the_defaults_of_each_system_in_turn() {
     let design = |kind: &str| {
-        let (parts, wires) = match kind {
-            "event_log" => (
-                json!({"people": {"users": {}}, "app": {"service": {}}, "it": {kind: {}}, "work": {"workers": {}}, "db": {"database": {}}}),
-                json!([["people", "app"], ["app", "it"], ["app", "db"], ["work", "it"], ["work", "db"]]),
+        let key = |own: &'static str| if own == kind { "it" } else { own };
+        let (kinds, wires): (&[_], &[_]) = match kind {
+            "database" => (&["users", "database"], &[[0, 1]]),
+            "ring" => (&["users", "ring"], &[[0, 1]]),
+            "event_log" | "workers" => (
+                &["users", "service", "event_log", "workers", "database"],
+                &[[0, 1], [1, 2], [1, 4], [3, 2], [3, 4]],
             ),
-            _ => (json!({"people": {"users": {}}, "it": {kind: {}}}), json!([["people", "it"]])),
+            _ => (
+                &["users", "load_balancer", "service", "cache", "database"],
+                &[[0, 1], [1, 2], [2, 3], [2, 4]],
+            ),
         };
+        let name = |at: usize| key(kinds[at]).replace('_', "-");
+        let parts: serde_json::Map<_, _> =
+            (0..kinds.len()).map(|at| (name(at), json!({kinds[at]: {}}))).collect();
+        let wires: Vec<_> = wires.iter().map(|wire| wire.map(name)).collect();
         json!({"version": 1, "name": "real", "title": "Real", "duration_ms": 3_000, "workload": {"rate_per_s": 100, "reads": 0.5},
             "clusters": [{"design": {"name": "Mine", "parts": parts, "wires": wires}}]})
     };

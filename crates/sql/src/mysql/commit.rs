@@ -41,6 +41,9 @@ pub(super) struct Pipeline {
     assigned: u64,
     redo_synced: u64,
     binlog_synced: u64,
+    /// The dump thread has been woken for all up to the first, and has sent all up to the second.
+    pub dump_woken: u64,
+    pub dumped: u64,
     /// In the order of their numbers.
     transactions: VecDeque<Transaction>,
     /// It goes on without replicas.
@@ -55,7 +58,14 @@ pub(super) struct Pipeline {
 
 impl Pipeline {
     pub fn starting_at(base: u64) -> Pipeline {
-        Pipeline { assigned: base, redo_synced: base, binlog_synced: base, ..Pipeline::default() }
+        Pipeline {
+            assigned: base,
+            redo_synced: base,
+            binlog_synced: base,
+            dump_woken: base,
+            dumped: base,
+            ..Pipeline::default()
+        }
     }
 
     /// The last number given out.
@@ -275,10 +285,10 @@ impl MySql {
     /// What replicas may have is sent to them.
     fn ship<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let upto = self.pipeline.shippable(self.settings.storage.binlog_sync, self.logged_to());
-        self.send_to_subscribers(upto, ctx);
         if self.settings.replication == Replication::Asynchronous {
-            return;
+            return self.wake_dump_thread(upto, ctx);
         }
+        self.dump(upto, ctx);
         let now = ctx.monotonic();
         for transaction in self.pipeline.transactions.iter_mut().rev() {
             if transaction.entry.sequence() <= upto {

@@ -142,6 +142,14 @@ impl MySql {
         }
     }
 
+    /// A caller's process is gone: its connections are free for others.
+    pub fn on_reset(&mut self, caller: NodeId) {
+        if let Some(own) = self.connections.callers.remove(caller.0.into()) {
+            self.connections.open -= own.open;
+            self.make_room_for_connections();
+        }
+    }
+
     fn refuse_connection<P: SqlHost>(&mut self, from: NodeId, request: &Request, ctx: &mut Context<P>) {
         self.connections.give_back(from, ctx.monotonic());
         ctx.send(from, Response::failed(request.id, Cause::TooManyConnections));

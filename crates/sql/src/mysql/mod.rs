@@ -6,7 +6,8 @@
 //! have it, which takes time for each since the last checkpoint; a buffer pool
 //! that is empty after a crash; row locks from write to commit, with a queue, a
 //! time-out and a bound (Vitess calls that hot row protection); replication
-//! asynchronous, semi-synchronous (`AFTER_SYNC`: the binlog is sent before the
+//! asynchronous (a dump thread sends the binlog a moment after the commit, so a machine that
+//! dies can take acknowledged writes with it), semi-synchronous (`AFTER_SYNC`: the binlog is sent before the
 //! commit is visible; without k acknowledgements in time it goes on
 //! asynchronously until k replicas have caught up, unless fencing forbids that) or
 //! waiting for all replicas;
@@ -491,6 +492,7 @@ impl MySql {
                 ctx.disk_sync_file_background(REDO);
                 ctx.set_timer(self.settings.storage.checkpoint_every, SqlTimer::Checkpoint);
             }
+            SqlTimer::Dump { upto } => self.dump(upto, ctx),
             SqlTimer::Lease => self.renew_lease(ctx),
             SqlTimer::Acknowledgement => self.acknowledgements_due(ctx),
             SqlTimer::AttemptTimeOut => self.lock_time_out(ctx),

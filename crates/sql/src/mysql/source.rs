@@ -2,11 +2,11 @@
 
 use super::MySql;
 use crate::binlog::{Entry, Position, is_prefix};
-use crate::event::SqlHost;
+use crate::event::{SqlHost, SqlTimer};
 use crate::message::SqlMessage;
 use crate::tables::Tables;
 use faultline_engine::order::ascending;
-use faultline_engine::{Context, NodeId};
+use faultline_engine::{Context, NodeId, SimDuration};
 use std::rc::Rc;
 
 /// Transactions in one batch of catching up, and batches sent for one pull.
@@ -32,6 +32,25 @@ impl Subscriber {
 }
 
 impl MySql {
+    /// For each commit that waits for confirmations, the servers that have not confirmed it.
+    pub fn awaited(&self, own: NodeId) -> impl Iterator<Item = NodeId> + '_ {
+        let waits = self.settings.confirmations() > 0 && !self.pipeline.degraded;
+        let (first, commits) = (self.executed.sequence + 1, if waits { self.uncommitted() } else { 0 });
+        let has_confirmed = move |node: NodeId| {
+            self.subscribers
+                .iter()
+                .any(|subscriber| subscriber.node == node && subscriber.acknowledged >= first)
+        };
+        let servers = self.settings.first_map.shards[self.shard].nodes.iter().copied();
+        let silent = servers.filter(move |node| *node != own && !has_confirmed(*node));
+        silent.flat_map(move |node| std::iter::repeat_n(node, commits))
+    }
+
+    /// Writes that wait for the lock of a row.
+    pub fn lock_waiters(&self) -> usize {
+        self.lock_waiters.len()
+    }
+
     pub fn on_pull<P: SqlHost>(&mut self, replica: NodeId, position: Position, ctx: &mut Context<P>) {
         if !self.is_primary() || self.is_recovering() {
             return;
@@ -75,8 +94,24 @@ impl MySql {
         (first..=last).filter_map(|sequence| self.log.get(sequence).copied()).collect()
     }
 
+    /// Where no commit waits for a replica, the answer leaves first, and the transaction a moment later.
+    pub(super) fn wake_dump_thread<P: SqlHost>(&mut self, upto: u64, ctx: &mut Context<P>) {
+        if self.subscribers.is_empty() || self.settings.binlog_send == SimDuration::ZERO {
+            self.dump(upto, ctx);
+        } else if upto > self.pipeline.dump_woken {
+            ctx.set_timer(self.settings.binlog_send, SqlTimer::Dump { upto });
+        }
+        self.pipeline.dump_woken = upto;
+    }
+
     /// Sends everything up to a transaction to those who have all before it; others pull.
-    pub(super) fn send_to_subscribers<P: SqlHost>(&mut self, upto: u64, ctx: &mut Context<P>) {
+    pub(super) fn dump<P: SqlHost>(&mut self, upto: u64, ctx: &mut Context<P>) {
+        if !self.is_primary() {
+            return;
+        }
+        // It may have been woken in an earlier term as primary.
+        let upto = upto.min(self.pipeline.shippable(self.settings.storage.binlog_sync, self.logged_to()));
+        self.pipeline.dumped = self.pipeline.dumped.max(upto);
         for at in 0..self.subscribers.len() {
             let subscriber = &mut self.subscribers[at];
             if subscriber.snapshot.is_some() || subscriber.sent >= upto {
@@ -104,8 +139,10 @@ impl MySql {
         if !self.is_primary() {
             return;
         }
-        let (epoch, local_time) = (self.epoch, ctx.local_time());
-        let sequence = self.pipeline.shippable(self.settings.storage.binlog_sync, self.logged_to());
+        let (epoch, sequence) = (self.epoch, self.pipeline.dumped);
+        // A replica that has all that was sent is as old as the first commit that was not.
+        let unsent = self.log.get(sequence + 1).filter(|_| sequence < self.pipeline.dump_woken);
+        let local_time = unsent.map_or(ctx.local_time(), |entry| entry.committed_at);
         for subscriber in &self.subscribers {
             ctx.send(subscriber.node, SqlMessage::SourceAlive { epoch, sequence, local_time });
         }

@@ -15,17 +15,19 @@
 //! Simplified: a query's core time is spent on its way in, and per row that is
 //! merged. A join is a nested loop of one row. Of several shard proxies of a
 //! shard one is taken in turn; one that did not answer is avoided for a second.
+//! A query whose connection is refused goes to another one at once, if another one can answer it.
 //! Left out: transactions over shards, plans, connections of clients, streaming.
 
 mod buffer;
 mod buffering;
+mod connection;
 pub mod gather;
 mod routing;
 
 use super::event::{Part, SqlEvent, SqlHost, SqlTimer};
 use super::map_requests::{MAP_REFRESH, MapRequests};
 use super::message::{Remaining, Row, SqlMessage};
-use super::settings::{ReadRouting, SqlSettings};
+use super::settings::SqlSettings;
 use super::shard_map::ShardMap;
 use buffer::ShardBuffer;
 use faultline_call::breaker::{CircuitBreaker, Passage};
@@ -40,8 +42,6 @@ use std::rc::Rc;
 /// How often a query is sent on by a newer map, and the wait before the first time, doubled each time.
 const REDIRECTS_MAX: u8 = 8;
 const REDIRECT_FIRST: SimDuration = SimDuration::from_ms(2);
-/// How long a shard proxy, or a replica without one, that did not answer is avoided, if its shard has another.
-const AVOID_PROXY_FOR: SimDuration = SimDuration::from_ms(1_000);
 /// Core time to merge one row.
 const MERGE_ROW: SimDuration = SimDuration(500);
 
@@ -87,7 +87,8 @@ pub struct QueryProxy {
     buffers: Vec<ShardBuffer>,
     buffer_timer_set: bool,
     next_proxy: usize,
-    avoided: Option<(NodeId, SimTime)>,
+    /// Nodes that did not answer, and until when they are avoided.
+    avoided: Vec<(NodeId, SimTime)>,
     map_requests: MapRequests,
     retries: u64,
 }
@@ -108,7 +109,7 @@ impl QueryProxy {
             buffers: vec![ShardBuffer::default(); shards],
             buffer_timer_set: false,
             next_proxy: 0,
-            avoided: None,
+            avoided: Vec::new(),
             map_requests: MapRequests::default(),
             retries: 0,
             settings,
@@ -238,7 +239,7 @@ impl QueryProxy {
         let shard = usize::from(part.shard);
         let draining = query.drains.is_some();
         let entry = &self.map.shards[shard];
-        let for_primary = request.is_write() || part.fell_back || self.settings.reads == ReadRouting::Primary;
+        let for_primary = self.is_for_primary(&request, part);
         let has_no_primary = !entry.serving || self.buffers[shard].is_on();
         if request.is_write() && !draining && has_no_primary || for_primary && entry.switches_over {
             let cause = Outcome::Failed(Cause::NoPrimary);
@@ -487,7 +488,9 @@ impl QueryProxy {
                 }
             }
             Outcome::Unknown(_)
-            | Outcome::Failed(Cause::Overloaded | Cause::PoolTimedOut | Cause::DeadlinePassed) => {
+            | Outcome::Failed(
+                Cause::Overloaded | Cause::PoolTimedOut | Cause::DeadlinePassed | Cause::ConnectionRefused,
+            ) => {
                 if breaker.failed(ctx.monotonic(), settings.failures, settings.open_for) {
                     ctx.output(SqlEvent::BreakerOpened { shard, node });
                 }
@@ -554,19 +557,6 @@ impl QueryProxy {
         }
         if let Some(at) = self.queries.arm() {
             ctx.set_timer_at(at, SqlTimer::TimeOut);
-        }
-    }
-
-    fn attempt_time_out<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
-        self.sent.timer_fired();
-        while let Some(Sent { part, proxy }) = self.sent.pop_expired(ctx.monotonic()) {
-            self.attempt_ended(part);
-            self.avoided = Some((proxy, ctx.monotonic() + AVOID_PROXY_FOR));
-            self.tell_breaker(part.shard, Outcome::TIMED_OUT, ctx);
-            self.judge_failure(part, Outcome::TIMED_OUT, ctx);
-        }
-        if let Some(at) = self.sent.arm() {
-            ctx.set_timer_at(at, SqlTimer::AttemptTimeOut);
         }
     }
 }

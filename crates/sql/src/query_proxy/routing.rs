@@ -1,9 +1,14 @@
 //! Whom a query proxy asks: which shards, and which of a shard's proxies, tablets or servers.
 
 use super::QueryProxy;
+use crate::event::Part;
+use crate::settings::ReadRouting;
 use crate::shard_map::Sharding;
-use faultline_engine::{NodeId, SimTime};
+use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_workload::operation::Request;
+
+/// How long a shard proxy, or a replica without one, that did not answer is avoided, if its shard has another.
+const AVOID_FOR: SimDuration = SimDuration::from_ms(1_000);
 
 impl QueryProxy {
     /// The shards that can have rows of a scan's range.
@@ -48,12 +53,33 @@ impl QueryProxy {
             return proxies[0];
         }
         self.next_proxy = self.next_proxy.wrapping_add(1);
-        let proxy = proxies[self.next_proxy % proxies.len()];
-        if self.is_avoided(proxy, now) { proxies[(self.next_proxy + 1) % proxies.len()] } else { proxy }
+        let in_turn = |step: usize| proxies[(self.next_proxy % proxies.len() + step) % proxies.len()];
+        (0..proxies.len()).map(in_turn).find(|proxy| !self.is_avoided(*proxy, now)).unwrap_or(in_turn(0))
+    }
+
+    pub(super) fn is_for_primary(&self, request: &Request, part: Part) -> bool {
+        request.is_write() || part.fell_back || self.settings.reads == ReadRouting::Primary
+    }
+
+    /// Whether [`pick`](Self::pick) would now take another node than the one that has refused a part.
+    pub(super) fn has_another(&self, request: &Request, part: Part, refused: NodeId, now: SimTime) -> bool {
+        let entry = &self.map.shards[usize::from(part.shard)];
+        if !entry.proxies.is_empty() && !self.settings.tablets {
+            return entry.proxies.iter().any(|proxy| !self.is_avoided(*proxy, now));
+        }
+        let nodes = if self.settings.tablets { &entry.proxies } else { &entry.nodes };
+        let is_primary =
+            entry.nodes.iter().zip(nodes).any(|(server, node)| (*server, *node) == (entry.primary, refused));
+        !is_primary && !self.is_for_primary(request, part)
+    }
+
+    pub(super) fn avoid(&mut self, node: NodeId, now: SimTime) {
+        self.avoided.retain(|(avoided, until)| *avoided != node && now < *until);
+        self.avoided.push((node, now + AVOID_FOR));
     }
 
     /// Whether it did not answer a moment ago.
     fn is_avoided(&self, node: NodeId, now: SimTime) -> bool {
-        self.avoided.is_some_and(|(avoided, until)| avoided == node && now < until)
+        self.avoided.iter().any(|(avoided, until)| *avoided == node && now < *until)
     }
 }

@@ -15,8 +15,13 @@
 //! ProxySQL asks the servers instead, and in a split brain it writes to both primaries.
 //!
 //! Simplified: a query's whole core time is spent on its way in. A replica that
-//! did not answer in time is avoided for a second. Left out: transactions,
+//! did not answer in time is avoided for a second, and a read that it refuses goes to
+//! another server at once. A query that the primary refuses fails at once. Left out: transactions,
 //! prepared statements, the time to open a connection.
+
+mod connection;
+
+pub use connection::AVOID_REPLICA_FOR;
 
 use super::event::{SqlHost, SqlTimer};
 use super::map_requests::{MAP_REFRESH, MapRequests};
@@ -33,8 +38,6 @@ use faultline_workload::operation::{
 };
 use std::rc::Rc;
 
-/// How long a replica that did not answer gets no reads.
-pub const AVOID_REPLICA_FOR: SimDuration = SimDuration::from_ms(1_000);
 /// How often replicas are asked how far they are, if that matters.
 pub const LAG_PROBE_EVERY: SimDuration = SimDuration::from_ms(100);
 /// Reads that wait for one and the same answer at most; more are asked on their own.
@@ -447,19 +450,6 @@ impl ShardProxy {
             SqlTimer::TimeOut => self.time_out(ctx),
             SqlTimer::AttemptTimeOut => self.pool_time_out(ctx),
             _ => {}
-        }
-    }
-
-    fn time_out<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
-        self.executing.timer_fired();
-        while let Some(asked) = self.executing.pop_expired(ctx.monotonic()) {
-            self.backends[asked.at].avoid_until = ctx.monotonic() + AVOID_REPLICA_FOR;
-            self.fail(&asked, Outcome::TIMED_OUT, ctx);
-            // The connection is closed, and another one opened in its place.
-            self.connection_free(asked.at, ctx);
-        }
-        if let Some(at) = self.executing.arm() {
-            ctx.set_timer_at(at, SqlTimer::TimeOut);
         }
     }
 

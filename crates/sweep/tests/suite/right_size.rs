@@ -244,8 +244,9 @@ fn said(usd_per_month: f64, success_share: f64, read_ms_p99: f64) -> Measured {
 
 #[test]
 fn a_search_says_where_the_cheapest_has_clearly_more_stale_reads() {
-    let staler = |stale_share: f64| {
-        let mut search = search(Target { read_ms_p99_max: Some(9.0), ..Target::default() }, 40);
+    let staler = |stale_share: f64, stale_share_max: Option<f64>| {
+        let mut search =
+            search(Target { read_ms_p99_max: Some(9.0), stale_share_max, ..Target::default() }, 40);
         run_said(&mut search, |search, job| match job.point {
             0 => said(1_000.0, 1.0, 5.0),
             point => {
@@ -255,7 +256,8 @@ fn a_search_says_where_the_cheapest_has_clearly_more_stale_reads() {
         });
         search.staler_percent()
     };
-    assert_eq!((staler(0.25), staler(0.005)), (Some((25.0, 0.0)), None));
+    assert_eq!((staler(0.25, Some(1.0)), staler(0.005, Some(1.0))), (Some((25.0, 0.0)), None));
+    assert_eq!(staler(0.25, None), None, "without a limit, staleness is held where it is");
 }
 
 fn run_said(search: &mut Search, say: impl Fn(&Search, Job) -> Measured) {

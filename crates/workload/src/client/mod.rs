@@ -1,8 +1,9 @@
 //! A client process: sends operations, waits, gives up.
 //!
 //! It picks one of the cluster's endpoints at random for each operation. One that did not answer in time is avoided for a
-//! second; a node of a ring is avoided until it answers a heartbeat. It does not retry: an operation that timed out may have
-//! happened, and its outcome stays unknown.
+//! second; a node of a ring or a query proxy is avoided until it answers a heartbeat. It does not retry: an operation that timed
+//! out, or whose connection was reset, may have happened, and its outcome stays unknown. One whose connection was refused goes to
+//! the next endpoint at once.
 //! Where the cluster cannot count, it counts itself: it reads a row, makes of it what
 //! it wants, and writes that back ([`Updates`]). If it is asked to, it reads what it wrote at some delays after the
 //! acknowledgement ([`probe`](super::probe)). A request of several [`steps`](super::steps) goes to a service whole, and is one
@@ -12,6 +13,7 @@
 //!
 //! Simplified: it has a machine without limits, and no connection set-up.
 
+mod connection;
 mod ending;
 mod following;
 
@@ -409,18 +411,11 @@ impl Client {
             Updates::WithContext => request.is_write(),
         };
         let invoked = ctx.monotonic();
-        let waiting =
-            Waiting { request, steps: steps.clone(), invoked, endpoint, probe, follow, is_reading, tries: 0 };
+        let waiting = Waiting { request, steps, invoked, endpoint, probe, follow, is_reading, tries: 0 };
         match self.pending.insert(ctx.monotonic(), waiting) {
             Ok(ticket) => {
                 self.tickets.extend(std::iter::repeat_n(ticket, numbers));
-                if is_reading {
-                    request = Request::point(request.id, OperationKind::Read, request.key, 0);
-                }
-                match steps {
-                    Some(steps) => ctx.send(self.route.node(endpoint), steps),
-                    None => self.route.send(endpoint, request, ctx),
-                }
+                self.send_first(ticket, ctx);
                 if let Some(at) = self.pending.arm() {
                     ctx.set_timer_at(at, ClientTimer::TimeOut);
                 }
@@ -439,13 +434,7 @@ impl Client {
     fn time_out<P: ClientHost>(&mut self, ctx: &mut Context<P>) {
         self.pending.timer_fired();
         while let Some(waiting) = self.pending.pop_expired(ctx.monotonic()) {
-            self.route.avoid(waiting.endpoint, ctx.monotonic());
-            if let Some(follow) = waiting.follow {
-                self.look_again(follow, ctx);
-            }
-            let outcome =
-                if waiting.is_reading { Outcome::Failed(Cause::TimedOut) } else { Outcome::TIMED_OUT };
-            self.tell_unanswered(&waiting, outcome, ctx);
+            self.give_up(&waiting, Outcome::TIMED_OUT, ctx);
         }
         self.forget_old_tickets();
         if let Some(at) = self.pending.arm() {

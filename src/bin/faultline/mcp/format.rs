@@ -23,7 +23,7 @@ const TOPICS: [(&str, &[&str]); 4] = [
 ];
 /// Products that have no entry among the real systems, by the kind of part that stands for them.
 const PRODUCTS: [(&str, &[&str]); 7] = [
-    ("cache", &["redis", "valkey", "memcached", "elasticache", "hazelcast"]),
+    ("cache", &["valkey", "elasticache"]),
     (
         "database",
         &[
@@ -40,8 +40,8 @@ const PRODUCTS: [(&str, &[&str]); 7] = [
         ],
     ),
     ("ring", &["dynamo", "scylla", "voldemort"]),
-    ("load_balancer", &["nginx", "haproxy", "envoy", "traefik", "caddy", "alb", "elb"]),
-    ("service", &["tomcat", "spring", "springboot", "django", "rails", "express", "nodejs"]),
+    ("load_balancer", &["envoy", "traefik", "caddy", "alb", "elb"]),
+    ("service", &["spring", "springboot", "django", "rails", "express", "nodejs"]),
     ("event_log", &["rabbitmq", "sqs", "kinesis", "pulsar", "nats", "pubsub"]),
     ("object_store", &["s3", "minio", "gcs"]),
 ];

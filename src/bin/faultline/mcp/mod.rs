@@ -11,7 +11,7 @@ mod search;
 mod server;
 mod tools;
 
-use super::input::Unusable;
+use super::unusable::Unusable;
 use clap::{Args, value_parser};
 use std::process::ExitCode;
 

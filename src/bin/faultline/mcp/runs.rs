@@ -122,13 +122,16 @@ impl Tool for Explain {
         finish(&mut session, work);
         let explanation = match self.from_ms {
             Some(from_ms) => Explanation::of_time(&session, cluster, from_ms, self.to_ms),
-            None => Explanation::of_violation(&session, cluster, place as usize),
+            None => Explanation::of(&session, cluster, self.number.map(|_| place as usize)),
         };
         let mut answer = explanation.as_json();
         match (&explanation.told, explanation.violations()) {
             (Some(told), _) => {
                 let steps = told.steps.iter().map(|(ns, text)| timed(*ns as f64 / 1e6, text));
                 answer["explained"]["steps"] = abridged(steps.collect(), STEPS_MAX);
+            }
+            (None, _) if self.number.is_none() && !answer["promise"].is_null() => {
+                answer["story"] = story(&session, cluster);
             }
             (None, 0) => {
                 answer["explained"] =

@@ -28,12 +28,12 @@ pub struct FindBreak {
     scenario: Asked,
     /// The name of the design; needed only if the scenario has several.
     cluster: Option<String>,
-    /// One of no-acknowledged-write-lost, linearizable, never-older-than:1000ms, answered:95%, p99-below:100ms, back-within:10000ms,
-    /// one-primary, stores-agree, every-view-counted-once; write your own limit behind a colon. If left out: the scenario's first
+    /// One of no-acknowledged-write-lost, linearizable, never-older-than:1000ms, answered:95%, available:95%, p99-below:100ms,
+    /// back-within:10000ms, one-primary, stores-agree, every-view-counted-once; write your own limit behind a colon. If left out: the scenario's first
     /// check, or else that no data is lost.
     promise: Option<String>,
-    /// What may happen: usual (crashes, pauses and cuts; the default), one-crash, one-machine-at-a-time, one-zone, any-cut,
-    /// everything-but-lost-disks, everything; or kinds with commas, of crash,pause,cut,one-way-cut,loss,slow,clock,spike,disk-lost.
+    /// What may happen: usual (crashes, pauses and cuts; the default), one-crash, one-kill, one-machine-at-a-time, one-zone, any-cut,
+    /// everything-but-lost-disks, everything; or kinds with commas, of crash,kill,pause,cut,one-way-cut,loss,slow,clock,spike,disk-lost.
     faults: Option<String>,
     /// Parts, roles or nodes that no fault is aimed at, such as a managed load balancer.
     #[serde(default)]

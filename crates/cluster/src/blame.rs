@@ -1,0 +1,101 @@
+//! Which [root cause](super::root_cause) the failed requests of a run are put down to.
+//!
+//! A request fails some time after it began to wait, and the fault may be over by then. So causes are looked for in every bucket
+//! in which something is wrong, and failures go to the last one that was seen while they waited.
+
+use super::role::Role;
+use super::root_cause::{RootCause, Trouble};
+use super::run::ClusterRun;
+use faultline_engine::{SimDuration, SimTime};
+use faultline_measure::recorder::Counts;
+
+/// Causes that are kept of one run; later ones go unnamed.
+const CAUSES_MAX: usize = 64;
+/// So many retries for each request make a storm.
+const STORM_RETRIES: f64 = 0.5;
+
+/// A cause, and what it has cost.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Blamed {
+    pub cause: RootCause,
+    /// When it was first and last seen.
+    pub since: SimTime,
+    pub until: SimTime,
+    /// Requests that failed or got no answer because of it.
+    pub failures: u64,
+}
+
+#[derive(Clone, Default)]
+pub(super) struct Blame {
+    /// In the order in which they were first seen.
+    all: Vec<Blamed>,
+    latest: usize,
+    retries: u64,
+    pub is_retry_storm: bool,
+}
+
+impl Blamed {
+    /// A node that starts after a crash or a kill is still away because of that.
+    fn covers(&self, cause: &RootCause) -> bool {
+        let (own, other) = (self.cause.trouble, cause.trouble);
+        let is_aftermath = other == Trouble::Starting && matches!(own, Trouble::Dead | Trouble::Killed);
+        self.cause.node == cause.node && (own.name() == other.name() || is_aftermath)
+    }
+}
+
+impl ClusterRun {
+    /// All causes of waiting and failure so far, in the order in which they were first seen.
+    pub fn blamed(&self) -> &[Blamed] {
+        &self.blame.all
+    }
+
+    /// The one that has cost most requests, if any has.
+    pub fn most_blamed(&self) -> Option<&Blamed> {
+        self.blame
+            .all
+            .iter()
+            .filter(|blamed| blamed.failures > 0)
+            .min_by_key(|blamed| std::cmp::Reverse(blamed.failures))
+    }
+
+    /// Puts the failures of the last bucket down to a cause; returns its place in [`blamed`](Self::blamed).
+    pub(super) fn blame_failures(&mut self, counts: &Counts, patience: SimDuration) -> Option<usize> {
+        let retries = self.world.node_ids().map(|node| match self.world.process(node) {
+            Role::QueryProxy(proxy) => proxy.retries(),
+            Role::Service(service) => service.retries(),
+            _ => 0,
+        });
+        let retries: u64 = retries.sum();
+        let more = retries.saturating_sub(std::mem::replace(&mut self.blame.retries, retries));
+        self.blame.is_retry_storm = more > 0 && more as f64 >= STORM_RETRIES * counts.invoked as f64;
+        let is_any_down = || self.world.node_ids().any(|node| self.world.body(node).is_down());
+        if counts.failures() == 0 && self.world.active_faults().is_empty() && !is_any_down() {
+            return None;
+        }
+        let (now, cause) = (self.world.now(), self.root_cause());
+        let Blame { all, latest, .. } = &mut self.blame;
+        let is_recent = |blamed: &Blamed| now.since(blamed.until) <= patience;
+        // What piled up during a fault fills nodes for a moment afterwards.
+        let has_fault =
+            all.get(*latest).is_some_and(|blamed| is_recent(blamed) && !blamed.cause.trouble.is_of_load());
+        if let Some(cause) = cause.filter(|cause| !(has_fault && cause.trouble.is_of_load())) {
+            let known = all.iter().position(|blamed| blamed.covers(&cause));
+            if known.is_none() && all.len() == CAUSES_MAX {
+                return None;
+            }
+            *latest = known.unwrap_or(all.len());
+            if known.is_none() {
+                all.push(Blamed { cause: cause.clone(), since: now, until: now, failures: 0 });
+            }
+            let blamed = &mut all[*latest];
+            blamed.until = now;
+            // Until it is told, it is described by what it does now.
+            if blamed.failures == 0 {
+                blamed.cause = RootCause { trouble: blamed.cause.trouble, ..cause };
+            }
+        }
+        let blamed = all.get_mut(*latest).filter(|blamed| is_recent(blamed) && counts.failures() > 0)?;
+        blamed.failures += counts.failures();
+        Some(*latest)
+    }
+}

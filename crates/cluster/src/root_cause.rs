@@ -1,0 +1,264 @@
+//! Why requests wait and fail: the waiting is followed to its end.
+//!
+//! Users wait for a load balancer, which waits for a service, which waits for a database. The root cause is the first node on
+//! that way that is down, cut off, or full for a reason of its own. A request that is refused waits for nobody: then the cause is a
+//! node that is down or cut off, and that requests need.
+
+use super::role::Role;
+use super::run::ClusterRun;
+use faultline_engine::{NodeId, SimDuration};
+use faultline_measure::load::FULL;
+use faultline_scenario::names::Post;
+use faultline_sql::settings::ReadRouting;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// From this share of its room for requests on, a service or a load balancer turns some away.
+pub(super) const CROWDED: f32 = 0.95;
+/// So many requests in a queue are more than a short burst leaves there.
+const QUEUE_MIN: usize = 5;
+/// A node that is full within this time after its restart is put down to the restart.
+const CATCHING_UP: SimDuration = SimDuration::from_ms(3_000);
+
+/// What is wrong with a node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Trouble {
+    /// Its machine is dead.
+    Dead,
+    /// Its process was killed.
+    Killed,
+    /// Its process starts, or goes through its logs.
+    Starting,
+    Paused,
+    /// Nothing passes between it and another node.
+    CutOff {
+        from: NodeId,
+    },
+    /// Messages between it and another node are lost or late.
+    BadLink {
+        to: NodeId,
+    },
+    /// A fault slows its machine or its disk.
+    Slow,
+    /// It has more work than its cores do.
+    Full,
+    /// It has just come back, and is full with the work that has piled up for it.
+    CatchingUp,
+    /// It is full, and much of its work is second attempts.
+    RetryStorm,
+    /// Its threads or its connections are all taken.
+    NoRoom,
+    /// Writes queue for the lock of a row.
+    HotRow,
+}
+
+impl Trouble {
+    /// Its name in reports.
+    pub fn name(self) -> &'static str {
+        match self {
+            Trouble::Dead => "dead",
+            Trouble::Killed => "killed",
+            Trouble::Starting => "starting",
+            Trouble::Paused => "paused",
+            Trouble::CutOff { .. } => "cut_off",
+            Trouble::BadLink { .. } => "bad_link",
+            Trouble::Slow => "slow",
+            Trouble::Full => "full",
+            Trouble::CatchingUp => "catching_up",
+            Trouble::RetryStorm => "retry_storm",
+            Trouble::NoRoom => "no_room",
+            Trouble::HotRow => "hot_row",
+        }
+    }
+
+    /// Whether it comes from the amount of work, which another node's trouble can cause.
+    pub fn is_of_load(self) -> bool {
+        matches!(
+            self,
+            Trouble::Full | Trouble::CatchingUp | Trouble::RetryStorm | Trouble::NoRoom | Trouble::HotRow
+        )
+    }
+}
+
+/// The node at which the waiting ends.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RootCause {
+    pub node: NodeId,
+    pub trouble: Trouble,
+    /// The nodes through which requests wait for it, from the users' side on.
+    pub through: Vec<NodeId>,
+    /// A node that cannot carry the work which this one has left to it.
+    pub overloads: Option<NodeId>,
+}
+
+impl ClusterRun {
+    /// Why requests wait or fail now; none if no node is in trouble.
+    pub(super) fn root_cause(&self) -> Option<RootCause> {
+        let users: Vec<NodeId> =
+            self.world.node_ids().filter(|node| self.world.process(*node).as_client().is_some()).collect();
+        let awaited = self.follow_waiting(&users, &mut BTreeSet::new());
+        match awaited {
+            Some(cause) if !cause.trouble.is_of_load() => Some(cause),
+            full => {
+                let overloads = full.as_ref().map(|full| full.node);
+                // The other nodes of a part do the work of one that is away, and a store does that of its cache.
+                let shares_work = |node: NodeId| {
+                    overloads.is_none_or(|full| {
+                        self.part_of(full) == self.part_of(node)
+                            || matches!(self.post_of(node), Post::Cache(_))
+                    })
+                };
+                let missing = self.missing_node(&shares_work);
+                missing
+                    .map(|(node, trouble)| RootCause { node, trouble, through: Vec::new(), overloads })
+                    .or(full)
+            }
+        }
+    }
+
+    /// The first trouble among the nodes that these wait for, those with most requests first.
+    pub(super) fn follow_waiting(
+        &self,
+        callers: &[NodeId],
+        seen: &mut BTreeSet<NodeId>,
+    ) -> Option<RootCause> {
+        let mut awaited: BTreeMap<(NodeId, NodeId), usize> = BTreeMap::new();
+        for caller in callers {
+            for node in self.world.process(*caller).awaited(*caller) {
+                *awaited.entry((*caller, node)).or_default() += 1;
+            }
+        }
+        let mut awaited = Vec::from_iter(awaited);
+        awaited.sort_by_key(|(_, requests)| Reverse(*requests));
+        awaited.into_iter().find_map(|((caller, node), _)| {
+            let here = |trouble| RootCause { node, trouble, through: Vec::new(), overloads: None };
+            if let Some(trouble) = self.outage_of(node).or_else(|| self.link_trouble(caller, node)) {
+                return Some(here(trouble));
+            }
+            if !seen.insert(node) {
+                return None;
+            }
+            self.core_trouble(node).map(here).or_else(|| {
+                let behind = self.follow_waiting(&[node], seen).map(|mut cause| {
+                    cause.through.insert(0, node);
+                    cause
+                });
+                behind.or_else(|| self.queue_trouble(node).map(here))
+            })
+        })
+    }
+
+    /// A node that is down or cut off, and that requests may need. One without a stand-in goes first.
+    fn missing_node(&self, is_meant: &impl Fn(NodeId) -> bool) -> Option<(NodeId, Trouble)> {
+        let has_cuts = self.world.active_faults().iter().any(|fault| fault.kind.is_on_links());
+        let trouble_of = |node: NodeId| {
+            let mut peers = self.world.node_ids().filter(|peer| has_cuts && self.talks_to(*peer, node));
+            self.outage_of(node).or_else(|| peers.find_map(|peer| self.link_trouble(peer, node)))
+        };
+        let needed = self.world.node_ids().filter(|node| is_meant(*node) && self.is_on_request_path(*node));
+        let missing: Vec<(NodeId, Trouble)> =
+            needed.filter_map(|node| Some((node, trouble_of(node)?))).collect();
+        let group = |node: NodeId| {
+            let seat = self.blueprint().directory.seats[node.index()];
+            (seat.part, seat.role(), seat.post.numbers().0)
+        };
+        let has_stand_in = |(node, _): &&(NodeId, Trouble)| match self.post_of(*node) {
+            Post::Mysql { .. } => !self.is_primary_by_map(*node),
+            Post::Cache(_) => true,
+            _ => self.world.node_ids().any(|other| {
+                group(other) == group(*node) && missing.iter().all(|(missing, _)| *missing != other)
+            }),
+        };
+        missing.iter().min_by_key(has_stand_in).copied()
+    }
+
+    fn outage_of(&self, node: NodeId) -> Option<Trouble> {
+        let body = self.world.body(node);
+        let is_recovering = self.world.process(node).as_mysql().is_some_and(|server| server.is_recovering());
+        Some(match () {
+            () if body.is_machine_dead() => Trouble::Dead,
+            () if body.is_down() && !body.is_starting() => Trouble::Killed,
+            () if body.is_paused() => Trouble::Paused,
+            () if is_recovering || !self.could_answer(node) => Trouble::Starting,
+            () => return None,
+        })
+    }
+
+    fn link_trouble(&self, caller: NodeId, node: NodeId) -> Option<Trouble> {
+        let kinds = || self.world.active_faults().iter().map(|fault| &fault.kind).filter(|_| caller != node);
+        if kinds().any(|kind| kind.cuts(caller, node) || kind.cuts(node, caller)) {
+            return Some(Trouble::CutOff { from: caller });
+        }
+        let is_bad = kinds().any(|kind| kind.hinders(caller, node) || kind.hinders(node, caller));
+        is_bad.then_some(Trouble::BadLink { to: caller })
+    }
+
+    /// Who has no core to spare waits for nobody else.
+    fn core_trouble(&self, node: NodeId) -> Option<Trouble> {
+        let body = self.world.body(node);
+        let is_full = f64::from(self.loads[node.index()]) >= FULL || body.machine().queue_len() >= QUEUE_MIN;
+        match () {
+            () if body.slow_factor() > 1.0 => Some(Trouble::Slow),
+            () if is_full && self.blame.is_retry_storm => Some(Trouble::RetryStorm),
+            () if is_full
+                && body.restarted_at().is_some_and(|at| self.world.now().since(at) <= CATCHING_UP) =>
+            {
+                Some(Trouble::CatchingUp)
+            }
+            () => is_full.then_some(Trouble::Full),
+        }
+    }
+
+    /// What keeps requests at a node that waits for nobody in trouble.
+    fn queue_trouble(&self, node: NodeId) -> Option<Trouble> {
+        match self.world.process(node) {
+            _ if self.world.body(node).disk_slow_factor() > 1.0 => Some(Trouble::Slow),
+            Role::MySql(server) if server.lock_waiters() >= QUEUE_MIN => Some(Trouble::HotRow),
+            Role::MySql(server) if server.connections().open() >= server.settings().connections.max => {
+                Some(Trouble::NoRoom)
+            }
+            Role::Service(service) if service.pool_share() >= CROWDED => Some(Trouble::NoRoom),
+            Role::LoadBalancer(balancer) if balancer.pool_share() >= CROWDED => Some(Trouble::NoRoom),
+            _ => None,
+        }
+    }
+
+    /// Whether a request of a user can depend on it.
+    fn is_on_request_path(&self, node: NodeId) -> bool {
+        match self.world.process(node) {
+            Role::MySql(server) => {
+                let settings = server.settings();
+                self.is_primary_by_map(node)
+                    || settings.reads != ReadRouting::Primary
+                    || settings.confirmations() > 0
+            }
+            Role::Client(_)
+            | Role::Worker(_)
+            | Role::Consumer(_)
+            | Role::Config(_)
+            | Role::BackupStore(_) => false,
+            _ => true,
+        }
+    }
+
+    /// Whether the configuration service, or the person who set it up, has it for the primary of its shard.
+    fn is_primary_by_map(&self, node: NodeId) -> bool {
+        self.map_of(self.part_of(node))
+            .is_some_and(|map| map.shards.iter().any(|shard| shard.primary == node))
+    }
+
+    fn talks_to(&self, peer: NodeId, node: NodeId) -> bool {
+        let (own, other) = (self.part_of(node), self.part_of(peer));
+        let has_members =
+            matches!(self.post_of(node), Post::Mysql { .. } | Post::RingNode(_) | Post::Broker(_));
+        own == other && has_members || self.blueprint().design.callers_of(own).any(|part| part == other)
+    }
+
+    fn part_of(&self, node: NodeId) -> usize {
+        usize::from(self.blueprint().directory.seats[node.index()].part)
+    }
+
+    fn post_of(&self, node: NodeId) -> Post {
+        self.blueprint().directory.seats[node.index()].post
+    }
+}

@@ -1,0 +1,82 @@
+//! What a service does when one that it calls refuses a connection, resets one or stays silent.
+
+use super::{Application, Step};
+use crate::message::{FrontHost, FrontMessage, FrontTimer};
+use faultline_engine::{Context, NodeId};
+use faultline_workload::operation::{OperationId, Outcome};
+
+impl Application {
+    /// Which store or service a request is at, and which endpoint of it.
+    fn callee_of(&self, id: OperationId) -> Option<(usize, u16)> {
+        let task = self.tasks.get(id.0)?;
+        let (Step::Call(place), Some((_, endpoint))) = (task.step, task.call) else { return None };
+        Some((usize::from(place), endpoint))
+    }
+
+    /// Takes out the call of a request, if it is under way to this node.
+    fn take_call(&mut self, id: OperationId, node: NodeId) -> Option<(usize, u16)> {
+        let (place, endpoint) = self.callee_of(id)?;
+        let (ticket, _) = self.tasks.get(id.0)?.call?;
+        let is_taken = self.called[place].route.node(endpoint) == node && self.calls.remove(ticket).is_some();
+        is_taken.then_some((place, endpoint))
+    }
+
+    /// No process listens where a call went.
+    pub fn on_refused<P: FrontHost>(&mut self, from: NodeId, id: OperationId, ctx: &mut Context<P>) {
+        let (Some((place, endpoint)), Some(task)) = (self.take_call(id, from), self.tasks.get(id.0)) else {
+            return;
+        };
+        match self.called[place].route.instead_of(endpoint, &task.request, ctx.monotonic()) {
+            Some(other) => {
+                self.connection_free(place, endpoint, ctx);
+                self.connect(id, (place, other), ctx);
+            }
+            None => self.give_up(id, Outcome::REFUSED, ctx),
+        }
+    }
+
+    /// No process listens at a node of the cache.
+    pub fn on_cache_refused<P: FrontHost>(&mut self, question: FrontMessage, ctx: &mut Context<P>) {
+        let step = if matches!(question, FrontMessage::Get { .. }) { Step::Look } else { Step::Tell };
+        if let Some(id) = question.operation().filter(|id| self.is_at(*id, step)) {
+            self.forget_look_up(id);
+            self.without_cache(id, ctx);
+        }
+    }
+
+    /// A process is gone, and with it all calls that it had.
+    pub fn on_reset<P: FrontHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
+        // All are taken out first: a connection that becomes free is a new one.
+        let under_way: Vec<OperationId> = self.calls.iter().copied().collect();
+        let lost: Vec<OperationId> =
+            under_way.into_iter().filter(|id| self.take_call(*id, from).is_some()).collect();
+        lost.into_iter().for_each(|id| self.give_up(id, Outcome::RESET, ctx));
+        let (tasks, cache) = (&self.tasks, self.settings.cache.as_ref());
+        let is_there = |id: &OperationId| {
+            tasks.get(id.0).zip(cache).is_some_and(|(task, cache)| cache.nodes.of(task.request.key) == from)
+        };
+        for id in self.look_ups.remove_where(is_there) {
+            self.without_cache(id, ctx);
+        }
+        self.on_broker_disconnected(from, ctx);
+    }
+
+    pub(super) fn calls_time_out<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+        self.calls.timer_fired();
+        while let Some(id) = self.calls.pop_expired(ctx.monotonic()) {
+            self.give_up(id, Outcome::TIMED_OUT, ctx);
+        }
+        if let Some(at) = self.calls.arm() {
+            ctx.set_timer_at(at, FrontTimer::Calls);
+        }
+    }
+
+    fn give_up<P: FrontHost>(&mut self, id: OperationId, outcome: Outcome, ctx: &mut Context<P>) {
+        let Some((place, endpoint)) = self.callee_of(id) else { return };
+        self.called[place].route.avoid(endpoint, ctx.monotonic());
+        // The connection is closed, and another one opened in its place.
+        self.connection_free(place, endpoint, ctx);
+        self.tell_breaker(place, outcome, ctx);
+        self.failed(id, outcome, ctx);
+    }
+}

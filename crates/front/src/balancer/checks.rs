@@ -1,0 +1,66 @@
+//! Health checks, as HAProxy makes them. A check waits one interval for its answer, and the next begins an interval after its
+//! end. So a process that refuses is taken out twice as fast as a machine that is silent.
+
+use super::Balancer;
+use crate::message::{FrontEvent, FrontHost, FrontMessage, FrontTimer};
+use faultline_engine::{Context, NodeId};
+
+/// What checks say of one backend.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Health {
+    pub is_out: bool,
+    /// The check of this round has not ended.
+    is_asked: bool,
+    /// The latest checks in a row that speak against `is_out`.
+    contrary: u32,
+}
+
+impl Balancer {
+    /// Gives up on the checks of the last round, and asks all other backends again.
+    pub(super) fn check<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+        let Some(check) = self.settings.check else { return };
+        self.round += 1;
+        let round = self.round;
+        for at in 0..self.backends.len() {
+            if self.backends[at].health.is_asked {
+                self.count_check(at, false, ctx);
+                continue;
+            }
+            self.backends[at].health.is_asked = true;
+            let question =
+                if check.is_http { FrontMessage::Check { round } } else { FrontMessage::Connect { round } };
+            ctx.send(self.settings.backends[at], question);
+        }
+        ctx.set_timer(check.interval, FrontTimer::Check);
+    }
+
+    /// A check was answered, or refused. One that comes after its round was counted as a miss.
+    pub fn on_checked<P: FrontHost>(
+        &mut self,
+        from: NodeId,
+        round: u32,
+        is_healthy: bool,
+        ctx: &mut Context<P>,
+    ) {
+        let at = self.settings.backends.iter().position(|node| *node == from);
+        if let Some(at) = at.filter(|at| round == self.round && self.backends[*at].health.is_asked) {
+            self.count_check(at, is_healthy, ctx);
+        }
+    }
+
+    fn count_check<P: FrontHost>(&mut self, at: usize, is_healthy: bool, ctx: &mut Context<P>) {
+        let Some(check) = self.settings.check else { return };
+        let health = &mut self.backends[at].health;
+        health.is_asked = false;
+        health.contrary = if is_healthy == health.is_out { health.contrary + 1 } else { 0 };
+        if health.contrary < if health.is_out { check.rise } else { check.fall } {
+            return;
+        }
+        (health.is_out, health.contrary) = (!is_healthy, 0);
+        let (balancer, backend) = (ctx.id(), self.settings.backends[at]);
+        ctx.output(match is_healthy {
+            true => FrontEvent::Back { balancer, backend },
+            false => FrontEvent::Out { balancer, backend, by_check: true },
+        });
+    }
+}

@@ -1,0 +1,295 @@
+//! A load balancer: it passes each request on to one of those behind it, and the answer back.
+//!
+//! Models: a proxy such as nginx (1.22) or HAProxy (2.6) in front of equal processes. Requests go to each in turn, or to
+//! the one with the fewest under way. An attempt fails if its connection is refused or reset, or if the load balancer's own
+//! time-out is over. An error that a backend answers is passed on, and says nothing against that backend.
+//!
+//! As in nginx, a read that failed can go on to a backend that has not had it. A write goes on only if it was refused, as
+//! otherwise it may have been done. A backend with too many failures is avoided for a while, and then gets one request as a
+//! test. Or as in HAProxy, only a refused connection is tried again: a second later, or at once at another backend.
+//!
+//! Health checks ask every backend at an interval, and it takes several misses until a backend gets nothing more. A check that
+//! only opens a connection never notices a frozen process, because its machine accepts the connection. If no backend is left,
+//! requests fail at once.
+//!
+//! A client that gives up closes its connection, and with it the one to the backend: that says nothing of the backend (nginx's
+//! status 499). So without health checks, and with users less patient than the load balancer, a dead machine goes on getting
+//! its part of the requests. Where services have data of different kinds, each request goes to one that has its row.
+//!
+//! Simplified: one time-out covers connecting and answering. Left out: sticky sessions, slow start, connections to clients, TLS.
+
+mod backend;
+mod checks;
+
+use super::message::{FrontEvent, FrontHost, FrontTimer};
+use super::settings::{BalancerSettings, Balancing};
+use backend::Backend;
+use faultline_engine::table::Table;
+use faultline_engine::{Context, NodeId, PendingTable, SimDuration, SimTime, Stream, Ticket};
+use faultline_workload::operation::{Cause, OperationId, Outcome, Request, Response};
+use faultline_workload::steps::{Stepped, Steps};
+use std::rc::Rc;
+
+/// From a refused connection to the next attempt at the same backend (HAProxy's turn-around timer).
+const TURN_AROUND: SimDuration = SimDuration::from_ms(1_000);
+
+/// A request that was passed on.
+#[derive(Clone)]
+struct Passed {
+    client: NodeId,
+    request: Request,
+    /// All of them, if there are several; `request` is the first.
+    steps: Option<Steps>,
+    backend: usize,
+    ticket: Ticket,
+    /// Backends at which it has failed.
+    tried: Vec<usize>,
+    /// Connections that were refused and are tried again, and whether it waits for that.
+    retries: u8,
+    is_waiting: bool,
+}
+
+impl Passed {
+    fn writes(&self) -> bool {
+        self.steps.as_ref().map_or(self.request.is_write(), |steps| steps.writes().next().is_some())
+    }
+
+    fn send<P: FrontHost>(&self, to: NodeId, ctx: &mut Context<P>) {
+        match &self.steps {
+            Some(steps) => ctx.send(to, steps.clone()),
+            None => ctx.send(to, self.request),
+        }
+    }
+
+    fn fail<P: FrontHost>(&self, outcome: Outcome, ctx: &mut Context<P>) {
+        ctx.send(self.client, Response::ended(self.request.id, outcome));
+    }
+}
+
+/// One load balancer.
+#[derive(Clone)]
+pub struct Balancer {
+    settings: Rc<BalancerSettings>,
+    backends: Vec<Backend>,
+    /// By operation.
+    passed: Table<Passed>,
+    calls: PendingTable<OperationId>,
+    next: usize,
+    round: u32,
+}
+
+impl Balancer {
+    pub fn new(settings: Rc<BalancerSettings>) -> Balancer {
+        Balancer {
+            backends: vec![Backend::default(); settings.backends.len()],
+            passed: Table::default(),
+            calls: PendingTable::new(settings.timeout.min(settings.patience), settings.in_flight_max),
+            next: 0,
+            round: 0,
+            settings,
+        }
+    }
+
+    /// Requests under way.
+    pub fn in_flight(&self) -> usize {
+        self.passed.len()
+    }
+
+    /// Those that get no requests now, as health checks or failures have it.
+    pub fn out(&self, now: SimTime) -> impl Iterator<Item = NodeId> + '_ {
+        let all = self.backends.iter().zip(&self.settings.backends);
+        all.filter(move |(backend, _)| !backend.is_usable(&self.settings, now)).map(|(_, node)| *node)
+    }
+
+    /// Those that get requests though nothing would ever tell it that they are dead: it has no health checks.
+    pub fn unchecked(&self, now: SimTime) -> impl Iterator<Item = NodeId> + '_ {
+        let all = self.backends.iter().zip(&self.settings.backends);
+        let asked = all.filter(move |(backend, _)| backend.is_usable(&self.settings, now));
+        asked.map(|(_, node)| *node).filter(|_| self.settings.check.is_none())
+    }
+
+    /// For each request under way, the node that it waits for.
+    pub fn awaited(&self) -> impl Iterator<Item = NodeId> + '_ {
+        self.passed.iter().map(|(_, passed)| self.settings.backends[passed.backend])
+    }
+
+    /// The share of its room for requests that is taken.
+    pub fn pool_share(&self) -> f32 {
+        self.passed.len() as f32 / self.settings.in_flight_max as f32
+    }
+
+    /// Core time for one request.
+    pub fn service_time(&self, stream: &mut Stream) -> SimDuration {
+        self.settings.service.sample(stream)
+    }
+
+    pub fn on_start<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+        self.calls.restarted(ctx.incarnation());
+        if let Some(check) = self.settings.check {
+            ctx.set_timer(check.interval, FrontTimer::Check);
+        }
+    }
+
+    /// A request; one of several steps goes to one backend as a whole.
+    pub fn on_request<P: FrontHost>(
+        &mut self,
+        client: NodeId,
+        (request, steps): (Request, Option<Steps>),
+        ctx: &mut Context<P>,
+    ) {
+        if self.passed.contains(request.id.0) {
+            return;
+        }
+        let (ticket, tried) = (Ticket::default(), Vec::new());
+        let passed =
+            Passed { client, request, steps, backend: 0, ticket, tried, retries: 0, is_waiting: false };
+        match self.pick(&passed, ctx.monotonic()) {
+            Some(backend) => self.pass(Passed { backend, ..passed }, ctx),
+            None => passed.fail(Outcome::Failed(Cause::NoBackend), ctx),
+        }
+    }
+
+    /// The next backend that is well, has the row, and has not failed this request.
+    fn pick(&mut self, passed: &Passed, now: SimTime) -> Option<usize> {
+        let count = self.backends.len();
+        let kind = self.settings.data.of(passed.request.key);
+        let mut in_turn = (0..count).map(|step| (self.next + step) % count).filter(|at| {
+            self.settings.carried[*at].has(kind)
+                && self.backends[*at].is_usable(&self.settings, now)
+                && !passed.tried.contains(at)
+        });
+        let chosen = match self.settings.balancing {
+            Balancing::InTurn => in_turn.next(),
+            Balancing::LeastBusy => in_turn.min_by_key(|at| self.backends[*at].under_way),
+        }?;
+        self.next = (chosen + 1) % count;
+        Some(chosen)
+    }
+
+    fn pass<P: FrontHost>(&mut self, passed: Passed, ctx: &mut Context<P>) {
+        let (id, now) = (passed.request.id, ctx.monotonic());
+        let Ok(ticket) = self.calls.insert(now, id) else {
+            return passed.fail(Outcome::Failed(Cause::Overloaded), ctx);
+        };
+        self.backends[passed.backend].take(&self.settings, now);
+        passed.send(self.settings.backends[passed.backend], ctx);
+        self.passed.entry(id.0, || Passed { ticket, ..passed });
+        if let Some(at) = self.calls.arm() {
+            ctx.set_timer_at(at, FrontTimer::Calls);
+        }
+    }
+
+    pub fn on_response<P: FrontHost>(&mut self, from: NodeId, response: Response, ctx: &mut Context<P>) {
+        if let Some(client) = self.answered(from, response.id) {
+            ctx.send(client, response);
+        }
+    }
+
+    pub fn on_stepped<P: FrontHost>(&mut self, from: NodeId, stepped: Stepped, ctx: &mut Context<P>) {
+        if let Some(client) = self.answered(from, stepped.0[0].id) {
+            ctx.send(client, stepped);
+        }
+    }
+
+    fn is_at(&self, backend: NodeId, id: OperationId) -> bool {
+        self.passed.get(id.0).is_some_and(|passed| self.settings.backends[passed.backend] == backend)
+    }
+
+    /// Who waits for a backend's answer, unless another one has the request by now.
+    fn answered(&mut self, from: NodeId, id: OperationId) -> Option<NodeId> {
+        let passed = self.is_at(from, id).then(|| self.close(id))??;
+        self.backends[passed.backend].succeeded();
+        Some(passed.client)
+    }
+
+    /// Ends the attempt at a request.
+    fn close(&mut self, id: OperationId) -> Option<Passed> {
+        let passed = self.passed.remove(id.0)?;
+        self.calls.remove(passed.ticket);
+        self.backends[passed.backend].under_way -= 1;
+        Some(passed)
+    }
+
+    /// No process listens at the backend of a request.
+    pub fn on_refused<P: FrontHost>(&mut self, from: NodeId, id: OperationId, ctx: &mut Context<P>) {
+        if !self.is_at(from, id) {
+            return;
+        }
+        let BalancerSettings { next_if_failed, connect_retries, redispatch, .. } = *self.settings;
+        let may_retry = |passed: &&mut Passed| !next_if_failed && passed.retries < connect_retries;
+        let Some(passed) = self.passed.get_mut(id.0).filter(may_retry) else {
+            return self.failed(id, Outcome::REFUSED, ctx);
+        };
+        passed.retries += 1;
+        let mut next = passed.clone();
+        next.tried.push(next.backend);
+        if redispatch && let Some(backend) = self.pick(&next, ctx.monotonic()) {
+            self.close(id);
+            self.count_failure(next.backend, ctx);
+            self.pass(Passed { backend, ..next }, ctx);
+        } else if let Some(passed) = self.passed.get_mut(id.0) {
+            passed.is_waiting = true;
+            ctx.set_timer(TURN_AROUND, FrontTimer::Again { id, attempt: passed.retries });
+        }
+    }
+
+    /// A backend's process is gone, and with it all requests that it had.
+    pub fn on_reset<P: FrontHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
+        let all = self.passed.iter().map(|(_, passed)| passed);
+        let there = all.filter(|passed| !passed.is_waiting && self.settings.backends[passed.backend] == from);
+        for id in there.map(|passed| passed.request.id).collect::<Vec<_>>() {
+            self.failed(id, Outcome::RESET, ctx);
+        }
+    }
+
+    /// An attempt has failed: another backend is asked, or that is the answer.
+    fn failed<P: FrontHost>(&mut self, id: OperationId, outcome: Outcome, ctx: &mut Context<P>) {
+        let Some(mut passed) = self.close(id) else { return };
+        self.count_failure(passed.backend, ctx);
+        passed.tried.push(passed.backend);
+        let may_go_on = self.settings.next_if_failed && (outcome == Outcome::REFUSED || !passed.writes());
+        match may_go_on.then(|| self.pick(&passed, ctx.monotonic())).flatten() {
+            Some(backend) => self.pass(Passed { backend, ..passed }, ctx),
+            None => passed.fail(outcome, ctx),
+        }
+    }
+
+    fn count_failure<P: FrontHost>(&mut self, at: usize, ctx: &mut Context<P>) {
+        let (backend, now) = (&mut self.backends[at], ctx.monotonic());
+        let was_usable = backend.is_usable(&self.settings, now);
+        backend.failed(now);
+        if was_usable && !backend.is_usable(&self.settings, now) {
+            let backend = self.settings.backends[at];
+            ctx.output(FrontEvent::Out { balancer: ctx.id(), backend, by_check: false });
+        }
+    }
+
+    pub fn on_timer<P: FrontHost>(&mut self, timer: FrontTimer, ctx: &mut Context<P>) {
+        match timer {
+            FrontTimer::Calls => self.calls_time_out(ctx),
+            FrontTimer::Again { id, attempt } => {
+                let is_due = |passed: &&mut Passed| passed.is_waiting && passed.retries == attempt;
+                if let Some(passed) = self.passed.get_mut(id.0).filter(is_due) {
+                    passed.is_waiting = false;
+                    passed.send(self.settings.backends[passed.backend], ctx);
+                }
+            }
+            FrontTimer::Check => self.check(ctx),
+            _ => {}
+        }
+    }
+
+    fn calls_time_out<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+        self.calls.timer_fired();
+        while let Some(id) = self.calls.pop_expired(ctx.monotonic()) {
+            if self.settings.patience > self.settings.timeout {
+                self.failed(id, Outcome::TIMED_OUT, ctx);
+            } else if let Some(passed) = self.close(id) {
+                self.backends[passed.backend].succeeded();
+            }
+        }
+        if let Some(at) = self.calls.arm() {
+            ctx.set_timer_at(at, FrontTimer::Calls);
+        }
+    }
+}

@@ -1,0 +1,67 @@
+//! Tells callers of connections that a machine has refused or reset.
+
+use super::Role;
+use crate::message::Message;
+use faultline_engine::{Context, NodeId};
+use faultline_front::message::FrontMessage;
+use faultline_sql::message::SqlMessage;
+use faultline_workload::operation::{Put, Request};
+
+/// No process listened at `from` for a message of this node.
+pub(super) fn on_refused(role: &mut Role, from: NodeId, refused: &Message, ctx: &mut Context<Role>) {
+    match (role, refused) {
+        (role, Message::Request(request) | Message::Put(Put { request, .. })) => {
+            on_request_refused(role, from, request, ctx);
+        }
+        (role, Message::Steps(steps)) => on_request_refused(role, from, &steps.0[0], ctx),
+        (
+            Role::QueryProxy(proxy),
+            Message::Sql(SqlMessage::Query { ticket, .. } | SqlMessage::Execute { ticket, .. }),
+        ) => proxy.on_refused(*ticket, ctx),
+        (Role::ShardProxy(proxy), Message::Sql(SqlMessage::Execute { ticket, .. })) => {
+            proxy.on_refused(*ticket, ctx)
+        }
+        (
+            Role::LoadBalancer(balancer),
+            Message::Front(FrontMessage::Check { round } | FrontMessage::Connect { round }),
+        ) => balancer.on_checked(from, *round, false, ctx),
+        (Role::Service(service), Message::Front(question)) => service.on_cache_refused(*question, ctx),
+        // Producers and consumers have one connection to a broker, and ask the next broker whatever has ended it.
+        (role, Message::Log(_)) => on_reset(role, from, ctx),
+        _ => {}
+    }
+}
+
+fn on_request_refused(role: &mut Role, from: NodeId, request: &Request, ctx: &mut Context<Role>) {
+    match role {
+        Role::Client(client) => client.on_refused(from, request.id, ctx),
+        Role::LoadBalancer(balancer) => balancer.on_refused(from, request.id, ctx),
+        Role::Service(service) => service.on_refused(from, request.id, ctx),
+        Role::Cache(cache) => {
+            cache.behind_mut().into_iter().for_each(|behind| behind.on_refused(from, request.id, ctx))
+        }
+        Role::Consumer(consumer) => consumer.on_refused(from, request, ctx),
+        Role::Worker(worker) => worker.on_refused(from, *request, ctx),
+        Role::Reader(reader) => reader.on_refused(from, *request, ctx),
+        _ => {}
+    }
+}
+
+/// The process at `from` is gone. It names every role, so that the compiler asks what a new one does about that.
+pub(super) fn on_reset(role: &mut Role, from: NodeId, ctx: &mut Context<Role>) {
+    match role {
+        Role::Client(client) => client.on_reset(from, ctx),
+        Role::LoadBalancer(balancer) => balancer.on_reset(from, ctx),
+        Role::Service(service) => service.on_reset(from, ctx),
+        Role::Cache(cache) => cache.behind_mut().into_iter().for_each(|behind| behind.on_reset(from, ctx)),
+        Role::Consumer(consumer) => consumer.on_disconnected(from, ctx),
+        Role::QueryProxy(proxy) => proxy.on_reset(from, ctx),
+        Role::ShardProxy(proxy) => proxy.on_reset(from, ctx),
+        Role::MySql(server) => server.on_reset(from),
+        Role::Collector(collector) => collector.on_disconnected(from, ctx),
+        Role::Worker(worker) => worker.on_disconnected(from, ctx),
+        Role::Reader(reader) => reader.on_reset(from, ctx),
+        // As Cassandra's nodes and Kafka's controller do, they wait for their time-outs and failure detectors.
+        Role::Ring(_) | Role::Broker(_) | Role::Config(_) | Role::BackupStore(_) | Role::ObjectStore(_) => {}
+    }
+}

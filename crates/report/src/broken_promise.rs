@@ -1,0 +1,67 @@
+//! Which of its own promises a finished run broke, and why its requests failed.
+
+use super::promises::{Standing, misfit};
+use super::space_time::of_run::Told;
+use super::space_time::of_turn;
+use faultline_cluster::blame::Blamed;
+use faultline_scenario::promise::Promise;
+use faultline_session::Session;
+use faultline_session::frame::{Evidence, Line};
+use faultline_session::root_cause_words::describe;
+use faultline_texts::text;
+
+pub struct BrokenPromise {
+    pub cluster: usize,
+    pub promise: Promise,
+    /// The promise, what was found, and the root cause if requests waited or failed.
+    pub said: String,
+}
+
+/// One cluster, or all.
+pub fn clusters(session: &Session, only: Option<usize>) -> impl Iterator<Item = usize> + use<> {
+    (0..session.clusters().len()).filter(move |cluster| only.is_none_or(|only| only == *cluster))
+}
+
+/// The first promise among the scenario's checks that a cluster broke.
+pub fn first_broken(session: &Session, only: Option<usize>) -> Option<BrokenPromise> {
+    let scenario = session.scenario();
+    let checks = &scenario.checks;
+    let of_limits = [
+        checks
+            .lost_acknowledged_writes_max
+            .filter(|most| *most == 0)
+            .map(|_| Promise::NoAcknowledgedWriteLost),
+        checks.latency_ms_p99_max.map(|ms| Promise::P99Below { ms }),
+    ];
+    let promises: Vec<Promise> = checks.promised().chain(of_limits.into_iter().flatten()).collect();
+    clusters(session, only).find_map(|cluster| {
+        let run = &session.clusters()[cluster];
+        let fitting = promises
+            .iter()
+            .filter(|promise| misfit(**promise, &run.blueprint().design, &scenario.workload).is_none());
+        let mut standings = fitting.map(|promise| (*promise, Standing::of(*promise, run, session.script())));
+        let (promise, standing) = standings.find(|(_, standing)| standing.is_broken)?;
+        let mut said =
+            text!("explain.broken", design = run.name(), promise = promise.describe(), found = standing.said);
+        let blamed: Option<&Blamed> = match promise {
+            Promise::P99Below { .. } => run.most_blamed().or(run.blamed().first()),
+            _ => run.most_blamed().filter(|_| promise.is_about_answers()),
+        };
+        if let Some(blamed) = blamed {
+            said += &text!("ending.cause", cause = describe(run, &blamed.cause)).replace("**", "");
+        }
+        Some(BrokenPromise { cluster, promise, said })
+    })
+}
+
+/// The first requests that failed for the main cause; none if too few failed to be told.
+pub fn look_at_failures(session: &Session, cluster: usize) -> Option<Told> {
+    let run = &session.clusters()[cluster];
+    let of_failures =
+        |line: &&Line| line.cluster == Some(cluster as u8) && line.evidence == Some(Evidence::Failures);
+    let since_ns = run.most_blamed().map_or(0, |blamed| blamed.since.0);
+    let cause = run.most_blamed().map(|blamed| describe(run, &blamed.cause));
+    let lines = || session.narration().filter(of_failures).filter(|line| line.at_ns >= since_ns);
+    let names_cause = |line: &&Line| cause.as_ref().is_some_and(|cause| line.text.contains(cause));
+    of_turn::look(session, lines().find(names_cause).or_else(|| lines().next())?)
+}

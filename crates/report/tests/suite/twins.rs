@@ -1,0 +1,178 @@
+//! The same experiments on real servers and on the simulator.
+//!
+//! `tests/twins/simulated.json` has the simulated side and the figures that are compared, each with its band. The real side is
+//! `tests/twins/recordings/`, or the folder in `FAULTLINE_RECORDINGS`. One function computes each figure for both sides.
+
+use faultline_test_runs::{run, scenario};
+use faultline_workload::operation::{Cause, ServedBy};
+use serde::Deserialize;
+use serde_json::{Value, json};
+use std::path::PathBuf;
+
+const TWINS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/twins");
+const SLOW_MS: f64 = 500.0;
+
+#[derive(Deserialize)]
+struct Twin {
+    name: String,
+    about: String,
+    duration_ms: f64,
+    workload: Value,
+    parts: Value,
+    wires: Value,
+    faults: Value,
+    figures: Vec<Figure>,
+}
+
+#[derive(Deserialize)]
+struct Figure {
+    figure: String,
+    of: String,
+    band: f64,
+    from_ms: Option<f64>,
+    to_ms: Option<f64>,
+}
+
+/// What one side did. A request is when it began, how long it took, its kind and its outcome.
+#[derive(Deserialize)]
+struct Side {
+    requests: Vec<(f64, f64, String, String)>,
+    facts: Value,
+}
+
+fn twins() -> Vec<Twin> {
+    serde_json::from_str(&std::fs::read_to_string(format!("{TWINS}/simulated.json")).unwrap()).unwrap()
+}
+
+fn real(twin: &Twin) -> Side {
+    let folder = std::env::var_os("FAULTLINE_RECORDINGS")
+        .map_or(PathBuf::from(TWINS).join("recordings"), PathBuf::from);
+    let path = folder.join(format!("{}.json", twin.name));
+    serde_json::from_str(&std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path:?}: {error}")))
+        .unwrap()
+}
+
+fn simulated(twin: &Twin, seed: u64) -> Side {
+    let session = run(scenario(&json!({
+        "version": 1, "name": "twin", "title": "Twin", "seed": seed, "duration_ms": twin.duration_ms, "workload": twin.workload,
+        "clusters": [{"design": {"parts": twin.parts, "wires": twin.wires}}], "faults": twin.faults,
+    })));
+    let (run, patience_ms) = (&session.clusters()[0], session.scenario().workload.timeout_ms);
+    let requests = run.history().filter_map(|operation| {
+        let took_ms = operation.completed?.since(operation.invoked).as_ms_f64();
+        let outcome = match operation.outcome.cause() {
+            None if operation.served_by == ServedBy::Cache => "hit",
+            None => "ok",
+            Some(_) if took_ms >= patience_ms => "timed_out",
+            Some(Cause::ConnectionRefused) => "refused",
+            Some(_) => "error",
+        };
+        Some((operation.invoked.as_ms_f64(), took_ms, operation.kind.name().to_string(), outcome.to_string()))
+    });
+    Side { requests: requests.collect(), facts: json!({"acknowledged_lost": run.lost_acknowledged_writes()}) }
+}
+
+impl Figure {
+    fn means(&self, took_ms: f64, outcome: &str) -> bool {
+        let is_ok = ["ok", "hit", "miss"].contains(&outcome);
+        match self.of.as_str() {
+            "all" => true,
+            "failed" => !is_ok,
+            "error" => !is_ok && outcome != "timed_out",
+            "slow" => is_ok && took_ms > SLOW_MS,
+            named => outcome == named,
+        }
+    }
+
+    fn of(&self, side: &Side) -> f64 {
+        let span = self.from_ms.unwrap_or(0.0)..self.to_ms.unwrap_or(f64::INFINITY);
+        let all = || side.requests.iter().filter(|(begun_ms, ..)| span.contains(begun_ms));
+        let meant = || all().filter(|(_, took_ms, _, outcome)| self.means(*took_ms, outcome));
+        match self.figure.as_str() {
+            // A recording of many reads has only their sum.
+            "share" if side.requests.is_empty() => {
+                side.facts["hits"].as_f64().unwrap() * 100.0 / side.facts["reads"].as_f64().unwrap()
+            }
+            "share" => meant().count() as f64 * 100.0 / all().count() as f64,
+            "last_s" => meant().map(|(begun_ms, ..)| begun_ms / 1e3).fold(f64::NAN, f64::max),
+            "median_ms" => {
+                let mut times: Vec<f64> = meant().map(|(_, took_ms, ..)| *took_ms).collect();
+                times.sort_by(f64::total_cmp);
+                times.get(times.len() / 2).copied().unwrap_or(f64::NAN)
+            }
+            "lost_writes" => side.facts["acknowledged_lost"].as_f64().unwrap(),
+            other => panic!("there is no figure {other}"),
+        }
+    }
+
+    /// Its cells in the table of the manual.
+    fn row(&self, real: f64, simulated: f64) -> String {
+        let of = match self.of.as_str() {
+            "all" => "requests",
+            "failed" => "failures",
+            "error" => "errors",
+            "slow" => "answers after more than 0.5 s",
+            "hit" => "cache hits",
+            "timed_out" => "time-outs",
+            _ => "refusals",
+        };
+        let (what, unit, places) = match self.figure.as_str() {
+            "share" => (of.to_string(), " %", 1),
+            "last_s" => (format!("last of the {of}"), " s", 1),
+            "median_ms" => (format!("median time of {of}"), " ms", 0),
+            _ => ("acknowledged writes lost".to_string(), "", 0),
+        };
+        let span =
+            self.from_ms.zip(self.to_ms).map(|(from, to)| format!(", {} to {} s", from / 1e3, to / 1e3));
+        format!(
+            "{what}{} | {real:.places$}{unit} | {simulated:.places$}{unit} | ±{}",
+            span.unwrap_or_default(),
+            self.band
+        )
+    }
+}
+
+#[test]
+fn twins_agree_within_their_bands() {
+    let mut apart = Vec::new();
+    for twin in twins() {
+        let real = real(&twin);
+        for seed in 1..=3 {
+            let simulated = simulated(&twin, seed);
+            for figure in &twin.figures {
+                let (real, simulated) = (figure.of(&real), figure.of(&simulated));
+                if (real - simulated).abs() > figure.band || (real - simulated).is_nan() {
+                    apart.push(format!("{}, seed {seed}: {}", twin.name, figure.row(real, simulated)));
+                }
+            }
+        }
+    }
+    assert!(apart.is_empty(), "figure | real | simulated | band\n{}", apart.join("\n"));
+}
+
+#[test]
+fn every_recording_has_a_twin() {
+    let files = std::fs::read_dir(format!("{TWINS}/recordings")).unwrap();
+    let mut recorded: Vec<String> =
+        files.map(|file| file.unwrap().file_name().into_string().unwrap()).collect();
+    let mut expected: Vec<String> = twins().iter().map(|twin| format!("{}.json", twin.name)).collect();
+    recorded.sort();
+    expected.sort();
+    assert_eq!(recorded, expected);
+}
+
+#[test]
+fn the_manual_shows_both_sides_as_they_are() {
+    let mut table = "| experiment | figure | real | simulated | band |\n|---|---|---|---|---|\n".to_string();
+    for twin in twins() {
+        let (real, simulated) = (real(&twin), simulated(&twin, 1));
+        for (place, figure) in twin.figures.iter().enumerate() {
+            let about = if place == 0 { twin.about.as_str() } else { "" };
+            table += &format!("| {about} | {} |\n", figure.row(figure.of(&real), figure.of(&simulated)));
+        }
+    }
+    assert!(
+        include_str!("../../../../docs/proved.md").contains(&table),
+        "docs/proved.md has to have:\n{table}"
+    );
+}

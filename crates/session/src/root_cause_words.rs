@@ -1,0 +1,71 @@
+//! A root cause in words, and what to try against it.
+
+use super::narrator::name;
+use faultline_cluster::root_cause::{RootCause, Trouble};
+use faultline_cluster::run::ClusterRun;
+use faultline_scenario::design::Content;
+use faultline_scenario::names::Post;
+use faultline_texts::text;
+
+/// What is wrong with which node, and who waits for it, in whole sentences.
+pub fn describe(run: &ClusterRun, cause: &RootCause) -> String {
+    let node = name(run, cause.node);
+    let mut said = match cause.trouble {
+        Trouble::Dead => text!("said.root.dead", node),
+        Trouble::Killed => text!("said.root.killed", node),
+        Trouble::Starting => text!("said.root.starting", node),
+        Trouble::Paused => text!("said.root.paused", node),
+        Trouble::CutOff { from } => text!("said.root.cut_off", node, other = name(run, from)),
+        Trouble::BadLink { to } => text!("said.root.bad_link", node, other = name(run, to)),
+        Trouble::Slow => text!("said.root.slow", node),
+        Trouble::Full => text!("said.root.full", node),
+        Trouble::CatchingUp => text!("said.root.catching_up", node),
+        Trouble::RetryStorm => text!("said.root.retry_storm", node),
+        Trouble::NoRoom => text!("said.root.no_room", node),
+        Trouble::HotRow => text!("said.root.hot_row", node),
+    };
+    if let Some(last) = cause.through.last() {
+        said += &text!("said.root.through", node = name(run, *last));
+    }
+    if let Some(full) = cause.overloads {
+        said += &text!("said.root.overloads", node = name(run, full));
+    }
+    said
+}
+
+/// One change that fits the cause and the design.
+pub fn advice(run: &ClusterRun, cause: &RootCause) -> String {
+    let (node, blueprint) = (name(run, cause.node), run.blueprint());
+    let seat = blueprint.directory.seats[cause.node.index()];
+    let content = &blueprint.design.parts[usize::from(seat.part)].content;
+    let kin = blueprint.directory.seats.iter().filter(|other| {
+        (other.part, other.role(), other.post.numbers().0) == (seat.part, seat.role(), seat.post.numbers().0)
+    });
+    let is_alone = kin.count() == 1;
+    // Only a primary that waits for it can lead from one server to another.
+    let holds_up_commits =
+        cause.through.last().is_some_and(|last| run.world().process(*last).as_mysql().is_some());
+    match (cause.trouble, seat.post, content) {
+        (Trouble::RetryStorm, ..) => text!("ending.next.retry-storm", node),
+        (Trouble::CatchingUp, ..) => text!("ending.next.catching-up", node),
+        (Trouble::HotRow, ..) => text!("ending.next.hot-row", node),
+        (Trouble::NoRoom, ..) => text!("ending.next.no-room", node),
+        (Trouble::Full, Post::Mysql { .. }, _) => text!("ending.next.full-database", node),
+        (Trouble::Full, ..) => text!("ending.next.full-node", node),
+        _ if cause.overloads.is_some() => text!("ending.next.no-spare", node),
+        (Trouble::CutOff { .. } | Trouble::BadLink { .. }, ..) if !holds_up_commits => {
+            text!("ending.next.cut-off", node)
+        }
+        (_, Post::Mysql { .. }, _) if holds_up_commits => text!("ending.next.awaited-copy", node),
+        (Trouble::Slow, ..) => text!("ending.next.slow", node),
+        (_, Post::Mysql { .. }, Content::Database(sql)) if sql.replicas == 0 || sql.config_nodes == 0 => {
+            text!("ending.next.no-failover", node, has_copy = sql.replicas > 0)
+        }
+        (_, Post::Mysql { .. }, _) => text!("ending.next.slow-failover", node),
+        (_, Post::RingNode(_), _) => text!("ending.next.ring-node", node),
+        (_, Post::Broker(_), _) if !is_alone => text!("ending.next.broker", node),
+        (_, Post::Cache(_), _) => text!("ending.next.cache", node),
+        _ if is_alone => text!("ending.next.alone", node),
+        _ => text!("ending.next.still-asked", node),
+    }
+}

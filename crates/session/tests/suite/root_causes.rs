@@ -1,0 +1,113 @@
+//! With one known fault, the first cause that the story names is that fault, and the advice fits it.
+
+use super::loaded_designs::{Loaded, check_all, many, one_of};
+use faultline_session::Session;
+use faultline_session::frames::ending_of;
+use faultline_test_runs::{run, scenario};
+use serde_json::{Value, json};
+
+fn first_cause(session: &Session) -> Option<&str> {
+    session.narration().map(|line| line.text.as_str()).find(|text| text.starts_with("The cause: "))
+}
+
+fn check(seed: u64) -> Result<bool, String> {
+    let mut design = Loaded::draw(seed, 20, 60);
+    let node = one_of(&mut design.dice, &design.nodes);
+    let fault = design.fault_at(&node);
+    design.file["faults"] =
+        json!([{"at_ms": 5_000, "for_ms": 1_000 + design.dice.below(9_000), "do": fault}]);
+    let mut session = design.open();
+    session.run_until(session.end());
+    let Some(failing) = session.narration().find(|line| line.text.starts_with("From here on")) else {
+        return Ok(false);
+    };
+    if failing.at_ns <= 5_000_000_000 {
+        return Ok(false);
+    }
+    let words = match fault.as_object().and_then(|fault| fault.keys().next()).unwrap().as_str() {
+        "crash" => "is dead",
+        "kill" => "is gone",
+        "pause" => "stands still",
+        "slow_machine" => "is slow",
+        _ => "is cut off",
+    };
+    let cause = first_cause(&session).unwrap_or("no cause is named");
+    let sentence = cause.split_inclusive(". ").next().unwrap_or(cause);
+    // Callers can get round a node that is away, and suffer only when it returns.
+    let is_return = ["is dead", "is gone"].contains(&words) && sentence.contains("has just come back");
+    match sentence.contains(&format!("**{node}**")) && (sentence.contains(words) || is_return) {
+        true => Ok(true),
+        false => Err(format!("{fault}, but: {cause}\n{}", design.file)),
+    }
+}
+
+#[test]
+fn the_first_cause_is_the_one_fault() {
+    check_all(1..=24, check);
+}
+
+#[test]
+#[ignore = "cargo xtask test --long seeds"]
+fn root_causes_many() {
+    check_all(many(), check);
+}
+
+/// Users, a load balancer, services and a database, with some changes.
+fn shop(workload: &Value, service: &Value, database: &Value, fault: Option<Value>) -> Session {
+    let parts = json!({"people": {"users": {}}, "lb": {"load_balancer": {}}, "app": {"service": service}, "db": {"database": database}});
+    run(scenario(&json!({
+        "version": 1, "name": "shop", "title": "Shop", "duration_ms": 12_000, "workload": workload,
+        "clusters": [{"design": {"parts": parts, "wires": [["people", "lb"], ["lb", "app"], ["app", "db"]]}}],
+        "faults": Vec::from_iter(fault.map(|fault| json!({"at_ms": 2_000, "for_ms": 4_000, "do": fault}))),
+    })))
+}
+
+#[test]
+fn each_cause_gets_the_advice_that_fits_it() {
+    let crash = |node: &str| Some(json!({"crash": {"nodes": {"nodes": [node]}}}));
+    let (usual, plain, two) = (json!({"rate_per_s": 400}), json!({}), json!({"nodes": 2}));
+    let heavy = json!({"constant_ms": 8});
+    let one_row = json!({"rate_per_s": 400, "reads": 0, "keys": 1});
+    let slow_commits = json!({"disk": {"fsync": {"constant_ms": 5}}});
+    let storm = json!({"nodes": 2, "retries": {"max": 3, "budget": null, "attempt_timeout_ms": 50}, "pool_size": 500});
+    let waits = json!({"replicas": 1, "replication": "synchronous"});
+    for (session, cause, advice) in [
+        (
+            shop(&usual, &two, &plain, crash("db-mysql-1-1")),
+            "**db-mysql-1-1** is dead. Requests wait for it at **app",
+            "a copy, and a configuration service",
+        ),
+        (
+            shop(&usual, &two, &json!({"replicas": 1, "config_nodes": 1}), crash("db-mysql-1-1")),
+            "**db-mysql-1-1** is dead",
+            "check more often",
+        ),
+        (
+            shop(&usual, &two, &waits, crash("db-mysql-1-2")),
+            "**db-mysql-1-2** is dead. Requests wait for it at **db-mysql-1-1**",
+            "Add a second copy",
+        ),
+        (shop(&usual, &two, &plain, crash("app-service-2")), "**app-service-2** is dead", "health checks"),
+        (shop(&usual, &plain, &plain, crash("app-service-1")), "**app-service-1** is dead", "a second one"),
+        (
+            shop(&usual, &json!({"service": heavy}), &plain, None),
+            "**app-service-1** has more work",
+            "more nodes",
+        ),
+        (
+            shop(&usual, &two, &json!({"read_service": heavy}), None),
+            "**db-mysql-1-1** has more work",
+            "more shards",
+        ),
+        (
+            shop(&usual, &storm, &json!({"read_service": heavy, "connections": {"max": 2000}}), None),
+            "a retry storm",
+            "a budget",
+        ),
+        (shop(&one_row, &two, &slow_commits, None), "the lock of one row", "several rows"),
+    ] {
+        let ending = ending_of(&session);
+        assert!(ending.designs[0].sentence.contains(cause), "{cause}: {}", ending.designs[0].sentence);
+        assert!(ending.next.contains(advice), "{cause}: {}", ending.next);
+    }
+}

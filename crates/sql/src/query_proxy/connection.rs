@@ -1,0 +1,51 @@
+//! What a query proxy does when a shard refuses a connection, resets one or stays silent.
+
+use super::{QueryProxy, Sent};
+use crate::event::{SqlHost, SqlTimer};
+use faultline_engine::{Context, NodeId, Ticket};
+use faultline_workload::operation::Outcome;
+
+impl QueryProxy {
+    /// For each attempt under way, the node that it waits for.
+    pub fn awaited(&self) -> impl Iterator<Item = NodeId> + '_ {
+        self.sent.iter().map(|sent| sent.proxy)
+    }
+
+    /// No process listens where an attempt went.
+    pub fn on_refused<P: SqlHost>(&mut self, ticket: Ticket, ctx: &mut Context<P>) {
+        let Some(sent) = self.sent.remove(ticket) else { return };
+        let now = ctx.monotonic();
+        self.avoid(sent.proxy, now);
+        let request = self.current(sent.part).map(|query| query.request);
+        if request.is_some_and(|request| self.has_another(&request, sent.part, sent.proxy, now)) {
+            self.attempt_ended(sent.part);
+            self.dispatch(sent.part, ctx);
+        } else {
+            self.attempt_failed(&sent, Outcome::REFUSED, ctx);
+        }
+    }
+
+    /// A process is gone, and with it all attempts that it had.
+    pub fn on_reset<P: SqlHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
+        for sent in self.sent.remove_where(|sent| sent.proxy == from) {
+            self.attempt_failed(&sent, Outcome::RESET, ctx);
+        }
+    }
+
+    pub(super) fn attempt_time_out<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+        self.sent.timer_fired();
+        while let Some(sent) = self.sent.pop_expired(ctx.monotonic()) {
+            self.attempt_failed(&sent, Outcome::TIMED_OUT, ctx);
+        }
+        if let Some(at) = self.sent.arm() {
+            ctx.set_timer_at(at, SqlTimer::AttemptTimeOut);
+        }
+    }
+
+    fn attempt_failed<P: SqlHost>(&mut self, sent: &Sent, outcome: Outcome, ctx: &mut Context<P>) {
+        self.attempt_ended(sent.part);
+        self.avoid(sent.proxy, ctx.monotonic());
+        self.tell_breaker(sent.part.shard, outcome, ctx);
+        self.judge_failure(sent.part, outcome, ctx);
+    }
+}

@@ -1,0 +1,83 @@
+//! A client's connections: it sends on them, and gives up on those that are refused, reset or silent.
+
+use super::{Client, ClientHost, Waiting};
+use crate::operation::{OperationId, OperationKind, Outcome, Request};
+use faultline_engine::{Context, NodeId, Ticket};
+
+impl Client {
+    /// For each operation under way, the node that it waits for.
+    pub fn awaited(&self) -> impl Iterator<Item = NodeId> + '_ {
+        self.pending.iter().map(|waiting| self.route.node(waiting.endpoint))
+    }
+
+    /// Sends the first message of an operation to its endpoint.
+    pub(super) fn send_first<P: ClientHost>(&mut self, ticket: Ticket, ctx: &mut Context<P>) {
+        let Some(waiting) = self.pending.get(ticket) else { return };
+        let Waiting { request, endpoint, .. } = *waiting;
+        match &waiting.steps {
+            Some(steps) => ctx.send(self.route.node(endpoint), steps.clone()),
+            None if waiting.is_reading => {
+                self.route.send(
+                    endpoint,
+                    Request::point(request.id, OperationKind::Read, request.key, 0),
+                    ctx,
+                );
+            }
+            None => self.route.send(endpoint, request, ctx),
+        }
+    }
+
+    /// No process listens at the endpoint of an operation.
+    pub fn on_refused<P: ClientHost>(&mut self, from: NodeId, id: OperationId, ctx: &mut Context<P>) {
+        let Some(ticket) = self.ticket_of(id) else { return };
+        let asked_there = |waiting: &&Waiting| self.route.node(waiting.endpoint) == from;
+        let Some(&Waiting { request, endpoint, tries, .. }) = self.pending.get(ticket).filter(asked_there)
+        else {
+            return;
+        };
+        let now = ctx.monotonic();
+        let other = match self.settings.service {
+            None => self.route.instead_of(endpoint, &request, now),
+            Some(service) => {
+                self.route.avoid(endpoint, now);
+                let other = self.pick_of_service(service.writers, request.is_write(), now);
+                Some(other).filter(|other| !self.route.is_avoided(*other, now))
+            }
+        };
+        // What it writes back belongs to the node that it has read from.
+        if let (Some(other), 0, Some(waiting)) = (other, tries, self.pending.get_mut(ticket)) {
+            waiting.endpoint = other;
+            self.send_first(ticket, ctx);
+        } else if let Some(waiting) = self.pending.remove(ticket) {
+            self.give_up(&waiting, Outcome::REFUSED, ctx);
+            self.forget_old_tickets();
+        }
+    }
+
+    /// The process at an endpoint is gone, and with it all operations that it had.
+    pub fn on_reset<P: ClientHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
+        for waiting in self.pending.remove_where(|waiting| self.route.node(waiting.endpoint) == from) {
+            self.give_up(&waiting, Outcome::RESET, ctx);
+        }
+        self.forget_old_tickets();
+    }
+
+    /// An operation gets no answer from its endpoint.
+    pub(super) fn give_up<P: ClientHost>(
+        &mut self,
+        waiting: &Waiting,
+        outcome: Outcome,
+        ctx: &mut Context<P>,
+    ) {
+        self.route.avoid(waiting.endpoint, ctx.monotonic());
+        if let Some(follow) = waiting.follow {
+            self.look_again(follow, ctx);
+        }
+        let outcome = match outcome {
+            // It has not begun to write.
+            Outcome::Unknown(cause) if waiting.is_reading => Outcome::Failed(cause),
+            other => other,
+        };
+        self.tell_unanswered(waiting, outcome, ctx);
+    }
+}

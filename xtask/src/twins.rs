@@ -1,0 +1,20 @@
+//! The part `twins` of the long tests: experiments are recorded anew on real servers, and held against the simulator.
+
+use std::process::Command;
+
+use anyhow::Result;
+
+use crate::quick_tests::native_tests;
+use crate::{checkout, node, process};
+
+/// The servers have to be on `PATH`; the recorder says how to get one that is missing.
+pub fn test() -> Result<()> {
+    // Nothing may be compiled while servers are timed.
+    process::run(native_tests().arg("--no-run"))?;
+    node::set_up()?;
+    let (twins, recordings) = (checkout::root().join("tests/twins"), checkout::target().join("twins"));
+    process::empty(&recordings)?;
+    process::run(node::npm().arg("ci").current_dir(&twins))?;
+    process::run(Command::new("node").arg(twins.join("record.mjs")).arg("--out").arg(&recordings))?;
+    process::run(native_tests().arg("twins_agree").env("FAULTLINE_RECORDINGS", recordings))
+}
