@@ -86,13 +86,13 @@ impl Narrator {
 
     /// The sentence for something that happened in a cluster; none if it is not worth one.
     pub fn tell(&mut self, cluster: u8, run: &ClusterRun, at: SimTime, notable: &Notable) -> Option<Told> {
-        let (topic, severity, text) = self.say(run, notable)?;
+        let (topic, severity, text) = self.say(run, at, notable)?;
         // What goes its way needs no reason.
         let evidence = (severity != Severity::Plain).then(|| causes::of(run, notable)).flatten();
         Some(Told { at, cluster: Some(cluster), topic, severity, text, evidence })
     }
 
-    fn say(&mut self, run: &ClusterRun, notable: &Notable) -> Option<Sentence> {
+    fn say(&mut self, run: &ClusterRun, at: SimTime, notable: &Notable) -> Option<Sentence> {
         let (severity, text) = match notable {
             Notable::Sql(event) => {
                 if !self.is_news(event) {
@@ -120,7 +120,7 @@ impl Narrator {
                 ),
             ),
             Notable::OperationOver { .. } | Notable::Violated(_) => return None,
-            Notable::Ring(event) => return self.tell_ring(run, event),
+            Notable::Ring(event) => return self.tell_ring(run, at, event),
             Notable::Service(event) => tell_service(run, event)?,
             Notable::Front(event) => front_words::tell(run, event)?,
             Notable::Overlay { parts, part_of } => tell_overlay(run, *parts, part_of),
@@ -267,12 +267,14 @@ impl Narrator {
         Some((Some(topic), severity, text))
     }
 
-    fn tell_ring(&mut self, run: &ClusterRun, event: &RingEvent) -> Option<Sentence> {
+    fn tell_ring(&mut self, run: &ClusterRun, at: SimTime, event: &RingEvent) -> Option<Sentence> {
         use Severity::{Good, Plain, Warning};
         let (topic, severity, text) = match event {
             RingEvent::Convicted { peer, .. } => {
                 self.believed_dead_by[peer.index()] += 1;
-                let is_up = run.could_answer(*peer);
+                // The run is further by now, and the node may have started since.
+                let had_started = run.world().body(*peer).restarted_at().is_none_or(|started| started <= at);
+                let is_up = had_started && run.could_answer(*peer);
                 let topic = if is_up { Topic::Unheard } else { Topic::Dead };
                 let (names, one) = self.name_too(run, topic, *peer)?;
                 match is_up {
