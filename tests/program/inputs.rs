@@ -170,6 +170,19 @@ fn the_forecast_warns_of_a_row_that_more_machines_cannot_help() {
 }
 
 #[test]
+fn more_load_never_needs_fewer_partitions() {
+    let report = json_of(&["run", &input("slow-workers.json"), "--json"]);
+    let forecast = &report["clusters"][0]["forecast"];
+    let steps = ["sooner", "at"].iter().flat_map(|steps| forecast[steps].as_array().expect("a list"));
+    let changes = steps.flat_map(|step| step["changes"].as_array().expect("a list"));
+    let partitions: Vec<u64> = changes
+        .filter(|change| change["setting"] == "partitions")
+        .filter_map(|change| change["to"].as_u64())
+        .collect();
+    assert!(partitions.len() == 4 && partitions.is_sorted(), "{partitions:?}");
+}
+
+#[test]
 fn nginx_answers_with_errors_while_all_its_backends_are_marked_out() {
     let report = json_of(&["run", &input("nginx-all-out.json"), "--json"]);
     let first = &report["clusters"][0]["causes"][0];

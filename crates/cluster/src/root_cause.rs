@@ -19,6 +19,8 @@ pub(super) const CROWDED: f32 = 0.95;
 const QUEUE_MIN: usize = 5;
 /// A node that is full within this time after its restart is put down to the restart.
 const CATCHING_UP: SimDuration = SimDuration::from_ms(3_000);
+/// A store that is full within this time after the restart of a cache is put down to that cache.
+const WARMING_UP: SimDuration = SimDuration::from_ms(60_000);
 
 /// What is wrong with a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,6 +52,14 @@ pub enum Trouble {
     NoRoom,
     /// Writes queue for the lock of a row.
     HotRow,
+    /// Queries queue behind a schema change.
+    TableLock,
+    /// It is a cache that has come back empty.
+    Cold,
+    /// It is a load balancer without a backend, though one that it leaves out is well.
+    LeavesOut {
+        backend: NodeId,
+    },
 }
 
 impl Trouble {
@@ -68,6 +78,9 @@ impl Trouble {
             Trouble::RetryStorm => "retry_storm",
             Trouble::NoRoom => "no_room",
             Trouble::HotRow => "hot_row",
+            Trouble::TableLock => "table_lock",
+            Trouble::Cold => "cold",
+            Trouble::LeavesOut { .. } => "leaves_out",
         }
     }
 
@@ -109,7 +122,11 @@ impl ClusterRun {
                     })
                 };
                 let missing = self.missing_node(&shares_work);
-                missing
+                let found = match &full {
+                    Some(full) => missing.or_else(|| self.cold_cache(full)),
+                    None => self.balancer_without_backend(missing).or(missing),
+                };
+                found
                     .map(|(node, trouble)| RootCause { node, trouble, through: Vec::new(), overloads })
                     .or(full)
             }
@@ -172,6 +189,42 @@ impl ClusterRun {
         missing.iter().min_by_key(has_stand_in).copied()
     }
 
+    /// A cache that has lately lost its rows, if what is full is a store behind the same service.
+    fn cold_cache(&self, full: &RootCause) -> Option<(NodeId, Trouble)> {
+        let design = &self.blueprint().design;
+        let is_store = matches!(self.post_of(full.node), Post::Mysql { .. } | Post::RingNode(_));
+        let is_cold = |node: &NodeId| {
+            let restarted_at = self.world.body(*node).restarted_at();
+            let mut callers = design.callers_of(self.part_of(*node));
+            matches!(self.post_of(*node), Post::Cache(_))
+                && restarted_at.is_some_and(|at| self.world.now().since(at) <= WARMING_UP)
+                && callers
+                    .any(|caller| design.callers_of(self.part_of(full.node)).any(|other| other == caller))
+        };
+        let is_of_reads = is_store && matches!(full.trouble, Trouble::Full | Trouble::NoRoom);
+        self.world.node_ids().filter(|_| is_of_reads).find(is_cold).map(|cache| (cache, Trouble::Cold))
+    }
+
+    /// A load balancer that leaves out all its backends, and one of them without need. While a node behind the backends is
+    /// missing, they have failed for a reason.
+    fn balancer_without_backend(&self, missing: Option<(NodeId, Trouble)>) -> Option<(NodeId, Trouble)> {
+        let now = self.world.now();
+        self.world.node_ids().find_map(|node| {
+            let Role::LoadBalancer(balancer) = self.world.process(node) else { return None };
+            let is_backend = |missing: NodeId| balancer.out(now).any(|backend| backend == missing);
+            if !balancer.leaves_all_out(now) || missing.is_some_and(|(missing, _)| !is_backend(missing)) {
+                return None;
+            }
+            let is_well = |backend: &NodeId| {
+                self.outage_of(*backend)
+                    .or(self.link_trouble(node, *backend))
+                    .or(self.core_trouble(*backend))
+                    .is_none()
+            };
+            balancer.out(now).find(is_well).map(|backend| (node, Trouble::LeavesOut { backend }))
+        })
+    }
+
     fn outage_of(&self, node: NodeId) -> Option<Trouble> {
         let body = self.world.body(node);
         let is_recovering = self.world.process(node).as_mysql().is_some_and(|server| server.is_recovering());
@@ -213,6 +266,9 @@ impl ClusterRun {
     fn queue_trouble(&self, node: NodeId) -> Option<Trouble> {
         match self.world.process(node) {
             _ if self.world.body(node).disk_slow_factor() > 1.0 => Some(Trouble::Slow),
+            Role::MySql(server) if server.lock_waiters() > 0 && server.is_blocked_by_schema_change() => {
+                Some(Trouble::TableLock)
+            }
             Role::MySql(server) if server.lock_waiters() >= QUEUE_MIN => Some(Trouble::HotRow),
             Role::MySql(server) if server.connections().open() >= server.settings().connections.max => {
                 Some(Trouble::NoRoom)

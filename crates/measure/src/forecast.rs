@@ -22,6 +22,7 @@ use super::load::{Hottest, NodeLoad, Resource};
 use faultline_scenario::design::Design;
 use faultline_texts::text;
 use serde::Serialize;
+use std::collections::BTreeMap;
 
 pub const FACTORS: [f64; 2] = [10.0, 100.0];
 
@@ -91,7 +92,8 @@ impl Forecast {
             full.map_or(succeeded as f64 > 0.99 * invoked as f64, |full| full.resource.is_waiting());
         let grown_by =
             |factor| Growth { factor, ..Growth::of(design, loads, factor * unserved, pools_count) };
-        let growth = FACTORS.map(grown_by);
+        let (mut sooner, mut growth) = ([1.0, 3.0].map(grown_by), FACTORS.map(grown_by));
+        keep_partitions(sooner.iter_mut().chain(&mut growth));
         let paid = split.iter().enumerate().filter(|(_, place)| place.machines > 0);
         let roles: Vec<RoleForecast> =
             paid.filter_map(|(at, place)| role(loads, &growth, at, place, succeeded)).collect();
@@ -123,12 +125,22 @@ impl Forecast {
         Forecast {
             assumptions: text!("bill.forecast_assumes"),
             target_share: TARGET,
-            sooner: [1.0, 3.0].map(grown_by).into(),
+            sooner: sooner.into(),
             operations_per_s,
             first,
             roles,
             at,
         }
+    }
+}
+
+/// A key that fills its partition is no longer given room, so a greater load can seem to need fewer partitions than a smaller one.
+fn keep_partitions<'a>(steps: impl Iterator<Item = &'a mut Growth>) {
+    let mut most: BTreeMap<String, u64> = BTreeMap::new();
+    for change in steps.flat_map(|step| &mut step.changes).filter(|change| change.setting == "partitions") {
+        let most = most.entry(change.part.clone()).or_default();
+        *most = change.to.max(*most);
+        change.to = *most;
     }
 }
 

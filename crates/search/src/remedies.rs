@@ -30,6 +30,9 @@ struct Choice {
     /// A number of the part that must not be 0, such as `query_proxies` for a choice about proxies.
     #[serde(default)]
     needs: Option<String>,
+    /// Whether it can help also where the fault is far behind its part.
+    #[serde(default)]
+    at_any_fault: bool,
     /// Values by their path in the part, such as `failover/fencing`. See [`worked_out`].
     set: Map<String, Value>,
 }
@@ -59,7 +62,10 @@ pub fn remedies(stage: &Stage, faults: &Schedule) -> Vec<Remedy> {
         let of_kind: Vec<_> =
             parts.iter().filter_map(|(key, part)| Some((key, part.get(&choice.part)?))).collect();
         let fits = |part: &Value| choice.needs.as_ref().is_none_or(|field| part[field] != 0);
-        for (key, old) in of_kind.iter().filter(|(key, part)| fits(part) && can_matter(stage, faults, key)) {
+        for (key, old) in of_kind
+            .iter()
+            .filter(|(key, part)| fits(part) && (choice.at_any_fault || can_matter(stage, faults, key)))
+        {
             let (mut changed, mut settings) = (tree.clone(), Vec::new());
             for (path, value) in &choice.set {
                 let part = &mut changed["clusters"][0]["design"]["parts"][key][&choice.part];

@@ -23,6 +23,9 @@ pub fn describe(run: &ClusterRun, cause: &RootCause) -> String {
         Trouble::RetryStorm => text!("said.root.retry_storm", node),
         Trouble::NoRoom => text!("said.root.no_room", node),
         Trouble::HotRow => text!("said.root.hot_row", node),
+        Trouble::TableLock => text!("said.root.table_lock", node),
+        Trouble::Cold => text!("said.root.cold", node),
+        Trouble::LeavesOut { backend } => text!("said.root.leaves_out", node, other = name(run, backend)),
     };
     if let Some(last) = cause.through.last() {
         said += &text!("said.root.through", node = name(run, *last));
@@ -48,6 +51,9 @@ pub fn advice(run: &ClusterRun, cause: &RootCause) -> String {
     match (cause.trouble, seat.post, content) {
         (Trouble::RetryStorm, ..) => text!("ending.next.retry-storm", node),
         (Trouble::CatchingUp, ..) => text!("ending.next.catching-up", node),
+        (Trouble::TableLock, ..) => text!("ending.next.table-lock", node),
+        (Trouble::Cold, ..) => text!("ending.next.cold", node),
+        (Trouble::LeavesOut { .. }, ..) => text!("ending.next.leaves-out", node),
         (Trouble::HotRow, ..) => text!("ending.next.hot-row", node),
         (Trouble::NoRoom, ..) => text!("ending.next.no-room", node),
         (Trouble::Full, Post::Mysql { .. }, _) => text!("ending.next.full-database", node),

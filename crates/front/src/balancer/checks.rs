@@ -16,6 +16,20 @@ pub(super) struct Health {
 }
 
 impl Balancer {
+    /// A run begins with a load balancer that has found its backends well. One that starts again knows nothing of them: it asks at
+    /// once, and a single miss takes a backend out.
+    pub(super) fn begin_checks<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+        let Some(check) = self.settings.check else { return };
+        if ctx.incarnation() == 0 {
+            ctx.set_timer(check.interval, FrontTimer::Check);
+            return;
+        }
+        for backend in &mut self.backends {
+            backend.health.contrary = check.fall.saturating_sub(1);
+        }
+        self.check(ctx);
+    }
+
     /// Gives up on the checks of the last round, and asks all other backends again.
     pub(super) fn check<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
         let Some(check) = self.settings.check else { return };

@@ -101,6 +101,11 @@ impl Balancer {
         all.filter(move |(backend, _)| !backend.is_usable(&self.settings, now)).map(|(_, node)| *node)
     }
 
+    /// Whether it has no backend left.
+    pub fn leaves_all_out(&self, now: SimTime) -> bool {
+        self.out(now).count() == self.backends.len()
+    }
+
     /// Those that get requests though nothing would ever tell it that they are dead: it has no health checks.
     pub fn unchecked(&self, now: SimTime) -> impl Iterator<Item = NodeId> + '_ {
         let all = self.backends.iter().zip(&self.settings.backends);
@@ -125,9 +130,7 @@ impl Balancer {
 
     pub fn on_start<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
         self.calls.restarted(ctx.incarnation());
-        if let Some(check) = self.settings.check {
-            ctx.set_timer(check.interval, FrontTimer::Check);
-        }
+        self.begin_checks(ctx);
     }
 
     /// A request; one of several steps goes to one backend as a whole.
@@ -215,22 +218,31 @@ impl Balancer {
         if !self.is_at(from, id) {
             return;
         }
-        let BalancerSettings { next_if_failed, connect_retries, redispatch, .. } = *self.settings;
+        let BalancerSettings { next_if_failed, connect_retries, .. } = *self.settings;
         let may_retry = |passed: &&mut Passed| !next_if_failed && passed.retries < connect_retries;
         let Some(passed) = self.passed.get_mut(id.0).filter(may_retry) else {
             return self.failed(id, Outcome::REFUSED, ctx);
         };
         passed.retries += 1;
-        let mut next = passed.clone();
-        next.tried.push(next.backend);
-        if redispatch && let Some(backend) = self.pick(&next, ctx.monotonic()) {
-            self.close(id);
-            self.count_failure(next.backend, ctx);
-            self.pass(Passed { backend, ..next }, ctx);
-        } else if let Some(passed) = self.passed.get_mut(id.0) {
+        let passed = passed.clone();
+        if !self.redispatch(&passed, ctx)
+            && let Some(passed) = self.passed.get_mut(id.0)
+        {
             passed.is_waiting = true;
             ctx.set_timer(TURN_AROUND, FrontTimer::Again { id, attempt: passed.retries });
         }
+    }
+
+    /// Moves a refused request to another backend, if that is allowed and there is one.
+    fn redispatch<P: FrontHost>(&mut self, refused: &Passed, ctx: &mut Context<P>) -> bool {
+        let mut next = refused.clone();
+        next.tried.push(next.backend);
+        let other = self.settings.redispatch.then(|| self.pick(&next, ctx.monotonic()));
+        let Some(backend) = other.flatten() else { return false };
+        self.close(next.request.id);
+        self.count_failure(next.backend, ctx);
+        self.pass(Passed { backend, ..next }, ctx);
+        true
     }
 
     /// A backend's process is gone, and with it all requests that it had.
@@ -269,8 +281,11 @@ impl Balancer {
             FrontTimer::Calls => self.calls_time_out(ctx),
             FrontTimer::Again { id, attempt } => {
                 let is_due = |passed: &&mut Passed| passed.is_waiting && passed.retries == attempt;
-                if let Some(passed) = self.passed.get_mut(id.0).filter(is_due) {
-                    passed.is_waiting = false;
+                let Some(passed) = self.passed.get_mut(id.0).filter(is_due) else { return };
+                passed.is_waiting = false;
+                let passed = passed.clone();
+                // Another backend may have come back during the wait.
+                if !self.redispatch(&passed, ctx) {
                     passed.send(self.settings.backends[passed.backend], ctx);
                 }
             }

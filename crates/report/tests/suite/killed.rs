@@ -187,3 +187,48 @@ fn too_few_replicas_in_sync_stop_a_service_that_asks_for_all_and_none_that_asks_
     assert!(refused("all") > 300, "{}", refused("all"));
     assert_eq!(refused("leader"), 0);
 }
+
+/// Failures of requests that began in a span of time, behind HAProxy with `redispatch` or without.
+fn failed_behind_haproxy(
+    redispatch: bool,
+    nodes: u32,
+    faults: &Value,
+    span_ms: std::ops::Range<f64>,
+) -> usize {
+    let balancer =
+        json!({"health_check": {}, "max_fails": 0, "next_if_failed": false, "redispatch": redispatch});
+    let session = run(scenario(&json!({
+        "version": 1, "name": "haproxy", "title": "HAProxy", "duration_ms": 25_000, "faults": faults,
+        "workload": {"rate_per_s": 60, "timeout_ms": 15_000},
+        "clusters": [{"design": {
+            "parts": {
+                "people": {"users": {}}, "lb": {"load_balancer": balancer},
+                "app": {"service": {"nodes": nodes, "start_ms": 0}}, "db": {"database": {}},
+            },
+            "wires": [["people", "lb"], ["lb", "app"], ["app", "db"]],
+        }}],
+    })));
+    let within = only(&session).history().filter(|one| span_ms.contains(&one.invoked.as_ms_f64()));
+    within.filter(|one| !one.outcome.is_ok()).count()
+}
+
+fn kill(node: &str, at_ms: u32, for_ms: u32) -> Value {
+    json!({"at_ms": at_ms, "for_ms": for_ms, "do": {"kill": {"nodes": {"nodes": [node]}}}})
+}
+
+#[test]
+fn haproxy_that_starts_again_takes_a_dead_backend_out_at_its_first_check() {
+    let faults = json!([kill("app-service-1", 3_000, 22_000), kill("lb-load-balancer-1", 12_000, 500)]);
+    assert!(
+        failed_behind_haproxy(false, 3, &faults, 3_000.0..6_000.0) > 30,
+        "at first it takes three checks"
+    );
+    assert_eq!(failed_behind_haproxy(false, 3, &faults, 12_700.0..21_000.0), 0);
+}
+
+#[test]
+fn haproxy_redispatches_to_a_backend_that_came_back_while_the_request_waited() {
+    // The first backend is taken back at 16 s, before the last retry of these requests.
+    let faults = json!([kill("app-service-1", 5_000, 7_500), kill("app-service-2", 13_000, 7_000)]);
+    assert_eq!(failed_behind_haproxy(true, 2, &faults, 13_100.0..14_000.0), 0);
+}

@@ -62,6 +62,49 @@ fn shop(workload: &Value, service: &Value, database: &Value, fault: Option<Value
     })))
 }
 
+/// The kinds of trouble that have cost requests, the first one first.
+fn troubles(workload: &Value, parts: &Value, wires: &Value, faults: &Value) -> Vec<&'static str> {
+    let session = run(scenario(&json!({
+        "version": 1, "name": "causes", "title": "Causes", "duration_ms": 30_000, "workload": workload,
+        "clusters": [{"design": {"parts": parts, "wires": wires}}], "faults": faults,
+    })));
+    let blamed = session.clusters()[0].blamed().iter().filter(|blamed| blamed.failures > 0);
+    blamed.map(|blamed| blamed.cause.trouble.name()).collect()
+}
+
+#[test]
+fn a_load_balancer_is_the_cause_while_it_leaves_out_a_backend_that_is_well() {
+    let parts = json!({"people": {"users": {}}, "lb": {"load_balancer": {}}, "app": {"service": {"nodes": 2, "start_ms": 0}}, "db": {"database": {}}});
+    let wires = json!([["people", "lb"], ["lb", "app"], ["app", "db"]]);
+    let kill = |at_ms: u32, node: &str| json!({"at_ms": at_ms, "for_ms": 2_000, "do": {"kill": {"nodes": {"nodes": [node]}}}});
+    let in_turn = json!([kill(5_000, "app-service-1"), kill(10_000, "app-service-2")]);
+    assert_eq!(troubles(&json!({"rate_per_s": 60}), &parts, &wires, &in_turn), ["leaves_out"]);
+    let at_once = json!([kill(5_000, "app-service-1"), kill(5_000, "app-service-2")]);
+    assert_eq!(troubles(&json!({"rate_per_s": 60}), &parts, &wires, &at_once), ["killed", "leaves_out"]);
+}
+
+#[test]
+fn a_store_that_is_full_after_the_restart_of_its_cache_is_put_down_to_the_cache() {
+    let parts = json!({
+        "people": {"users": {}}, "app": {"service": {}}, "memory": {"cache": {"ttl_ms": 0}},
+        "db": {"database": {"read_service": {"constant_ms": 25}}},
+    });
+    let wires = json!([["people", "app"], ["app", "memory"], ["app", "db"]]);
+    let faults = json!([
+        {"at_ms": 0, "for_ms": 20_000, "do": {"load_spike": {"factor": 0.1}}},
+        {"at_ms": 22_000, "do": {"restart": {"nodes": {"parts": ["memory"]}}}},
+    ]);
+    let workload = json!({"rate_per_s": 600, "reads": 1, "keys": 500, "zipf_theta": 0});
+    let found = troubles(&workload, &parts, &wires, &faults);
+    assert!(found.contains(&"cold") && !found.contains(&"full"), "{found:?}");
+}
+
+#[test]
+fn queries_behind_a_schema_change_are_not_taken_for_a_hot_row() {
+    let session = run(faultline_content::presets::find("metadata-lock").unwrap().scenario().unwrap());
+    assert_eq!(session.clusters()[0].most_blamed().unwrap().cause.trouble.name(), "table_lock");
+}
+
 #[test]
 fn each_cause_gets_the_advice_that_fits_it() {
     let crash = |node: &str| Some(json!({"crash": {"nodes": {"nodes": [node]}}}));

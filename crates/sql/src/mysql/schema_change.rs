@@ -142,6 +142,11 @@ impl MySql {
         self.long_transactions > 0 && self.schema_change.as_ref().is_some_and(waits)
     }
 
+    /// Whether queries wait behind a schema change, which has the table or waits for it.
+    pub fn is_blocked_by_schema_change(&self) -> bool {
+        self.table_is_locked() || self.reads_wait()
+    }
+
     /// A long transaction opens at the primary, or ends.
     pub(super) fn long_transaction<P: SqlHost>(&mut self, is_open: bool, ctx: &mut Context<P>) {
         if is_open {
