@@ -129,6 +129,8 @@ test("a grade that Moodle lost in an outage arrives afterwards, and the student 
   await page.evaluate(installMoodle, { "cmi.core.student_id": "ada", "cmi.core.student_name": "Lovelace, Ada" });
   let frame = await open();
 
+  await page.waitForFunction(() => moodle.stored["cmi.core.lesson_status"] === "incomplete");
+
   // The server alone is away, so nothing in the browser shows it.
   await page.evaluate(() => (moodle.isDown = true));
   await predict(frame);

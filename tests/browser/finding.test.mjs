@@ -94,7 +94,7 @@ test("a run is shown on a wall: large, whole, with what happened last in one lin
   const size = () => page.locator(".figures dd").first().evaluate((figure) => parseFloat(getComputedStyle(figure).fontSize));
   const before = await size();
   await page.keyboard.press("p");
-  await page.getByRole("region", { name: "What is happening" }).getByText("20 reads got old data").waitFor();
+  await page.getByRole("region", { name: "What is happening" }).getByText("Everybody believes ring-1 alive again").waitFor();
   assert.ok((await size()) > 1.2 * before, "it can be read from far away");
   const excess = await page.evaluate(() => document.documentElement.scrollHeight - innerHeight);
   assert.ok(excess <= 0, `${excess} px below the window`);

@@ -60,8 +60,9 @@ function overlaps() {
     const shown = isSeen(control) ? control : control.closest("label");
     if (!shown || !isSeen(shown) || control.closest("datalist")) continue;
     shown.scrollIntoView({ block: "center", inline: "center" });
-    // Of a text over several lines, the first.
-    const { left, top, width, height } = shown.getClientRects()[0];
+    // Of a text over several lines, the first. Of a node its shape, as there is a gap between that and the words beside it.
+    const aim = shown.matches("g.node") ? shown.querySelector("circle, rect, path, polygon") : shown;
+    const { left, top, width, height } = aim.getClientRects()[0];
     const hit = document.elementFromPoint(left + width / 2, top + height / 2);
     if (!hit || !(shown.contains(hit) || hit.closest("label")?.contains(control))) {
       found.push(`${name(shown)} is covered by ${hit ? name(hit) : "the edge of the window"}`);

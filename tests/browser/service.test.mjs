@@ -60,7 +60,7 @@ test("a worker is killed by one press, and others get its partitions", long, asy
   await until("some seconds have passed", async () => Number.parseFloat(await time.getAttribute("aria-valuetext")) > 5);
   await button(opened, "Kill a worker").click();
   await opened.page.getByRole("dialog").getByRole("button", { name: "Break it" }).click();
-  await opened.page.getByRole("button", { name: /^worker-1,.*down/ }).first().waitFor();
+  await opened.page.getByRole("button", { name: /^worker-1,.*killed/ }).first().waitFor();
   await opened.page.getByText("has not been heard of for too long").first().waitFor();
   await opened.page.getByText("from its checkpoint").first().waitFor();
   opened.assertNoProblems();

@@ -265,8 +265,8 @@ mod tests {
         assert_eq!(parsed("play --open --port 9000"), Ok(Command::Play { open: true, port: 9000 }));
         assert_eq!(parsed("test"), Ok(Command::Test { browser: true }));
         assert_eq!(parsed("test --long"), Ok(Command::LongTest(PARTS.iter().collect())));
-        assert_eq!(parsed("test --long site content"), Ok(Command::LongTest(vec![&PARTS[2], &PARTS[0]])));
-        assert_eq!(parsed("test --long --no-browser"), Ok(Command::LongTest(vec![&PARTS[0], &PARTS[1]])));
+        assert_eq!(parsed("test --long site content"), Ok(Command::LongTest(vec![&PARTS[3], &PARTS[0]])));
+        assert_eq!(parsed("test --long --no-browser"), Ok(Command::LongTest(PARTS[..3].iter().collect())));
         assert_eq!(parsed("test --page learn"), Ok(Command::PageTest(vec!["learn".to_owned()])));
         assert_eq!(parsed("package"), Ok(Command::Package));
         assert_eq!(parsed("test --no-browser"), Ok(Command::Test { browser: false }));
@@ -285,7 +285,7 @@ mod tests {
             ("play --port 0", "a port from 1 to 65535"),
             ("play --port 70000", "a port from 1 to 65535"),
             ("test browser", "--no-browser"),
-            ("test --long seed", "content, seeds, site"),
+            ("test --long seed", "content, seeds, twins, site"),
             ("build --fast", "--quick"),
             ("build=1", "play, test, build, swarm"),
             ("test --no-browser=yes", "yes"),

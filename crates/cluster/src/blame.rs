@@ -79,7 +79,12 @@ impl ClusterRun {
         let has_fault =
             all.get(*latest).is_some_and(|blamed| is_recent(blamed) && !blamed.cause.trouble.is_of_load());
         if let Some(cause) = cause.filter(|cause| !(has_fault && cause.trouble.is_of_load())) {
-            let known = all.iter().position(|blamed| blamed.covers(&cause));
+            // One cut parts many nodes, and is one cause.
+            let is_same_cut = |blamed: &Blamed| {
+                let is_of_links = matches!(cause.trouble, Trouble::CutOff { .. } | Trouble::BadLink { .. });
+                is_of_links && is_recent(blamed) && blamed.cause.trouble.name() == cause.trouble.name()
+            };
+            let known = all.iter().position(|blamed| blamed.covers(&cause) || is_same_cut(blamed));
             if known.is_none() && all.len() == CAUSES_MAX {
                 return None;
             }
@@ -90,7 +95,7 @@ impl ClusterRun {
             let blamed = &mut all[*latest];
             blamed.until = now;
             // Until it is told, it is described by what it does now.
-            if blamed.failures == 0 {
+            if blamed.failures == 0 && blamed.cause.node == cause.node {
                 blamed.cause = RootCause { trouble: blamed.cause.trouble, ..cause };
             }
         }

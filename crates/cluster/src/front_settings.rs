@@ -94,7 +94,14 @@ pub(super) fn app_settings(
         // It takes writes in place of the first store.
         let (way, written) = (Rc::new(cache.nodes.way()), cache.carried);
         callees[0].written = callees[0].written.without(written);
-        let own = Callee { way, carried: Carried::default(), written, is_pooled: false, told_by: Vec::new() };
+        let own = Callee {
+            way,
+            carried: Carried::default(),
+            written,
+            is_pooled: false,
+            told_by: Vec::new(),
+            is_asked_at_start: false,
+        };
         callees.insert(1, own);
     }
     AppSettings {
@@ -133,7 +140,9 @@ fn callee(plan: &Plan, wire: &Wire, stores: &[Option<Setup>]) -> Callee {
     };
     let carried = plan.carried(wire);
     let way = way_to(plan, called, stores);
-    Callee { way: Rc::new(way), carried, written: carried, is_pooled, told_by }
+    let is_asked_at_start =
+        matches!(&plan.design.parts[called].content, Content::Database(sql) if sql.query_proxies == 0);
+    Callee { way: Rc::new(way), carried, written: carried, is_pooled, told_by, is_asked_at_start }
 }
 
 /// How a service writes to a log, which it gives up waiting for after a while. Otherwise as Kafka's producers do by default:

@@ -15,7 +15,7 @@
 //! yet. Left out: replicas of a cache, Redis' persistence, its other data types.
 
 use super::message::{FrontHost, FrontMessage, FrontTimer};
-use super::settings::CacheSettings;
+use super::settings::{CacheSettings, Callee};
 use super::write_behind::WriteBehind;
 use faultline_call::row_cache::RowCache;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime, Stream};
@@ -129,6 +129,11 @@ impl CacheNode {
     }
 
     /// The store has changed.
+    /// The store that it writes to, if it writes behind.
+    pub fn callee(&self) -> Option<&Callee> {
+        self.behind.as_ref().map(|behind| behind.callee())
+    }
+
     pub fn on_topology(&mut self, topology: Rc<Topology>) {
         if let Some(behind) = &mut self.behind {
             behind.on_topology(topology);

@@ -142,6 +142,8 @@ pub struct Callee {
     pub is_pooled: bool,
     /// Nodes that say when the way has changed.
     pub told_by: Vec<NodeId>,
+    /// Whether those are a configuration service, which a process that starts again asks for the primaries.
+    pub is_asked_at_start: bool,
 }
 
 /// A cache that a service looks into.

@@ -12,7 +12,7 @@
 //! go as fast as the store takes them.
 
 use super::message::{FrontEvent, FrontHost, FrontTimer};
-use super::settings::Behind;
+use super::settings::{Behind, Callee};
 use faultline_call::pool::{Admission, ConnectionPool};
 use faultline_engine::lru::LruList;
 use faultline_engine::table::Table;
@@ -280,6 +280,10 @@ impl WriteBehind {
     }
 
     /// The store has changed.
+    pub fn callee(&self) -> &Callee {
+        &self.settings.store
+    }
+
     pub fn on_topology(&mut self, topology: Rc<Topology>) {
         self.route.learn(topology);
     }

@@ -15,6 +15,7 @@ use faultline_front::application::Application;
 use faultline_front::balancer::Balancer;
 use faultline_front::cache::CacheNode;
 use faultline_front::consumer::Consumer;
+use faultline_front::settings::Callee;
 use faultline_ring::commit_log::RingDisk;
 use faultline_ring::message::RingMessage;
 use faultline_ring::ring_node::RingNode;
@@ -160,9 +161,18 @@ impl Process for Role {
             Role::Worker(worker) => worker.on_start(ctx),
             Role::Reader(reader) => reader.on_start(ctx),
             Role::LoadBalancer(balancer) => balancer.on_start(ctx),
-            Role::Service(service) => service.on_start(ctx),
-            Role::Cache(cache) => cache.on_start(ctx),
-            Role::Consumer(consumer) => consumer.on_start(ctx),
+            Role::Service(service) => {
+                service.on_start(ctx);
+                ask_for_primaries(service.callees(), ctx);
+            }
+            Role::Cache(cache) => {
+                cache.on_start(ctx);
+                ask_for_primaries(cache.callee(), ctx);
+            }
+            Role::Consumer(consumer) => {
+                consumer.on_start(ctx);
+                ask_for_primaries(consumer.callees(), ctx);
+            }
             Role::ObjectStore(_) => {}
         }
     }
@@ -383,4 +393,16 @@ fn ring_service(node: &RingNode, from: NodeId, message: &Message, stream: &mut S
         return service;
     }
     service + encryption.of_message(|| message.bytes())
+}
+
+/// A process that starts again knows only who was primary when the run began.
+fn ask_for_primaries<'a>(callees: impl IntoIterator<Item = &'a Callee>, ctx: &mut Context<Role>) {
+    if ctx.is_first_start() {
+        return;
+    }
+    for config in
+        callees.into_iter().filter(|callee| callee.is_asked_at_start).flat_map(|callee| &callee.told_by)
+    {
+        ctx.send(*config, SqlMessage::MapRequest { version: 0 });
+    }
 }

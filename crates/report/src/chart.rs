@@ -96,7 +96,7 @@ impl Measure {
         match self {
             Measure::Goodput => text!("measure.unit.operations"),
             Measure::ReadLatency | Measure::WriteLatency => text!("measure.unit.quantiles"),
-            Measure::StaleReads => text!("measure.unit.stale_and_lost"),
+            Measure::StaleReads => text!("measure.unit.a_second"),
             Measure::Lag => text!("measure.unit.log_scale"),
             Measure::LogLag | Measure::Missing => text!("measure.unit.views"),
             Measure::Cost => text!("measure.unit.dollars"),

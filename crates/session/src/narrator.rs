@@ -38,6 +38,8 @@ pub struct Narrator {
     ranges: Vec<Option<KeyRange>>,
     /// Those that were told to be primaries last.
     primaries: Vec<NodeId>,
+    /// The server that became primary last, if it had been that before.
+    returned: Option<NodeId>,
     /// Those that were told to count as dead, and not to answer again.
     silent: Vec<NodeId>,
     /// By kind: how many findings are told.
@@ -68,6 +70,7 @@ impl Narrator {
             believed_dead_by: vec![0; run.world().node_count()],
             ranges: ranges(run),
             silent: Vec::new(),
+            returned: None,
             primaries: maps.flat_map(|map| &map.shards).map(|shard| shard.primary).collect(),
             found: [0; Findings::KINDS],
             tallies: Vec::new(),
@@ -108,7 +111,13 @@ impl Narrator {
             Notable::PromotionLost { lost: 0, .. } => (Severity::Good, text!("said.none_lost").to_string()),
             Notable::PromotionLost { shard, lost } => {
                 let shard = shard_name(run, &self.ranges, *shard);
-                (Severity::Violation, text!("said.promotion_lost", lost = whole(*lost), shard))
+                let text = match self.returned {
+                    Some(node) => {
+                        text!("said.return_lost", lost = whole(*lost), shard, node = name(run, node))
+                    }
+                    None => text!("said.promotion_lost", lost = whole(*lost), shard),
+                };
+                (Severity::Violation, text)
             }
             Notable::Restored { shard, restore } => (
                 Severity::Warning,
@@ -204,6 +213,7 @@ impl Narrator {
     fn was_primary(&mut self, run: &ClusterRun, event: &SqlEvent) -> bool {
         let SqlEvent::Promoted { node, .. } = *event else { return false };
         let was = self.primaries.contains(&node);
+        self.returned = was.then_some(node);
         let shards = run.blueprint().maps.iter().flatten().flat_map(|map| &map.shards);
         if let Some(own) = shards.into_iter().find(|shard| shard.nodes.contains(&node)) {
             self.primaries.retain(|other| !own.nodes.contains(other));

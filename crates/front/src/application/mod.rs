@@ -430,6 +430,11 @@ impl Application {
         self.called.iter_mut().for_each(|called| called.route.mark_up(from));
     }
 
+    /// The parts that it calls.
+    pub fn callees(&self) -> &[Callee] {
+        &self.settings.callees
+    }
+
     /// One that it calls has changed.
     pub fn on_topology(&mut self, from: NodeId, topology: &Rc<Topology>) {
         for (called, callee) in self.called.iter_mut().zip(&self.settings.callees) {

@@ -275,6 +275,11 @@ impl Consumer {
         self.routes.iter_mut().for_each(|route| route.mark_up(from));
     }
 
+    /// The stores that it writes to.
+    pub fn callees(&self) -> &[Callee] {
+        &self.settings.stores
+    }
+
     pub fn on_topology(&mut self, from: NodeId, topology: &Rc<Topology>) {
         for (route, store) in self.routes.iter_mut().zip(&self.settings.stores) {
             if store.told_by.contains(&from) {

@@ -151,11 +151,18 @@ fn remedies(hunt: &Hunt, act: &Callback<Act>, send: &Callback<Message>) -> Html 
     };
     let none_holds =
         all.iter().all(|(_, weighed)| weighed.as_ref().is_some_and(|weighed| !weighed.holds_further));
+    // What holds goes first, but only once all are weighed: until then no row moves.
+    let mut ranked: Vec<_> = all.iter().enumerate().collect();
+    if all.iter().all(|(_, weighed)| weighed.is_some()) {
+        ranked.sort_by_key(|(number, (_, weighed))| {
+            (*number > 0, weighed.as_ref().map(|weighed| (!weighed.holds_further, !weighed.holds)))
+        });
+    }
     html! {
         <section class="remedies" aria-label={text!("break.remedies")}>
             <h3>{ text!("break.remedies") }</h3>
             <p class="hint">{ text!("break.remedies-about") }</p>
-            <ul>{ for all.iter().enumerate().map(row) }</ul>
+            <ul>{ for ranked.into_iter().map(row) }</ul>
             if none_holds { <p>{ text!("break.no-remedy") }</p> }
         </section>
     }

@@ -6,7 +6,7 @@ use crate::picture::{Arrangement, Picture};
 use crate::playground::{Announcer, marked};
 use crate::run::Run;
 use faultline_learn::first_minute::Step;
-use faultline_session::frame::{Line, NodeFrame, NodeLayout};
+use faultline_session::frame::{Figures, Line, NodeFrame, NodeLayout};
 use faultline_texts::text;
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -61,17 +61,21 @@ impl First {
     }
 
     /// Nodes as they are, called as the data has it.
-    fn named(&self, layouts: &[NodeLayout], nodes: &[NodeFrame], per_second: f64) -> Vec<NodeFrame> {
+    fn named(&self, layouts: &[NodeLayout], nodes: &[NodeFrame], figures: &Figures) -> Vec<NodeFrame> {
         let names = self.data.as_ref().map(|data| &data.nodes);
+        let lag_s = figures.replication_lag_ms.unwrap_or(0.0) / 1_000.0;
         let named = |(layout, node): (&NodeLayout, &NodeFrame)| {
             let name = names.and_then(|names| names.get(&layout.name)).map_or("", String::as_str);
             let state = match () {
                 () if layout.role == "client" => {
-                    text!("first.a-second", count = number::count(per_second as u64))
+                    text!("first.a-second", count = number::count(figures.throughput_per_second as u64))
                 }
                 () if !node.up => text!("first.no-power", name),
                 // Whoever is called first was it from the beginning.
                 () if node.primary && layout.ordinal > 0 => text!("first.took-over", name),
+                () if layout.role == "mysql" && !node.primary && lag_s >= 0.05 => {
+                    text!("first.behind", name, seconds = format_args!("{lag_s:.1}"))
+                }
                 () => name.to_string(),
             };
             NodeFrame { state, ..node.clone() }
@@ -83,13 +87,12 @@ impl First {
         let now = &run.clusters[cluster];
         let Some(layout) = &self.layout else { return Html::default() };
         let nodes = &run.layout.clusters[cluster].nodes;
-        let per_second = now.figures.throughput_per_second;
         let reasons = step.map_or(&[][..], |step| &step.why).iter().zip(1..);
         let place = |name: &String| nodes.iter().position(|node| node.name == *name);
         let numbers = reasons.filter_map(|(reason, number)| Some((place(&reason.at)? as u16, number)));
         html! {
             <div key={cluster} class={format!("minute-picture k{}", run.hues[cluster])}>
-                <Picture cluster={cluster as u8} layout={layout.clone()} nodes={Rc::new(self.named(nodes, &now.nodes, per_second))} cuts={now.cuts.clone()}
+                <Picture cluster={cluster as u8} layout={layout.clone()} nodes={Rc::new(self.named(nodes, &now.nodes, &now.figures))} cuts={now.cuts.clone()}
                     partitions={now.partitions.clone()} selected={None::<u16>} doubted={Rc::<Vec<u16>>::default()} is_drawing={false}
                     arrangement={Arrangement::Row} opens_nodes=false draws_cuts=false numbers={Rc::new(numbers.collect::<Vec<(u16, u8)>>())}
                     fast={self.player.fast.clone()} send={Callback::noop()} />

@@ -232,3 +232,18 @@ fn haproxy_redispatches_to_a_backend_that_came_back_while_the_request_waited() {
     let faults = json!([kill("app-service-1", 5_000, 7_500), kill("app-service-2", 13_000, 7_000)]);
     assert_eq!(failed_behind_haproxy(true, 2, &faults, 13_100.0..14_000.0), 0);
 }
+
+#[test]
+fn a_service_that_starts_again_after_a_failover_finds_the_new_primary() {
+    let session = run(scenario(&json!({
+        "version": 1, "name": "again", "title": "Again", "duration_ms": 16_000, "workload": {"rate_per_s": 100},
+        "faults": [kill("db-mysql-1-1", 2_000, 14_000), kill("app-service-1", 7_000, 100)],
+        "clusters": [{"design": {
+            "parts": {"people": {"users": {}}, "app": {"service": {}}, "db": {"database": {"replicas": 1, "config_nodes": 1}}},
+            "wires": [["people", "app"], ["app", "db"]],
+        }}],
+    })));
+    let late = only(&session).history().filter(|one| (10_200.0..15_900.0).contains(&one.invoked.as_ms_f64()));
+    let (ok, failed): (Vec<_>, Vec<_>) = late.partition(|one| one.outcome.is_ok());
+    assert!(ok.len() > 400 && failed.is_empty(), "{} succeed, {} fail", ok.len(), failed.len());
+}

@@ -100,6 +100,26 @@ fn a_store_that_is_full_after_the_restart_of_its_cache_is_put_down_to_the_cache(
 }
 
 #[test]
+fn one_cut_between_zones_is_one_cause() {
+    let session = run(faultline_content::presets::find("zone-partition").unwrap().scenario().unwrap());
+    for run in session.clusters() {
+        let cuts = run.blamed().iter().filter(|blamed| blamed.cause.trouble.name() == "cut_off");
+        assert_eq!(cuts.count(), 1, "{}", run.name());
+    }
+}
+
+#[test]
+fn a_lone_server_that_loses_its_disk_is_not_told_as_a_failover() {
+    let wipe = json!({"crash": {"nodes": {"parts": ["db"]}, "disk_lost": true}});
+    let session = shop(&json!({"rate_per_s": 100}), &json!({}), &json!({}), Some(wipe));
+    let story: String = session.narration().map(|line| line.text.as_str()).collect();
+    assert!(
+        story.contains("**db-mysql-1-1** has come back without them") && !story.contains("new primary"),
+        "{story}"
+    );
+}
+
+#[test]
 fn queries_behind_a_schema_change_are_not_taken_for_a_hot_row() {
     let session = run(faultline_content::presets::find("metadata-lock").unwrap().scenario().unwrap());
     assert_eq!(session.clusters()[0].most_blamed().unwrap().cause.trouble.name(), "table_lock");

@@ -186,7 +186,10 @@ impl ConfigService {
     pub fn on_message<P: SqlHost>(&mut self, from: NodeId, message: SqlMessage, ctx: &mut Context<P>) {
         match message {
             SqlMessage::Agreement(message) => self.member.on_message(from, message, ctx),
-            SqlMessage::MapRequest { version } => {
+            SqlMessage::MapRequest { .. } if self.settings.callers.contains(&from) && self.acts(ctx) => {
+                self.tell_callers(ctx);
+            }
+            SqlMessage::MapRequest { version } if !self.settings.callers.contains(&from) => {
                 let map = &self.member.agreed().map;
                 if map.version > version {
                     ctx.send(from, SqlMessage::Map(Rc::clone(map)));
