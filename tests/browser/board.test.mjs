@@ -145,9 +145,13 @@ test("a change is still named where the run has too few requests to compare with
   await button(opened, "Pause").click();
   await opened.page.getByRole("slider", { name: "Time" }).press("Home");
   await opened.page.locator('[role=slider][aria-valuetext^="0.000"]').waitFor();
+  // While a run is taken to a moment, it counts as playing: its figures come later, and a press on Play pauses it.
+  await button(opened, "Play").waitFor();
   await part(opened, "Database").click();
   await side(opened).getByRole("button", { name: "More", exact: true }).click();
-  await button(opened, "Play").click();
+  const running = opened.page.locator('[role=slider][aria-label=Time]:not([aria-valuetext^="0.000"])');
+  do await button(opened, "Play").click();
+  while (!(await running.waitFor({ timeout: 10_000 }).then(() => true, () => false)));
   const said = opened.page.getByText(/It answers \d+\/s/);
   assert.match(await said.innerText(), /^Database has a copy, but only a person can make it the primary \(see Configuration service\)\. It answers/);
   opened.assertNoProblems();

@@ -16,7 +16,7 @@ for (const [name, screen] of Object.entries(screens)) {
     const press = (words) => page.getByRole("button", { name: words, exact: true });
     await press("Pull the plug on the database").waitFor();
     assert.deepEqual(await opened.accessibilityViolations(), []);
-    await page.locator(".picture").getByText("0.3 s behind").first().waitFor();
+    await page.locator(".picture text").filter({ hasText: "0.3 s behind" }).waitFor();
     await opened.takeScreenshot(`first-${name}-before`);
     await press("Pull the plug on the database").click();
     const sentence = page.getByRole("heading", { level: 1 });
