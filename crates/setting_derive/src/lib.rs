@@ -1,7 +1,7 @@
 //! `#[derive(Settings)]`: what is written at a field of a scenario, once, becomes its default, its check
 //! and its description.
 //!
-//! ```ignore
+//! ```text
 //! /// An attempt without an answer after this counts as failed.
 //! #[setting(default = 300.0, range = TIMEOUT_MS, unit = "ms", label = "Attempt time-out")]
 //! pub attempt_timeout_ms: f64,
