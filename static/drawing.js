@@ -1,28 +1,53 @@
-// Saves the drawing of a board as SVG or PNG: its parts, wires and notes, as they are seen. Loaded when the first one is wanted.
+// Saves the drawing of a design as SVG or PNG: its name, then its parts, wires and notes as they are seen. Loaded when the first one is wanted.
 
 /** What the style sheets say of a shape or a word, and a picture of its own must say itself. */
 const STYLES = ["fill", "fill-opacity", "stroke", "stroke-width", "stroke-dasharray", "stroke-linecap", "stroke-linejoin", "opacity", "paint-order", "font-family", "font-size", "font-weight", "text-anchor"];
 /** Twice as many pixels as on the screen: it is looked at closely. */
 const SCALE = 2;
 /** Round the drawing, in pixels. */
-const MARGIN = 16;
+const MARGIN = 24;
+/** The height of the title's letters, and the room for its line, in pixels. */
+const TITLE = { size: 22, line: 46 };
 
 async function save() {
   const [format, cluster] = document.documentElement.dataset.drawing.split(" ");
-  const board = document.getElementById(`board-${cluster}`)?.parentElement;
-  const picture = board?.querySelector(".picture svg");
+  const board = document.getElementById(`picture-${cluster}`);
+  const picture = board?.querySelector(".picture > svg");
   if (!picture) return;
-  const drawing = copy(picture);
-  drawing.append(...[...board.querySelectorAll(".board-note")].map(copy));
-  const { x, y, width, height } = picture.getBBox();
-  const size = [width + 2 * MARGIN, height + 2 * MARGIN].map(Math.ceil);
-  drawing.setAttribute("xmlns", "http://www.w3.org/2000/svg");
-  drawing.setAttribute("viewBox", [x - MARGIN, y - MARGIN, ...size].join(" "));
-  drawing.setAttribute("width", size[0]);
-  drawing.setAttribute("height", size[1]);
-  drawing.style.background = getComputedStyle(document.body).backgroundColor;
+  const name = board.closest(".cluster").getAttribute("aria-label");
+  const drawing = withTitle(picture, [...board.querySelectorAll(".board-note")], name);
+  const size = ["width", "height"].map((side) => Number(drawing.getAttribute(side)));
   const svg = new Blob([new XMLSerializer().serializeToString(drawing)], { type: "image/svg+xml" });
-  download(format === "png" ? await drawn(svg, size) : svg, format);
+  download(format === "png" ? await drawn(svg, size) : svg, `${name}.${format}`);
+}
+
+/** A copy of a picture and its notes below a title, with as much room as they need. */
+function withTitle(picture, notes, name) {
+  const drawing = copy(picture);
+  const add = (parent, tag) => parent.appendChild(document.createElementNS(drawing.namespaceURI, tag));
+  // The numbers belong to a story that the picture does not have.
+  const numbers = [...picture.children].findIndex((child) => child.querySelector(".number"));
+  drawing.children[numbers]?.remove();
+  drawing.append(...notes.map(copy));
+  // Only what is on the page can be measured.
+  document.body.append(drawing);
+  const page = getComputedStyle(document.body);
+  const [drawn, heading] = [drawing.getBBox(), add(drawing, "text")];
+  heading.textContent = name;
+  heading.setAttribute("transform", `translate(${drawn.x} ${drawn.y - TITLE.line + TITLE.size})`);
+  Object.assign(heading.style, { font: `700 ${TITLE.size}px ${page.fontFamily}`, fill: page.color });
+  const { x, y, width, height } = drawing.getBBox();
+  drawing.remove();
+  const frame = { x: x - MARGIN, y: y - MARGIN, width: Math.ceil(width + 2 * MARGIN), height: Math.ceil(height + 2 * MARGIN) };
+  const [title, ground] = [add(drawing, "title"), add(drawing, "rect")];
+  title.textContent = name;
+  for (const [attribute, value] of Object.entries({ ...frame, fill: page.backgroundColor })) ground.setAttribute(attribute, value);
+  drawing.prepend(title, ground);
+  drawing.setAttribute("viewBox", Object.values(frame).join(" "));
+  drawing.setAttribute("width", frame.width);
+  drawing.setAttribute("height", frame.height);
+  drawing.setAttribute("aria-label", name);
+  return drawing;
 }
 
 /** An element with all that is in it, and how each looks. */
@@ -48,10 +73,10 @@ async function drawn(svg, [width, height]) {
   return new Promise((resolve) => canvas.toBlob(resolve, "image/png"));
 }
 
-function download(blob, ending) {
+function download(blob, name) {
   const link = document.createElement("a");
   link.href = URL.createObjectURL(blob);
-  link.download = `${document.title}.${ending}`;
+  link.download = name;
   link.click();
   setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
 }

@@ -4,6 +4,7 @@ import { writeFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import path from "node:path";
 
+import { fromDesignMenu, restart } from "./controls.mjs";
 import { SITE, serve } from "./host.mjs";
 
 const { FAULTLINE_BEFORE: before, FAULTLINE_PROFILE: profile, FAULTLINE_ROUNDS: rounds = 5 } = process.env;
@@ -40,12 +41,12 @@ async function open(scenario, { url, cores }) {
 
 /** The time from a press on "Run to the end" until the page shows the last trace hash, in ms. */
 async function run(page, hash) {
-  await press(page, "Restart");
+  await restart(page);
   await page.waitForTimeout(500);
   return page.getByRole("button", { name: "Run to the end", exact: true }).evaluate(async (button, hash) => {
     const began = performance.now();
     button.click();
-    while (!document.querySelector(`code[data-trace="${hash}"]`)) {
+    while (!document.querySelector(`.time[data-trace="${hash}"]`)) {
       if (performance.now() - began > 300_000) throw new Error("the page does not come to the command line's trace hash");
       await new Promise((resolve) => setTimeout(resolve, 10));
     }
@@ -84,9 +85,9 @@ async function compare(scenario) {
 /** The time from the press that starts a search until its first worker is ready, and until its first run is over. */
 async function searches() {
   const rows = {};
-  for (const [opens, starts] of [["Can it be broken?", "Try to break it"], ["Right-size Gossip ring", "Start"]]) {
+  for (const [opens, starts] of [["Can it be broken?", "Try to break it"], ["Right-size", "Start"]]) {
     const page = await open("video-views", { url: site.url, cores });
-    await press(page, opens);
+    await (opens === "Right-size" ? fromDesignMenu(page, "Gossip ring", opens) : press(page, opens));
     const [ready, over] = await page.getByRole("button", { name: starts, exact: true }).evaluate((button) => new Promise((resolve) => {
       const began = performance.now();
       globalThis.Worker = class extends Worker {

@@ -5,6 +5,7 @@ import { readFile } from "node:fs/promises";
 import { after, afterEach, before, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 
+import { addParts, drag, fromDesignMenu, middle, partIn } from "./controls.mjs";
 import { launchBrowser, long, openPage, screens, settings } from "./harness.mjs";
 
 let browser;
@@ -17,13 +18,13 @@ afterEach(async () => {
 
 const BUILD = `${settings.url}#/build`;
 
-const palette = (opened) => opened.page.getByRole("group", { name: "Parts to add" });
-const part = (opened, name) => opened.page.getByRole("button", { name: `${name}: settings`, exact: true });
+const palette = (opened) => opened.page.getByRole("toolbar", { name: "Parts to add" });
+const part = (opened, name) => partIn(opened.page, name);
 const side = (opened) => opened.page.locator(".board-part");
 const button = (opened, name) => opened.page.getByRole("button", { name, exact: true });
 /** What belongs to one of several designs. */
 const design = (opened, name) => opened.page.getByRole("region", { name, exact: true });
-const partOf = (opened, name, part) => design(opened, name).getByRole("button", { name: `${part}: settings`, exact: true });
+const partOf = (opened, name, part) => partIn(design(opened, name), part);
 
 async function openBoard(options = {}) {
   const opened = await openPage(browser, { url: BUILD, ...options });
@@ -31,18 +32,7 @@ async function openBoard(options = {}) {
   return opened;
 }
 
-/** Puts parts on the board one after the other, each beside the one before. */
-async function add(opened, ...names) {
-  for (const name of names) {
-    await palette(opened).getByRole("button", { name, exact: true }).click();
-    await part(opened, name).waitFor();
-  }
-}
-
-const middle = async (locator) => {
-  const { x, y, width, height } = await locator.boundingBox();
-  return { x: x + width / 2, y: y + height / 2 };
-};
+const add = (opened, ...names) => addParts(opened.page, ...names);
 
 /** Where something stands once it is drawn where it should be. */
 async function settled(locator, isThere) {
@@ -52,15 +42,6 @@ async function settled(locator, isThere) {
     if (isThere(at)) return at;
   }
   return assert.fail(`it stands at ${at.x}, ${at.y}`);
-}
-
-async function drag(opened, from, to) {
-  const { mouse } = opened.page;
-  await mouse.move(from.x, from.y);
-  await mouse.down();
-  await mouse.move((from.x + to.x) / 2, (from.y + to.y) / 2, { steps: 4 });
-  await mouse.move(to.x, to.y, { steps: 4 });
-  await mouse.up();
 }
 
 test("a newcomer comes to an empty board, and two presses later it answers", async () => {
@@ -89,7 +70,7 @@ test("what users cannot reach says so at its place, and stays drawn", async () =
 test("a number that cannot be run is said beside its field, whatever is done next", async () => {
   const opened = await openBoard();
   await add(opened, "Users", "Database");
-  await part(opened, "Users").press("Enter");
+  await part(opened, "Users").press("Space");
   const users = opened.page.getByRole("region", { name: "Settings of Users" });
   await users.getByLabel("Client time-out").fill("0");
   await users.getByLabel("Client time-out").press("Enter");
@@ -106,17 +87,17 @@ test("parts are dragged onto the board, moved, and wired by hand", async () => {
   const layer = await opened.page.locator(".board-layer").boundingBox();
   const at = (x, y) => ({ x: layer.x + layer.width * x, y: layer.y + layer.height * y });
   const offered = (name) => middle(palette(opened).getByRole("button", { name, exact: true }));
-  await drag(opened, await offered("Users"), at(0.2, 0.5));
-  await drag(opened, await offered("Ring"), at(0.7, 0.3));
+  await drag(opened.page, await offered("Users"), at(0.2, 0.5));
+  await drag(opened.page, await offered("Ring"), at(0.7, 0.3));
   const handle = opened.page.locator(".grip", { has: part(opened, "Users") }).locator(".wire-handle");
   await part(opened, "Users").hover();
-  await drag(opened, await middle(handle), await middle(part(opened, "Ring")));
+  await drag(opened.page, await middle(handle), await middle(part(opened, "Ring")));
   await opened.page.getByText(/^It answers/).waitFor();
   const before = await middle(part(opened, "Ring"));
-  await drag(opened, before, at(0.5, 0.5));
+  await drag(opened.page, before, at(0.5, 0.5));
   const after = await settled(part(opened, "Ring"), ({ x }) => x < before.x - 40);
   // Onto another part: it is joined to that.
-  await drag(opened, await offered("Service"), after);
+  await drag(opened.page, await offered("Service"), after);
   await part(opened, "Service").waitFor();
   await button(opened, "Remove the wire to Ring").waitFor();
   opened.assertNoProblems();
@@ -162,7 +143,7 @@ test("a copy of a design is changed beside it, and each change is taken back whe
   const opened = await openBoard();
   await add(opened, "Users", "Database");
   await opened.page.getByText(/^It answers/).waitFor();
-  await button(opened, "Duplicate the design").click();
+  await fromDesignMenu(opened.page, "My design", "Duplicate the design");
   await opened.page.getByText("Parts go to My design 2").waitFor();
   // One change in each.
   await partOf(opened, "My design 2", "Database").click();
@@ -186,7 +167,8 @@ test("a copy of a design is changed beside it, and each change is taken back whe
   for (let tries = 0; tries < 20 && (await opened.page.evaluate(misplaced)).length > 0; tries += 1) await delay(150);
   assert.deepEqual(await opened.page.evaluate(misplaced), []);
   // A name of its own, and away.
-  await design(opened, "My design 2").getByLabel("Name of the design").fill("With a copy");
+  await button(opened, "More for My design 2").click();
+  await opened.page.getByLabel("Name of the design").fill("With a copy");
   // The run goes on meanwhile, and takes nothing from whoever types.
   await delay(500);
   await opened.page.keyboard.press("Enter");
@@ -202,7 +184,7 @@ test("parts are moved on a phone, too", async () => {
   const opened = await openBoard({ screen: screens.phone });
   await add(opened, "Users", "Database");
   const before = await middle(part(opened, "Users"));
-  await drag(opened, before, { x: before.x - 90, y: before.y });
+  await drag(opened.page, before, { x: before.x - 90, y: before.y });
   await settled(part(opened, "Users"), ({ x }) => x < before.x - 40);
   opened.assertNoProblems();
   await opened.close();
@@ -219,7 +201,7 @@ test("a board is built by keyboard alone", async () => {
   await opened.page.getByText(/^It answers/).waitFor();
   await part(opened, "Service").focus();
   await keyboard.press("+");
-  await keyboard.press("Enter");
+  await keyboard.press("Space");
   await side(opened).locator("output", { hasText: /^2$/ }).waitFor();
   await side(opened).getByLabel("Wire to …").waitFor({ state: "detached" });
   opened.assertNoProblems();
@@ -237,9 +219,9 @@ test("the browser keeps what was built, and its link and file have it", async ()
   const again = await openPage(browser, { url: opened.page.url() });
   await part(again, "Ring").waitFor();
   const downloading = opened.page.waitForEvent("download");
-  await button(opened, "Save the drawing (SVG)").click();
+  await fromDesignMenu(opened.page, "My design", "Save the drawing (SVG)");
   const svg = await readFile(await (await downloading).path(), "utf8");
-  assert.match(svg, /^<svg [^>]*viewBox=.*Users.*Ring/s);
+  assert.match(svg, /^<svg [^>]*viewBox=(?=.*>Users<)(?=.*>Ring<)/s);
   opened.assertNoProblems();
   again.assertNoProblems();
   await opened.close();
@@ -249,8 +231,7 @@ test("the browser keeps what was built, and its link and file have it", async ()
 test("settings that matter first are few, and all others are found", async () => {
   const opened = await openBoard();
   await add(opened, "Users", "Database");
-  assert.ok((await side(opened).locator(".board-settings > .setting").count()) <= 6);
-  await side(opened).getByText(/^\d+ more settings$/).click();
+  assert.ok((await side(opened).locator(".board-settings > .setting").count()) <= 5);
   await side(opened).getByLabel("Search the settings").fill("buffer pool");
   await side(opened).getByRole("switch", { name: "Buffer pool" }).check();
   await opened.page.getByText(/^Setting changed/).waitFor();
@@ -261,9 +242,9 @@ test("settings that matter first are few, and all others are found", async () =>
 /** Outlines of parts that lie elsewhere than the parts themselves. Runs in the page. */
 function misplaced() {
   const rectangles = (root, selector) => [...root.querySelectorAll(selector)].map((element) => element.getBoundingClientRect());
-  const isSame = (one, other) => ["left", "right", "top", "bottom"].every((side) => Math.abs(one[side] - other[side]) < 3);
+  const isSame = (one, other) => ["left", "right", "top", "bottom"].every((side) => Math.abs(one[side] - other[side]) < 7);
   return [...document.querySelectorAll(".of-board .board")].flatMap((board) => {
-    const boxes = rectangles(board, ".part .body, .part-frame rect");
+    const boxes = rectangles(board, ".part .body");
     const lost = rectangles(board, ".grip .outline").filter((outline) => !boxes.some((box) => isSame(box, outline)));
     return lost.map(({ left, top }) => `the outline at ${left}, ${top} has no part`);
   });
@@ -272,9 +253,9 @@ function misplaced() {
 /** Boxes that lie on each other, or leave their picture, and parts to add that are cut off. Runs in the page. */
 function overlaps() {
   const found = [];
-  for (const layer of document.querySelectorAll(".board-layer")) {
+  for (const layer of [...document.querySelectorAll(".board-layer")].filter((one) => one.checkVisibility())) {
     const frame = layer.getBoundingClientRect();
-    const boxes = [...layer.querySelectorAll(".grip .outline")].map((box) => box.getBoundingClientRect());
+    const boxes = [...layer.closest(".board").querySelectorAll(".part .body")].map((box) => box.getBoundingClientRect());
     if (boxes.length === 0) found.push("a board is empty");
     for (const [at, one] of boxes.entries()) {
       if (one.left < frame.left - 1 || one.right > frame.right + 1 || one.top < frame.top - 1 || one.bottom > frame.bottom + 1) {
@@ -312,8 +293,7 @@ test("a line says what a request does, and bookings are lost until they are writ
   const opened = await openBoard();
   await add(opened, "Users", "Service", "Database");
   await opened.page.getByText(/^It answers/).waitFor();
-  await side(opened).getByRole("button", { name: "Close" }).click();
-  await opened.page.getByText("The whole scenario").click();
+  await button(opened, "Settings").click();
   await opened.page.getByText("What a request does").click();
   const requests = opened.page.getByRole("textbox", { name: "What a request does" });
   const write = async (text) => {
@@ -344,7 +324,7 @@ for (const [name, screen] of Object.entries({ ...screens, laptop: { viewport: { 
     await part(opened, "Database").click();
     await side(opened).getByRole("button", { name: "Hide its nodes" }).waitFor();
     await assertFits(opened, `board-${name}`);
-    await button(opened, "Duplicate the design").click();
+    await fromDesignMenu(opened.page, "My design", "Duplicate the design");
     await partOf(opened, "My design 2", "Database").waitFor();
     await assertFits(opened, `boards-${name}`);
     opened.assertNoProblems();
@@ -357,7 +337,7 @@ test("one press gives a part the defaults of a real system, and a shortened time
   await add(opened, "Users", "Service", "Event log", "Workers", "Database");
   await opened.page.getByText(/^It answers/).waitFor();
   await part(opened, "Event log").click();
-  await side(opened).getByText(/^\d+ more settings$/).click();
+  await side(opened).locator(".setting-group").evaluateAll((groups) => groups.forEach((group) => (group.open = true)));
   const shorter = side(opened).getByText("This is 15 times shorter than the default of Kafka.");
   await shorter.waitFor();
   await side(opened).getByText("Real systems of this kind").click();

@@ -10,6 +10,9 @@ let browser;
 before(async () => (browser = await launchBrowser()));
 after(() => browser.close());
 
+/** The page calls the nodes of the first minute as its picture does. */
+const titled = (text) => text.replaceAll("**", "").replaceAll("db-mysql-1-1", "Database").replaceAll("db-mysql-1-2", "Copy");
+
 test("three workers find the faults and the run that the command line finds, also after a stop", async () => {
   const printed = await runCommandLine("break", "first-minute", "--json").catch((broken) => broken.stdout);
   const { broken } = JSON.parse(printed).designs[0];
@@ -28,20 +31,20 @@ test("three workers find the faults and the run that the command line finds, als
   await page.keyboard.press("Escape");
   await press("Can it be broken?");
   await press("Go on");
-  await page.getByText(broken.sentence).waitFor({ timeout: 90_000 });
+  await page.getByText(titled(broken.sentence)).waitFor({ timeout: 90_000 });
 
   await press("Open the run at that moment");
-  await page.locator(".evidence-sentence", { hasText: broken.evidence.sentence.replaceAll("**", "") }).waitFor();
+  await page.locator(".evidence-sentence", { hasText: titled(broken.evidence.sentence) }).waitFor();
   // The address holds the faults, the moment, and the trace hash there.
   assert.equal(new URL(page.url()).hash, broken.address);
 
   await page.keyboard.press("Escape");
   await press("Can it be broken?");
   await press("What would have held?");
-  await page.locator(".remedies li", { hasText: "The design as it is" }).getByText(broken.harm).waitFor({ timeout: 90_000 });
+  await page.locator(".remedies li", { hasText: "The design as it is" }).getByText(titled(broken.harm)).waitFor({ timeout: 90_000 });
   await page.getByRole("button", { name: /^Use it: Commits wait for a replica/ }).click({ timeout: 90_000 });
   // The change is a step of the board.
-  await page.locator(".board-tools").getByRole("button", { name: /^Undo/ }).click();
+  await page.locator(".tools").getByRole("button", { name: /^Undo/ }).click();
   opened.assertNoProblems();
   await opened.close();
 });

@@ -7,6 +7,7 @@ import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { after, before, test } from "node:test";
 
+import { fromMenu } from "./controls.mjs";
 import { launchBrowser, openPage, settings } from "./harness.mjs";
 import { SITE } from "./host.mjs";
 
@@ -93,7 +94,8 @@ test("progress that a browser has forgotten comes back from its file", async () 
   await page.goto(`${settings.url}#/learn`);
   await page.getByText("Safari deletes your progress after seven days").waitFor();
   await opened.takeScreenshot("progress-file");
-  const press = async (name, event) => (await Promise.all([page.waitForEvent(event), page.getByRole("button", { name }).click()]))[0];
+  const click = (name) => (name === "Open a file" ? fromMenu(page, name) : page.getByRole("button", { name }).click());
+  const press = async (name, event) => (await Promise.all([page.waitForEvent(event), click(name)]))[0];
   const file = await (await press("Save progress as a file", "download")).path();
   for (const way of ["Open a file", "Load saved progress"]) {
     await page.getByRole("button", { name: "Delete my progress" }).click();

@@ -2,6 +2,7 @@
 
 import { after, before, test } from "node:test";
 
+import { partIn } from "./controls.mjs";
 import { launchBrowser, openPage, settings } from "./harness.mjs";
 
 let browser;
@@ -15,7 +16,7 @@ test("a challenge is lost as it begins, and won by more processes", async () => 
   await judge.click();
   await opened.page.getByText("Not yet.").waitFor();
 
-  await opened.page.getByRole("button", { name: "Service: settings", exact: true }).click();
+  await partIn(opened.page, "Service").click();
   const side = opened.page.locator(".board-part");
   for (const processes of ["2", "3"]) {
     await side.getByRole("button", { name: "More", exact: true }).click();

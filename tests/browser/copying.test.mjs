@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
+import { fromPlayback, traceOf } from "./controls.mjs";
 import { launchBrowser, long, openPage, settings } from "./harness.mjs";
 
 /** A name that is no secure context, unlike the own computer's. */
@@ -49,8 +50,8 @@ for (const [why, url, prepare] of [
     await button("Copy embed code").click();
     assert.ok((await shown(opened, "Copy the embed code")).includes(`embed.html#${link.split("#")[1]}`));
     await page.keyboard.press("Escape");
-    const trace = await page.locator("code[data-trace]").getAttribute("data-trace");
-    await button(/^Copy the trace/).click();
+    const trace = await traceOf(page);
+    await fromPlayback(page, /^Copy the trace/);
     assert.equal(await shown(opened, "Copy the trace hash"), trace);
     opened.assertNoProblems();
     await opened.close();

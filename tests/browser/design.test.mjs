@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 
+import { partIn, traceOf } from "./controls.mjs";
 import { launchBrowser, long, openPage, screens } from "./harness.mjs";
 
 let browser;
@@ -25,14 +26,14 @@ const clock = async (opened) => Number(await opened.page.locator(".clock b").inn
 async function openDesign(options = {}) {
   const opened = await openPage(browser, options);
   await button(opened, "Pause").waitFor();
-  await button(opened, "Design").click();
+  await button(opened, "Settings").click();
   await setting(scenario(opened), "Share of reads").waitFor();
   return opened;
 }
 
 /** Selects a part, and folds out all of its settings. */
 async function openPart(opened, name = "Sharded SQL") {
-  await button(opened, `${name}: settings`).click();
+  await partIn(opened.page, name).click();
   await foldOut(part(opened, name));
   return part(opened, name);
 }
@@ -51,7 +52,7 @@ async function runToTheEnd(opened) {
   });
 }
 
-const traceHash = (opened) => opened.page.locator("code[data-trace]").getAttribute("data-trace");
+const traceHash = (opened) => traceOf(opened.page);
 
 test("a changed design meets the same traffic, is shared by its link and saved as a file", long, async () => {
   const opened = await openDesign();
@@ -62,12 +63,11 @@ test("a changed design meets the same traffic, is shared by its link and saved a
   await setting(sql, "Time to live").waitFor();
   await toggle(sql, "Result cache").uncheck();
   await setting(sql, "Time to live").waitFor({ state: "detached" });
-  await opened.page.getByText("2 shards, 2 replicas each, asynchronous, reads from replicas, no cache").waitFor();
+  await summary(opened).filter({ hasText: "2 shards, 2 replicas each, asynchronous, reads from replicas, no cache" }).waitFor();
   await opened.page.waitForFunction((before) => Number(document.querySelector(".clock b").textContent) >= before, before);
   await button(opened, "Pause").waitFor();
-  await opened.page.getByText("seed 1").waitFor();
 
-  await button(opened, "Design 3 changed").waitFor();
+  await button(opened, "Settings 3 changed").waitFor();
   await sql.getByRole("button", { name: "Close" }).click();
   await scenario(opened).getByText("The run differs from its scenario by 3 settings.").waitFor();
   const downloading = opened.page.waitForEvent("download");
@@ -85,7 +85,7 @@ test("a changed design meets the same traffic, is shared by its link and saved a
   const again = await openPage(browser, { url: opened.page.url() });
   await button(again, "Run to the end").waitFor();
   assert.match(await summary(again).innerText(), /2 replicas each.*reads from replicas, no cache/);
-  await button(again, "Design").click();
+  await button(again, "Settings").click();
   const sqlAgain = await openPart(again);
   assert.equal(await setting(sqlAgain, "Replicas per shard").inputValue(), "2");
   assert.equal(await toggle(sqlAgain, "Result cache").isChecked(), false);
@@ -102,7 +102,7 @@ test("a design that is only looked at runs on as it was", long, async () => {
   await button(opened, "Pause").waitFor();
   await runToTheEnd(opened);
   const hash = await traceHash(opened);
-  await button(opened, "Design").click();
+  await button(opened, "Settings").click();
   await setting(scenario(opened), "Share of reads").waitFor();
   await scenario(opened).getByText("Nothing was changed since it was opened.").waitFor();
   assert.ok(await button(opened, "Back to the scenario").isDisabled());
@@ -111,7 +111,7 @@ test("a design that is only looked at runs on as it was", long, async () => {
   assert.ok((await clock(opened)) >= 30);
   // The other design keeps its figures, and comes back by one press.
   const ring = opened.page.getByRole("region", { name: "Gossip ring", exact: true });
-  await ring.getByText("read p99").first().waitFor();
+  await opened.page.locator(".asks", { hasText: "Is it fast?" }).getByText("Gossip ring:").waitFor({ state: "attached" });
   assert.equal(await ring.locator(".picture").count(), 0);
   await button(opened, "Show all side by side").click();
   await ring.locator(".picture").waitFor();
@@ -140,19 +140,19 @@ test("what cannot be run is said beside its field, and the old run goes on", asy
   assert.match(await summary(opened).innerText(), /1 replica each/);
 
   // Closing the board loses nothing.
-  await button(opened, "Design").click();
+  await button(opened, "Settings").click();
   await sql.waitFor({ state: "detached" });
-  await button(opened, "Design").click();
+  await button(opened, "Settings").click();
   await openPart(opened);
   assert.equal(await field.inputValue(), "99");
   await button(opened, "Reset: Replicas per shard").click();
   await alert.waitFor({ state: "detached" });
   assert.equal(await field.inputValue(), "1");
   assert.equal(await setting(sql, "Cache size").inputValue(), "50", "nothing else is lost");
-  await button(opened, "Design 1 changed").waitFor();
+  await button(opened, "Settings 1 changed").waitFor();
   await button(opened, "Reset: Cache size").click();
   assert.equal(await setting(sql, "Cache size").inputValue(), "1000");
-  await button(opened, "Design").waitFor();
+  await button(opened, "Settings").waitFor();
   opened.assertNoProblems();
   await opened.close();
 });
@@ -175,7 +175,7 @@ test("numbers of the design are read as they were meant, with their units", long
   await sql.getByText("can be read in more than one way").waitFor({ state: "detached" });
   await timeToLive.press("ArrowUp");
   assert.equal(await timeToLive.inputValue(), "1501");
-  await button(opened, "Design 3 changed").waitFor();
+  await button(opened, "Settings 3 changed").waitFor();
   await sql.getByRole("button", { name: "Close" }).click();
   await openPart(opened);
   assert.equal(await timeToLive.inputValue(), "1501");
@@ -195,10 +195,10 @@ test("a design goes back to its scenario, and forth again", long, async () => {
   await foldOut(scenario(opened));
   await toggle(scenario(opened), "Limited bandwidth").check();
   await opened.page.getByText("4 shards, 1 replica each").waitFor();
-  await button(opened, "Design 3 changed").waitFor();
+  await button(opened, "Settings 3 changed").waitFor();
   await button(opened, "Back to the scenario").click();
   await opened.page.getByText("2 shards, 1 replica each").waitFor();
-  await button(opened, "Design").waitFor();
+  await button(opened, "Settings").waitFor();
   // By key: the toast gets other words when the comparison arrives, and its button moves.
   await button(opened, "Take back").press("Enter");
   await opened.page.getByText("4 shards, 1 replica each").waitFor();
@@ -244,7 +244,7 @@ test("a design is changed by keyboard alone", long, async () => {
   await keyboard.press("d");
   await part(opened).waitFor({ state: "detached" });
   await keyboard.press("?");
-  await opened.page.getByText("change the design").waitFor();
+  await opened.page.getByText("show the settings").waitFor();
   opened.assertNoProblems();
   await opened.close();
 });

@@ -141,6 +141,7 @@ test("an address that names nothing says what it must name", long, async () => {
 
 test("a shared run can be embedded, and its code is copied", long, async () => {
   const opened = await openPage(browser, { url: `${host.url}#/s/zone-partition` });
+  await opened.page.getByRole("button", { name: "Run to the end" }).waitFor();
   await opened.page.getByRole("button", { name: "Share", exact: true }).click();
   await opened.page.getByRole("button", { name: "Copy embed code" }).click();
   await opened.page.getByText("The code is copied").waitFor();

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 
+import { fromPlayback } from "./controls.mjs";
 import { launchBrowser, long, openPage, runCommandLine, screens, settings } from "./harness.mjs";
 
 let browser;
@@ -26,8 +27,10 @@ async function openEvidence(name, options = {}) {
 test("a broken promise is explained as the command line explains it", async () => {
   const opened = await openEvidence("primary-crash");
   const told = await runCommandLine("explain", "primary-crash");
-  const sentence = (await dialog(opened).locator(".evidence-sentence").innerText()).replaceAll(/\s+/g, " ");
-  assert.ok(told.includes(sentence), `${sentence}\n${told}`);
+  // The page calls nodes by their titles, which stand out.
+  const plain = await dialog(opened).locator(".evidence-sentence").evaluate((sentence) => [...sentence.childNodes].filter((piece) => piece.nodeName !== "B").map((piece) => piece.textContent));
+  assert.ok(plain.join("").length > 40 && plain.every((piece) => told.includes(piece)), `${plain}\n${told}`);
+  assert.doesNotMatch(await dialog(opened).innerText(), /mysql-\d/);
   const steps = await dialog(opened).locator(".evidence-steps li").count();
   assert.equal(steps, told.split("\n").filter((line) => /^ +[\d.]+ s  /.test(line)).length);
 
@@ -58,7 +61,7 @@ test("moments are looked at closer by keyboard, and a cut has its ledger", long,
   const opened = await openPage(browser, { url: `${settings.url}#/s/zone-partition` });
   await opened.page.getByRole("button", { name: "Run to the end" }).click();
   await opened.page.getByRole("button", { name: "Play again from the start" }).waitFor({ timeout: 60_000 });
-  await opened.page.getByRole("button", { name: "Look closer" }).click();
+  await fromPlayback(opened.page, "Look closer");
   const stretch = dialog(opened).locator(".evidence-tools span");
   await dialog(opened).getByText("The same in words").waitFor();
   const first = await stretch.innerText();

@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
 
+import { fromMenu } from "./controls.mjs";
 import { launchBrowser, long, openPage, runCommandLine, settings } from "./harness.mjs";
 
 let browser;
@@ -14,7 +15,7 @@ after(() => browser.close());
 
 /** Opens the menu, presses an entry, and returns the file that is downloaded. */
 async function saved(page, entry) {
-  await page.getByRole("button", { name: "Save", exact: true }).click();
+  await fromMenu(page, "Save");
   const [download] = await Promise.all([
     page.waitForEvent("download"),
     page.getByRole("dialog").getByRole("button", { name: entry }).click(),

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
+import { ask } from "./controls.mjs";
 import { launchBrowser, long, openPage, screens, settings } from "./harness.mjs";
 
 let browser;
@@ -14,7 +15,7 @@ for (const [name, screen] of Object.entries(screens)) {
     const opened = await openPage(browser, { url: `${settings.url}#/s/primary-crash`, screen });
     const { page } = opened;
     const { keyboard } = page;
-    const open = () => page.getByRole("button", { name: "Find anything" }).click();
+    const open = () => page.getByRole("button", { name: "Search", exact: true }).click();
     const field = page.getByRole("combobox", { name: "Find anything" });
     const first = page.getByRole("option").first();
     await page.getByRole("button", { name: "Pause", exact: true }).click();
@@ -34,7 +35,7 @@ for (const [name, screen] of Object.entries(screens)) {
     await page.getByRole("dialog", { name: "Cut the network" }).waitFor();
     await keyboard.press("Escape");
     await open();
-    await field.fill("pool size");
+    await field.fill("connection pool");
     await first.filter({ hasText: "Connection pool" }).click();
     await page.getByRole("button", { name: /^Connection pool/ }).waitFor();
 
@@ -73,11 +74,12 @@ test("a figure's name says what it means, here and in the field", async () => {
   const opened = await openPage(browser);
   const { page } = opened;
   await page.getByRole("button", { name: "Pause", exact: true }).click();
-  for (const [word, meaning] of [
-    ["goodput", "How many requests succeed in a second"],
-    ["read p99", "99 of 100 requests take no longer"],
-    ["failed / unknown", "The server may have done the work or not"],
+  for (const [question, word, meaning] of [
+    ["Does it answer?", "goodput", "How many requests succeed in a second"],
+    ["Is it fast?", "read p99", "99 of 100 requests take no longer"],
+    ["Does it answer?", "failed / unknown", "The server may have done the work or not"],
   ]) {
+    await ask(page, question);
     await page.getByRole("button", { name: word, exact: true }).first().click();
     await page.getByRole("dialog", { name: word }).getByText(meaning).waitFor();
     await page.keyboard.press("Escape");
@@ -91,10 +93,10 @@ test("a run is shown on a wall: large, whole, with what happened last in one lin
   const { page } = opened;
   await page.getByRole("button", { name: "Run to the end" }).click();
   await page.getByRole("button", { name: "Play again from the start" }).waitFor({ timeout: 60_000 });
-  const size = () => page.locator(".figures dd").first().evaluate((figure) => parseFloat(getComputedStyle(figure).fontSize));
+  const size = () => page.locator(".reply b").first().evaluate((figure) => parseFloat(getComputedStyle(figure).fontSize));
   const before = await size();
   await page.keyboard.press("p");
-  await page.getByRole("region", { name: "What is happening" }).getByText("Everybody believes ring-1 alive again").waitFor();
+  await page.getByRole("region", { name: "What is happening" }).getByText("Everybody believes Ring, node 1 alive again").waitFor();
   assert.ok((await size()) > 1.2 * before, "it can be read from far away");
   const excess = await page.evaluate(() => document.documentElement.scrollHeight - innerHeight);
   assert.ok(excess <= 0, `${excess} px below the window`);

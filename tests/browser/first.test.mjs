@@ -16,7 +16,7 @@ for (const [name, screen] of Object.entries(screens)) {
     const press = (words) => page.getByRole("button", { name: words, exact: true });
     await press("Pull the plug on the database").waitFor();
     assert.deepEqual(await opened.accessibilityViolations(), []);
-    await page.locator(".picture text").filter({ hasText: "0.3 s behind" }).waitFor();
+    await page.locator(".picture text").filter({ hasText: /^3\d\d ms behind/ }).waitFor();
     await opened.takeScreenshot(`first-${name}-before`);
     await press("Pull the plug on the database").click();
     const sentence = page.getByRole("heading", { level: 1 });
@@ -34,7 +34,7 @@ for (const [name, screen] of Object.entries(screens)) {
     await opened.takeScreenshot(`first-${name}-mended`, { fullPage: true });
     await press("Open both in the playground").focus();
     await page.keyboard.press("Enter");
-    await page.getByRole("group", { name: "Saved when the copy has it" }).first().waitFor();
+    await page.getByRole("region", { name: "Saved at once", exact: true }).locator(".part", { hasText: "Comments" }).waitFor();
     opened.assertNoProblems();
     await opened.close();
   });

@@ -135,7 +135,7 @@ export class OpenPage {
       const found = [];
       for (const theme of ["light", "dark"]) {
         root.dataset.theme = theme;
-        const { violations } = await window.axe.run();
+        const { violations } = await window.axe.run({ rules: { "target-size": { enabled: true } } });
         const told = ({ id, help, nodes }) => `${theme}: ${id}: ${help}\n${nodes.map((node) => `  ${node.html}`).join("\n")}`;
         found.push(...violations.map(told));
       }

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 
+import { partIn } from "./controls.mjs";
 import { launchBrowser, long, openPage, screens, settings } from "./harness.mjs";
 
 let browser;
@@ -43,7 +44,7 @@ test("a mock interview shows no judgement until its verdict, and goes on after r
   await page.goto(`${settings.url}#/interview`);
   await page.reload();
   await page.getByRole("listitem").filter({ hasText: "Continue: Draw" }).getByRole("link").click();
-  await page.getByRole("button", { name: "Database: settings", exact: true }).waitFor();
+  await partIn(page, "Database").waitFor();
   await press("Hand in the design");
 
   await page.locator("textarea").first().fill("One server is enough for me.");
@@ -111,7 +112,7 @@ test("a candidate makes a write conditional on the board, and may change no othe
   const { opened, page, press, ask } = await begin("Practise", {}, "booking-seats");
   await ask("may a seat be sold twice?", "No seat may be sold twice");
   for (const name of ["Go on to the estimates", "Hand in and compare", "Go on to the board", "Users", "Service", "Database"]) await press(name);
-  await press("Users: settings");
+  await partIn(page, "Users").click();
   const steps = page.getByRole("textbox", { name: "What a request does" });
   const written = await steps.inputValue();
   const write = async (step, kept) => {
@@ -136,7 +137,7 @@ test("a counting service waits for its store, and its workers say what is stored
   for (const name of ["Go on to the estimates", "Go on to the board", "Users", "Counting service"]) await press(name);
   await page.getByText("add a database or a ring").first().waitFor();
   await press("Database");
-  await press("Workers: settings");
+  await partIn(page, "Workers").click();
   await page.getByLabel("What is stored", { exact: true }).selectOption({ label: "counts, and each view in the object store" });
   await page.waitForFunction(() => localStorage["faultline-interview-count-video-views"].includes('"both"'));
   await press("Hand in the design");

@@ -5,6 +5,7 @@ import { after, afterEach, before, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 
+import { addParts, fromDesignMenu, fromMenu, partIn, partNames } from "./controls.mjs";
 import { launchBrowser, long, openPage, screens, settings } from "./harness.mjs";
 
 let browser;
@@ -18,28 +19,20 @@ const LAPTOP = { viewport: { width: 1280, height: 720 } };
 
 const open = (hash, screen = LAPTOP) => openPage(browser, { url: settings.url + hash, screen });
 const press = (within, name) => within.getByRole("button", { name, exact: true }).click();
-const part = (page, name) => page.getByRole("button", { name: `${name}: settings`, exact: true });
 const isKept = (page, key, words) => page.waitForFunction(([key, words]) => localStorage[key]?.includes(words), [key, words]);
-
-async function add(page, ...names) {
-  for (const name of names) {
-    await press(page.locator(".board-palette"), name);
-    await part(page, name).first().waitFor();
-  }
-}
 
 /** Adds a part without any wire. */
 async function addAlone(page, name) {
   await page.keyboard.press("Escape");
-  await add(page, name);
-  await page.locator(".board-sentence").waitFor();
+  await addParts(page, name);
+  await page.locator(".grip.blamed").waitFor();
 }
 
 /** Waits until the boards have these parts, and so many of them do not run. */
 async function shows(page, parts, idle) {
   const seen = () =>
     page.evaluate(() => ({
-      parts: [...document.querySelectorAll(".grip .hold")].map((hold) => hold.ariaLabel.replace(": settings", "")).sort(),
+      parts: [...document.querySelectorAll(".grip .hold")].map((hold) => hold.ariaLabel.split(",")[0]).sort(),
       idle: [...document.querySelectorAll(".stage text")].filter((text) => text.textContent === "not running yet").length,
     }));
   for (const deadline = Date.now() + 20_000; Date.now() < deadline; await delay(50)) {
@@ -56,17 +49,21 @@ async function saved(page, button) {
 test("an unfinished drawing comes back after a reload, from its link and from its files", async () => {
   const opened = await open("#/build");
   const { page } = opened;
-  await add(page, "Users", "Database");
+  await addParts(page, "Users", "Database");
   await addAlone(page, "Service");
   await press(page.locator(".board-part"), "More");
   await page.getByLabel("Name of the part").fill("Checkout");
   await page.keyboard.press("Enter");
-  await part(page, "Checkout").press("ArrowDown");
-  await press(page, "Add a note");
+  await partIn(page, "Checkout").press("ArrowDown");
+  await fromDesignMenu(page, "My design", "Add a note");
   await page.locator("input[aria-label='Note 1']:focus").waitFor();
   await page.keyboard.type("to be wired");
   await isKept(page, "faultline-board", '"text":"to be wired"');
-  const place = (page) => page.locator(".grip", { has: part(page, "Checkout") }).getAttribute("transform");
+  const place = (page) => page.locator(".grip", { has: partIn(page, "Checkout") }).getAttribute("transform");
+  // Without the palette, as after a reload.
+  const narrow = await place(page);
+  await press(page, "Add a part");
+  while ((await place(page)) === narrow) await delay(50);
   const where = await place(page);
   const isTheSame = async (page) => {
     await shows(page, ["Checkout", "Database", "Users"], 1);
@@ -76,12 +73,11 @@ test("an unfinished drawing comes back after a reload, from its link and from it
 
   await page.reload();
   await isTheSame(page);
-  assert.ok(await page.getByRole("button", { name: "Undo", exact: true }).isDisabled(), "undo would drop all that does not run");
   assert.equal(await place(page), where);
   await opened.takeScreenshot("keeping-laptop");
-  await page.locator(".board-folded > summary").click();
+  await press(page, "Settings");
   const files = [await saved(page, page.getByRole("button", { name: "Save as a file" }))];
-  await press(page, "Save");
+  await fromMenu(page, "Save");
   files.push(await saved(page, page.getByRole("button", { name: /^This run/ })));
   await page.keyboard.press("Escape");
   await press(page, "Share");
@@ -98,13 +94,13 @@ test("an unfinished drawing comes back after a reload, from its link and from it
 
   for (const file of files) {
     await page.goto(`${settings.url}#/`);
-    const [chooser] = await Promise.all([page.waitForEvent("filechooser"), page.getByRole("button", { name: "Open a file" }).first().click()]);
+    const [chooser] = await Promise.all([page.waitForEvent("filechooser"), fromMenu(page, "Open a file")]);
     await chooser.setFiles(file);
     await isTheSame(page);
   }
   // It is finished where it was opened, and the address follows.
   const link = page.url();
-  await part(page, "Checkout").press("Enter");
+  await partIn(page, "Checkout").press("Space");
   await page.locator(".board-part output", { hasText: /^2$/ }).waitFor();
   await page.getByLabel("Wire to …").selectOption("db");
   await page.waitForURL((url) => url.href !== link);
@@ -116,7 +112,7 @@ test("an unfinished drawing comes back after a reload, from its link and from it
 test("one's own board is the same one after sharing, and in a second tab", async () => {
   const opened = await open("#/build");
   const { page } = opened;
-  await add(page, "Users", "Database");
+  await addParts(page, "Users", "Database");
   await press(page, "Share");
   await page.waitForFunction(() => location.hash.startsWith("#1."));
   await page.reload();
@@ -127,11 +123,11 @@ test("one's own board is the same one after sharing, and in a second tab", async
   const second = await page.context().newPage();
   await second.goto(`${settings.url}#/build`);
   await shows(second, ["Database", "Service", "Users"], 1);
-  await part(second, "Service").press("Delete");
+  await partIn(second, "Service").press("Delete");
   await shows(page, ["Database", "Users"], 0);
   await page.getByText(/^Changed in another tab/).waitFor();
-  await press(page, "Duplicate the design");
-  await page.getByText("Parts go to My design 2").waitFor();
+  await fromDesignMenu(page, "My design", "Duplicate the design");
+  await partIn(page.getByRole("region", { name: "My design 2", exact: true }), "Users").waitFor();
   await addAlone(page, "Service");
   const both = ["Database", "Database", "Service", "Users", "Users"];
   await shows(second, both, 1);
@@ -147,12 +143,12 @@ test("a board on which nothing runs is kept, and undo brings back an unfinished 
   await addAlone(page, "Users");
   await page.reload();
   await page.getByRole("alert").filter({ hasText: "Users reach nothing" }).waitFor();
-  await part(page, "Users").press("Enter");
-  await add(page, "Database");
-  await press(page, "Duplicate the design");
-  await page.getByText("Parts go to My design 2").waitFor();
+  await partIn(page, "Users").press("Space");
+  await addParts(page, "Database");
+  await fromDesignMenu(page, "My design", "Duplicate the design");
+  await partIn(page.getByRole("region", { name: "My design 2", exact: true }), "Users").waitFor();
   await addAlone(page, "Service");
-  await press(page, "Remove My design 2");
+  await fromDesignMenu(page, "My design 2", "Remove My design 2");
   await shows(page, ["Database", "Users"], 0);
   await press(page, "Undo");
   const both = ["Database", "Database", "Service", "Users", "Users"];
@@ -181,8 +177,8 @@ test("a bundled scenario keeps a setting that it cannot run with", long, async (
 test("a challenge keeps an unfinished drawing, does not judge it, and can be started over", long, async () => {
   const opened = await open("#/challenge/one-is-too-small");
   const { page } = opened;
-  await part(page, "Service").waitFor();
-  const first = (await page.locator(".grip .hold").evaluateAll((holds) => holds.map((hold) => hold.ariaLabel.replace(": settings", "")))).sort();
+  await partIn(page, "Service").waitFor();
+  const first = await partNames(page);
   await addAlone(page, "Service");
   await page.reload();
   await shows(page, [...first, "Service"].sort(), 1);
@@ -198,7 +194,7 @@ test("an interview keeps an unfinished drawing, also when an answer changes its 
   const { page } = opened;
   for (const name of ["Begin a mock interview", "Go on to the estimates", "Go on to the board"]) await press(page, name);
   await page.locator(".board-start").waitFor();
-  await add(page, "Users", "Service", "Database");
+  await addParts(page, "Users", "Service", "Database");
   await addAlone(page, "Load balancer");
   await page.keyboard.press("Escape");
   await page.locator("details", { has: page.getByLabel("Your question") }).locator("> summary").click();

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
+import { restart, traceOf } from "./controls.mjs";
 import { launchBrowser, long, openPage, runCommandLine, runToTheEnd, settings, withCores } from "./harness.mjs";
 
 let browser;
@@ -33,7 +34,7 @@ async function assertSameAsNative(opened) {
   await press(page, "Share");
   await page.waitForFunction(() => location.hash.startsWith("#1."));
   const native = JSON.parse(await runCommandLine("run", page.url(), "--json").catch((violated) => violated.stdout));
-  assert.equal(await page.locator("code[data-trace]").getAttribute("data-trace"), native.trace_hash);
+  assert.equal(await traceOf(page), native.trace_hash);
   await opened.close();
 }
 
@@ -54,7 +55,7 @@ test("lanes end when the playground is left, and the next run gets new ones", lo
   await press(opened.page, "Pause");
   await runToTheEnd(opened);
   assert.equal(opened.page.workers().filter((worker) => worker.url().includes("worker-boot.js")).length, 3);
-  await press(opened.page, "Restart");
+  await restart(opened.page);
   await opened.page.locator('[role=slider][aria-valuetext^="0."]').waitFor();
   await assertSameAsNative(opened);
   opened.assertNoProblems();

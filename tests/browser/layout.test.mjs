@@ -23,7 +23,7 @@ after(() => browser.close());
 /** Runs in the page: one line for each control that is covered, and for each two parts of the page that intersect. */
 function overlaps() {
   /** What is laid out beside each other: the parts of each of these. */
-  const WHOLES = ".app, header, header nav, .bar, .chips-of-run, .stage, .cluster, .cluster-head, .figures, .rail, .time, .timeline, .charts, main";
+  const WHOLES = ".app, header, header nav, .questions, .stage, .pictures, .tools, .cluster, .figures, .rail, .time, .time-tools, .charts, main";
   const CONTROLS = "a[href], button, input, select, textarea, summary, [role=slider], [role=button]";
   /** Rounding of the browser, in px. */
   const ROUNDED = 1;
@@ -58,7 +58,7 @@ function overlaps() {
   for (const control of (dialog ?? document).querySelectorAll(CONTROLS)) {
     // A label stands for its control where that is hidden.
     const shown = isSeen(control) ? control : control.closest("label");
-    if (!shown || !isSeen(shown) || control.closest("datalist")) continue;
+    if (!shown || !isSeen(shown) || control.closest("datalist, .skip-link")) continue;
     shown.scrollIntoView({ block: "center", inline: "center" });
     // Of a text over several lines, the first. Of a node its shape, as there is a gap between that and the words beside it.
     const aim = shown.matches("g.node") ? shown.querySelector("circle, rect, path, polygon") : shown;
@@ -102,7 +102,7 @@ for (const scenario of SCENARIOS) {
     await page.getByRole("button", { name: "Run to the end" }).click();
     await page.getByRole("button", { name: "Play again from the start" }).waitFor({ timeout: 120_000 });
     await page.setViewportSize({ width: 1440, height: 900 });
-    await page.locator(".node").first().focus();
+    await page.locator(".node, .grip .hold").first().focus();
     await page.keyboard.press("Enter");
     await page.getByRole("dialog").getByRole("button", { name: "Inspect" }).click();
     await page.locator(".inspector").waitFor();

@@ -6,6 +6,7 @@ import { after, before, test } from "node:test";
 
 import xz from "xz-decompress";
 
+import { fromMenu } from "./controls.mjs";
 import { launchBrowser, openPage, settings } from "./harness.mjs";
 
 const MODULE = "faultline-ui_bg.wasm.xz";
@@ -50,7 +51,7 @@ test("the page starts from the compressed file alone; what is opened by a press 
   assert.ok(loaded.includes(LATER), `${loaded}`);
   await opened.page.keyboard.press("Escape");
   await keyboard(opened).waitFor({ state: "detached" });
-  await opened.page.getByRole("button", { name: "Real traffic" }).click();
+  await fromMenu(opened.page, "Real traffic");
   await opened.page.getByRole("dialog", { name: "Real traffic" }).waitFor();
   assert.deepEqual(await modules(opened), loaded);
   opened.assertNoProblems();
@@ -130,7 +131,7 @@ test("where reports can't be fetched, the worker says so, and the next press ask
   const answers = { "split_reports.wasm.xz": (route) => (isConnected ? route.continue() : route.abort("connectionfailed")) };
   const opened = await openPage(browser, { answers });
   const save = async () => {
-    await opened.page.getByRole("button", { name: "Save", exact: true }).click();
+    await fromMenu(opened.page, "Save");
     await opened.page.getByRole("button", { name: /^This run/ }).click();
   };
   await runs(opened);

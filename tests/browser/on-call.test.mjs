@@ -47,6 +47,7 @@ test("on a phone, a wrong address leads to the list, and a night has its seed in
   const opened = await openPage(browser, { url, screen: screens.phone, colorScheme: "dark" });
   const { page } = opened;
   await page.getByText("This address names no night").waitFor();
+  await page.getByRole("link", { name: "Practise" }).click();
   await page.getByRole("link", { name: "On call" }).click();
   await page.getByRole("link", { name: "The game" }).click();
   await page.getByRole("button", { name: "cache-1" }).click();

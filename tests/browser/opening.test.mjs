@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
 
+import { fromMenu, traceOf } from "./controls.mjs";
 import { launchBrowser, long, openPage, runCommandLine, settings } from "./harness.mjs";
 
 /** Every page, with some of its words. */
@@ -14,7 +15,7 @@ const PAGES = {
   "#/s/primary-crash": "Replication is asynchronous",
   "#/learn": "Learn by breaking it",
   "#/interview": "One question, from a vague sentence",
-  "#/right-size": "To right-size a cluster",
+  "#/right-size": "To right-size a design",
 };
 /** What *Save* offers, but for the series, which has no place for the run. */
 const SAVED = [/open it again/, /Markdown/, /every figure/, "Goodput", /Picture/];
@@ -27,13 +28,13 @@ after(() => browser.close());
 const site = async (name) => (await fetch(`${settings.url}static/${name}`)).text();
 const said = (opened, words) => opened.page.locator(".notice").filter({ hasText: words });
 const title = (opened, words) => opened.page.getByRole("heading", { name: words, level: 1 });
-const traceHash = (opened) => opened.page.locator("code[data-trace]").getAttribute("data-trace");
+const traceHash = (opened) => traceOf(opened.page);
 
 /** Drops a file on the page, as a mouse would. */
 async function drop(opened, name, content) {
   const bytes = [...Buffer.from(content)];
   // The gallery can be read before the page hears anything.
-  await opened.page.getByRole("button", { name: "Open a file", exact: true }).waitFor();
+  await opened.page.getByRole("button", { name: "Menu", exact: true }).waitFor();
   await opened.page.evaluate(
     ([name, bytes]) => {
       const dataTransfer = new DataTransfer();
@@ -48,7 +49,7 @@ async function drop(opened, name, content) {
 async function choose(opened, name, content) {
   const [chooser] = await Promise.all([
     opened.page.waitForEvent("filechooser"),
-    opened.page.getByRole("button", { name: "Open a file", exact: true }).click(),
+    fromMenu(opened.page, "Open a file"),
   ]);
   await chooser.setFiles({ name, mimeType: "application/octet-stream", buffer: Buffer.from(content) });
 }
@@ -85,7 +86,7 @@ test("each file that is saved of a run opens that run, with what was done to it"
   const hash = await traceHash(opened);
   const files = [];
   for (const entry of SAVED) {
-    await page.getByRole("button", { name: "Save", exact: true }).click();
+    await fromMenu(page, "Save");
     const [download] = await Promise.all([
       page.waitForEvent("download"),
       page.getByRole("dialog").getByRole("button", { name: entry }).click(),
@@ -155,6 +156,7 @@ test("recorded traffic waits for the scenario that is on its way, is named, and 
   await page.getByRole("button", { name: "Watch it" }).click();
   await title(opened, "The primary crashes").waitFor();
   await page.getByText("Replays gets.csv").waitFor();
+  await page.getByRole("button", { name: "All charts" }).click();
   await page.getByRole("button", { name: "Read latency", pressed: true }).waitFor();
   opened.assertNoProblems();
   await opened.close();

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 
+import { figureOf, fromMenu, traceOf } from "./controls.mjs";
 import { launchBrowser, long, openPage, runCommandLine, runToTheEnd, screens, settings } from "./harness.mjs";
 
 let browser;
@@ -20,12 +21,8 @@ async function openPlayground(options = {}) {
 const button = (opened, name) => opened.page.getByRole("button", { name, exact: true });
 const scenario = (name) => `${settings.url}#/s/${name}`;
 
-/** A figure above a cluster, as text. */
-async function figure(opened, cluster, term) {
-  const region = opened.page.getByRole("region", { name: cluster, exact: true });
-  const pair = region.locator("dl > div, dl").filter({ hasText: term }).last();
-  return pair.locator("dd", { hasText: /.*/ }).first().innerText();
-}
+/** A figure of a cluster, as text. */
+const figure = (opened, cluster, term) => figureOf(opened.page, term === "stale reads" ? "Is it right?" : "Does it answer?", cluster, term);
 
 /** Failed and unknown operations of a cluster, added up. */
 async function errors(opened, cluster) {
@@ -34,7 +31,7 @@ async function errors(opened, cluster) {
 }
 
 /** The whole trace hash. */
-const traceHash = (opened) => opened.page.locator("code[data-trace]").getAttribute("data-trace");
+const traceHash = (opened) => traceOf(opened.page);
 
 /** Fills in nothing: the form's defaults are what most people take. */
 async function breakSomething(opened, what) {
@@ -81,7 +78,7 @@ test("it plays at once, and a cut, a crash and a spike move the figures", async 
 
 test("a node opens its menu, and the inspector says what it is and believes", long, async () => {
   const opened = await openPlayground();
-  await opened.page.getByRole("button", { name: /^ring-3,/ }).click();
+  await opened.page.getByRole("button", { name: /^Ring, node 3,/ }).click();
   await opened.page.getByRole("dialog").getByRole("button", { name: "Inspect" }).click();
   const rail = opened.page.getByRole("complementary");
   await rail.getByText("Believes dead").waitFor();
@@ -182,8 +179,7 @@ test("everything is done by keyboard alone", long, async () => {
     }
     assert.fail(`Tab never reaches ${name}`);
   };
-  await tabTo("Pause");
-  await keyboard.press("Enter");
+  await keyboard.press("Space");
   await button(opened, "Play").waitFor();
   await tabTo("clients, zone a");
   await keyboard.press("ArrowRight");
@@ -209,7 +205,7 @@ test("recorded traffic is replayed, and odd lines are counted", long, async () =
   const opened = await openPlayground();
   const lines = ["time_ms, operation, key, bytes", "not a line"];
   for (let line = 0; line < 2_000; line += 1) lines.push(`${line * 2}, ${line % 4 ? "get" : "put"}, /watch/${line % 50}, 300`);
-  await button(opened, "Real traffic").click();
+  await fromMenu(opened.page, "Real traffic");
   await opened.page.locator("input[type=file]").setInputFiles({
     name: "traffic.csv",
     mimeType: "text/csv",
@@ -267,7 +263,7 @@ test("Back works", async () => {
   await opened.page.getByRole("link", { name: "Scenarios", exact: true }).click();
   await opened.page.getByRole("heading", { name: "What would you like to break?" }).waitFor();
   await opened.page.goBack();
-  await button(opened, "Restart").waitFor();
+  await button(opened, "Run to the end").waitFor();
   opened.assertNoProblems();
   await opened.close();
 });

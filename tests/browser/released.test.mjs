@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { readFile, readdir } from "node:fs/promises";
 import { after, before, test } from "node:test";
 
+import { fromMenu, partIn } from "./controls.mjs";
 import { launchBrowser, openPage, settings } from "./harness.mjs";
 
 const KEPT = new URL("../released/2/", import.meta.url);
@@ -14,7 +15,7 @@ const kept = async (name) => JSON.parse(await readFile(new URL(name, KEPT), "utf
 const SAVED_RUNS = {
   "bank-transfer.json": {
     names: { people: "Users", app: "Transfer service", db: "Accounts" },
-    faults: ["db-mysql-2-1 crashed, from 11.591 s on"],
+    faults: ["Accounts, shard 2 crashed, from 11.591 s on"],
   },
   "photo-sharing.json": {
     names: {
@@ -32,9 +33,11 @@ const SAVED_RUNS = {
   },
   "shop-db-crashed.json": {
     names: { people: "Users", balancer: "Load balancer", app: "Service", memory: "Cache", db: "Database" },
-    faults: ["db-mysql-1-1 crashed, from 2.152 s on"],
+    faults: ["Database crashed, from 2.152 s on"],
   },
 };
+/** What the label of a fault says, by the button that began it. */
+const LABELS = { "Crash a node": "crashed", "Cut the network": "cut from" };
 const links = await kept("links.json");
 
 let browser;
@@ -44,7 +47,6 @@ before(async () => (browser = await launchBrowser()));
 after(() => browser.close());
 
 const button = (page, name) => page.getByRole("button", { name, exact: true });
-const part = (page, name) => button(page, `${name}: settings`);
 const designOf = (run) => run.scenario.clusters[0].design;
 
 async function open(hash, options) {
@@ -66,7 +68,7 @@ async function openGallery() {
 
 /** Presses a button that asks for a file, and gives it one with this content. */
 async function choose(page, name, content) {
-  const [chooser] = await Promise.all([page.waitForEvent("filechooser"), button(page, name).click()]);
+  const [chooser] = await Promise.all([page.waitForEvent("filechooser"), name === "Open a file" ? fromMenu(page, name) : button(page, name).click()]);
   await chooser.setFiles({ name: "kept.json", mimeType: "application/json", buffer: Buffer.from(content) });
 }
 
@@ -86,15 +88,15 @@ async function assertNoRefusal(opened) {
 
 /** Waits for the parts of these names, and fails if the board has others too. */
 async function assertParts(page, names) {
-  for (const name of names) await part(page, name).waitFor();
-  assert.equal(await page.getByRole("button", { name: /: settings$/ }).count(), names.length, "the board has other parts");
+  for (const name of names) await partIn(page, name).waitFor();
+  assert.equal(await page.locator(".grip").count(), names.length, "the board has other parts");
 }
 
 /** The names of the parts on the board, in the order of their middles from the left (`"x"`) or from the top (`"y"`). */
 function partsAlong(page, axis) {
   return page.locator(".grip").evaluateAll((grips, axis) => {
     const middle = (grip) => grip.getScreenCTM()[axis === "x" ? "e" : "f"];
-    const name = (grip) => grip.querySelector("[role=button]").ariaLabel.replace(": settings", "");
+    const name = (grip) => grip.querySelector("[role=button]").ariaLabel.split(",")[0];
     return grips.sort((one, other) => middle(one) - middle(other)).map(name);
   }, axis);
 }
@@ -118,7 +120,7 @@ for (const { scenario, link, figures: [clock], broke } of links) {
     await assertNoRefusal(opened);
     await goToTime(page, Math.round(parseFloat(clock) * 1_000));
     assert.equal(`${await page.locator(".clock b").innerText()} s`, clock);
-    if (broke) await page.getByRole("button", { name: new RegExp(`^${broke}.*acting now`) }).waitFor();
+    if (broke) await page.locator(".fault-list .active", { hasText: LABELS[broke] }).first().waitFor();
     await assertNoRefusal(opened);
   });
 }
@@ -139,7 +141,7 @@ for (const [file, { names, faults }] of Object.entries(SAVED_RUNS)) {
     await assertParts(page, Object.values(names));
     assert.deepEqual(await page.locator(".band.active title").allTextContents(), faults);
     const openParts = (board?.open ?? []).map((key) => names[key]);
-    assert.deepEqual(await page.locator(".part-frame .part-name").allTextContents(), openParts, "parts that show their nodes");
+    assert.deepEqual(await page.locator(".part.open .part-name").allTextContents(), openParts, "parts that show their nodes");
     // No part of these runs was moved by hand. The tidy layout puts each part that users reach behind its caller.
     const fromLeft = await partsAlong(page, "x");
     for (const [from, to] of wires.map((wire) => (Array.isArray(wire) ? wire : [wire.from, wire.to]))) {
@@ -147,7 +149,7 @@ for (const [file, { names, faults }] of Object.entries(SAVED_RUNS)) {
       assert.ok(isInOrder || from === "workers", `${names[to]} stands before ${names[from]}: ${fromLeft}`);
     }
 
-    await button(page, "Save").click();
+    await fromMenu(page, "Save");
     const entry = page.getByRole("dialog").getByRole("button", { name: /open it again/ });
     const [download] = await Promise.all([page.waitForEvent("download"), entry.click()]);
     const again = JSON.parse(await readFile(await download.path(), "utf8"));

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
+import { figureOf, partIn, traceOf } from "./controls.mjs";
 import { launchBrowser, long, openPage, runCommandLine, runToTheEnd, screens, settings } from "./harness.mjs";
 
 let browser;
@@ -18,10 +19,7 @@ async function open(name, options = {}) {
   return opened;
 }
 
-async function figure(opened, cluster, term) {
-  const region = opened.page.getByRole("region", { name: cluster, exact: true });
-  return region.locator("dl > div").filter({ hasText: term }).last().locator("dd").first().innerText();
-}
+const figure = (opened, cluster, term) => figureOf(opened.page, term === "readable p99" ? "Is it fast?" : "Is it right?", cluster, term);
 
 async function until(what, condition, timeoutMs = 60_000) {
   const deadline = Date.now() + timeoutMs;
@@ -53,14 +51,15 @@ test("in an outage of the database the partitions fill, and drain when it is ove
   await opened.close();
 });
 
-test("a worker is killed by one press, and others get its partitions", long, async () => {
+test("a worker is killed, and others get its partitions", long, async () => {
   const opened = await open("count-views");
   const time = opened.page.getByRole("slider", { name: "Time" });
   // By then every partition has been put aside.
   await until("some seconds have passed", async () => Number.parseFloat(await time.getAttribute("aria-valuetext")) > 5);
+  await button(opened, "Other faults").click();
   await button(opened, "Kill a worker").click();
   await opened.page.getByRole("dialog").getByRole("button", { name: "Break it" }).click();
-  await opened.page.getByRole("button", { name: /^worker-1,.*killed/ }).first().waitFor();
+  await opened.page.getByRole("button", { name: /^Workers, node 1,.*killed/ }).first().waitFor();
   await opened.page.getByText("has not been heard of for too long").first().waitFor();
   await opened.page.getByText("from its checkpoint").first().waitFor();
   opened.assertNoProblems();
@@ -78,7 +77,7 @@ test("what was counted at the end is what the command line says", long, async ()
     const readable = await figure(opened, cluster.name, "readable p99");
     assert.equal(readable, `${(shown.p99 / 1_000).toFixed(2)} s`, cluster.name);
   }
-  const hash = await opened.page.locator("code[data-trace]").getAttribute("data-trace");
+  const hash = await traceOf(opened.page);
   assert.equal(hash, report.trace_hash);
   await opened.takeScreenshot("service-reliable");
   opened.assertNoProblems();
@@ -87,11 +86,11 @@ test("what was counted at the end is what the command line says", long, async ()
 
 test("settings of the service stand at its parts, and one that is changed runs at once", long, async () => {
   const opened = await open("service-reliable");
-  await button(opened, "Design").click();
-  await button(opened, "Workers: settings").click();
+  await button(opened, "Settings").click();
+  await partIn(opened.page, "Workers").click();
   const workers = opened.page.getByRole("region", { name: "Settings of Workers" });
   await workers.getByLabel("Delivery", { exact: true }).selectOption({ label: "effectively once" });
-  await button(opened, "Design 1 changed").waitFor();
+  await button(opened, "Settings 1 changed").waitFor();
   // What its parts have in common stands with the whole scenario.
   await workers.getByRole("button", { name: "Close" }).click();
   const scenario = opened.page.getByRole("region", { name: "The whole scenario" });

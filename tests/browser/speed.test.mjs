@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
+import { restart } from "./controls.mjs";
 import { launchBrowser, openPage, runToTheEnd, settings } from "./harness.mjs";
 
 /** While a task runs, the page answers nothing. */
@@ -24,7 +25,7 @@ async function open(name) {
 /** Runs all of it without regard to the clock, and returns how many seconds that took. */
 async function secondsToTheEnd(opened) {
   await button(opened, "Pause").click();
-  await button(opened, "Restart").click();
+  await restart(opened.page);
   const began = performance.now();
   await runToTheEnd(opened);
   return (performance.now() - began) / 1_000;
@@ -50,7 +51,7 @@ test("no task of the main thread is long while the default scenario plays at 1×
   // The host of a virtual machine takes its core away unnoticed, now and then: a task of ours is long each time that the run comes there.
   const each = [];
   while (each.length < 5 && each.every((long) => long.length > 0)) {
-    await button(opened, "Restart").click();
+    await restart(opened.page);
     await button(opened, "Pause").waitFor();
     await page.waitForTimeout(1_000);
     each.push(await longTasks(opened, () => page.waitForTimeout(LONG_TASK_WATCH_MS)));

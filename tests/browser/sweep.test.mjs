@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
 
+import { ask, fromDesignMenu, fromMenu } from "./controls.mjs";
 import { launchBrowser, long, openPage, runCommandLine, screens } from "./harness.mjs";
 
 /** Small enough that a search is over in seconds. */
@@ -35,7 +36,8 @@ const rows = (opened) => opened.page.locator(".sizing-table tbody tr");
 async function openSizing(scenario, cluster, options = {}) {
   const answer = (route) => route.fulfill({ contentType: "application/json", body: JSON.stringify(scenario) });
   const opened = await openPage(browser, { ...options, answers: { "video-views.json": answer, ...options.answers } });
-  await button(opened, `Right-size ${cluster}`).click();
+  await ask(opened.page, "What does it cost?");
+  await opened.page.getByRole("group", { name: `Figures of ${cluster}` }).getByRole("button", { name: "Right-size" }).click();
   await opened.page.getByRole("heading", { name: `Right-size: ${scenario.title}` }).waitFor();
   return opened;
 }
@@ -76,8 +78,10 @@ test("a search finds the same as the command line, and its points open their run
   await button(opened, "Run to the end").click();
   await opened.page.waitForFunction(() => document.querySelector(".clock b")?.textContent.startsWith("2."), null, { timeout: 60_000 });
   const nodes = /Nodes: (\d+)/.exec(design)[1];
-  await opened.page.getByRole("region", { name: "Gossip ring" }).getByText(`${nodes} nodes`).waitFor();
-  await opened.page.getByText("seed 7").waitFor();
+  await opened.page.getByRole("region", { name: "Gossip ring" }).getByText(`${nodes} nodes`).first().waitFor();
+  await button(opened, /^Speed /).click();
+  await button(opened, "Play with the next seed (now 7)").waitFor();
+  await opened.page.keyboard.press("Escape");
   await opened.page.goBack();
   await best.waitFor();
   assert.equal(await rows(opened).count(), traces.length, "Back leads to what was found");
@@ -90,12 +94,12 @@ test("a search under recorded traffic says what it left out, and its points repl
   const opened = await openSizing({ ...small, clusters: [{ gossip_ring: {} }], faults }, "Gossip ring");
   const { page } = opened;
   await page.goBack();
-  await button(opened, "Restart").waitFor();
+  await button(opened, "Run to the end").waitFor();
   const lines = Array.from({ length: 333 }, (_, line) => `${line * 3}, get, /watch/${line % 50}, 300`);
-  const [chooser] = await Promise.all([page.waitForEvent("filechooser"), button(opened, "Open a file").click()]);
+  const [chooser] = await Promise.all([page.waitForEvent("filechooser"), fromMenu(opened.page, "Open a file")]);
   await chooser.setFiles({ name: "log.csv", mimeType: "text/csv", buffer: Buffer.from(["time_ms, operation, key, bytes", ...lines].join("\n")) });
   await button(opened, "Watch it").click();
-  await button(opened, "Right-size Gossip ring").click();
+  await fromDesignMenu(page, "Gossip ring", "Right-size");
   await fill(opened, "Runs at most", "16");
   await button(opened, "Start").click();
   await status(opened).getByText(/^Done: .* The cheapest .* Some designs were not tried, because they lack a node that a fault names/).waitFor();
@@ -171,7 +175,7 @@ for (const [name, screen] of Object.entries(screens)) {
 
 test("the page says what to do where there is no run", async () => {
   const opened = await openPage(browser, { url: `${process.env.FAULTLINE_URL}#/right-size` });
-  await opened.page.getByText("press Right-size beside the cluster's name").waitFor();
+  await opened.page.getByText("choose Right-size").waitFor();
   opened.assertNoProblems();
   await opened.close();
 });

@@ -98,7 +98,7 @@ test("what students hand in is graded from a dropped folder, with the tables of 
   await role("button", "3.5 of 4.5").click();
   await role("dialog", "Hand-in of Jörg Müller").getByText("Alle Knoten laufen; größtenteils.").waitFor();
   await role("link", "Open the run").click();
-  await page.locator("code[data-trace]").waitFor({ state: "attached" });
+  await page.locator(".time[data-trace]").waitFor({ state: "attached" });
   await page.goBack();
   await role("row", /Jörg.*0\.5 of \d.* 4 of /).waitFor();
   await page.getByRole("listitem").filter({ hasText: "This file graded 2 hand-ins." }).getByRole("button", { name: "Remove" }).click();

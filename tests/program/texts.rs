@@ -116,18 +116,21 @@ fn places_are_filled_and_forms_follow_their_number() {
 }
 
 /// What stands in the page's source and reads as words for people, but is none, or is the same in every language.
-const NOT_TRANSLATED: [&str; 22] = [
+const NOT_TRANSLATED: [&str; 25] = [
     // Keys.
     "ArrowLeft",
     "ArrowRight",
     "ArrowDown",
+    "ArrowUp",
     "Backspace",
     "PageUp",
     "PageDown",
     "Escape",
-    // Elements that take what is typed.
-    "input, textarea, select",
-    ".grip, .node, .board-toast, button, input, textarea, select, a, [role=button]",
+    // CSS selectors.
+    "input:not([type=range], [type=checkbox]), select, textarea, dialog",
+    "button, a, summary, input, [role=button]",
+    ".grip .hold",
+    ".grip, .node, .board-note, .board-wire-hold, .board-toast, .cutting, button, input, select, a",
     "Faultline",
     "{title} – Faultline",
     // The head of a file of recorded traffic.

@@ -3,7 +3,7 @@
 //! A wire names kinds, and the workload of the scenario has to know them. Here both are changed together: whoever gives a
 //! second store *photos* has a kind of data called so, and one for everything else.
 
-use super::drawing::{ends, fields, inner};
+use super::drawing::{Drawing, ends, fields, inner};
 use super::requests::data_of_requests;
 use serde_json::{Map, Value, json};
 
@@ -14,9 +14,28 @@ const NAME_CHARS_MAX: usize = 24;
 
 /// The kinds that a wire is for; none if it is for all that no other wire of its caller names.
 pub fn data_of<'s>(scenario: &'s Value, cluster: usize, wire: (&str, &str)) -> Vec<&'s str> {
-    let wires = scenario["clusters"][cluster]["design"]["wires"].as_array().map_or(&[][..], Vec::as_slice);
-    let found = wires.iter().find(|other| ends(other) == Some(wire));
-    found.map(named).unwrap_or_default()
+    data_in(&scenario["clusters"][cluster]["design"], wire)
+}
+
+fn data_in<'d>(design: &'d Value, wire: (&str, &str)) -> Vec<&'d str> {
+    let mut wires = design["wires"].as_array().into_iter().flatten();
+    wires.find(|other| ends(other) == Some(wire)).map(named).unwrap_or_default()
+}
+
+impl Drawing {
+    /// What a wire says is done with the cache that it leads to, in the words of files; none for the usual.
+    pub fn caching(&self, wire: (&str, &str)) -> Option<&str> {
+        self.design()["wires"].as_array()?.iter().find(|other| ends(other) == Some(wire))?["cache"].as_str()
+    }
+
+    pub fn set_caching(&mut self, wire: (&str, &str), caching: Option<&str>) {
+        set_on_wire(self.design_mut(), wire, "cache", caching.map(Value::from));
+    }
+
+    /// See [`data_of`].
+    pub fn data_of(&self, wire: (&str, &str)) -> Vec<&str> {
+        data_in(self.design(), wire)
+    }
 }
 
 /// The same as people type it: each with its percentage of all rows, where somebody said one.
@@ -43,21 +62,27 @@ pub fn name_data(scenario: &mut Value, cluster: usize, wire: (&str, &str), typed
     let typed = typed.into_iter().map(|(name, percent)| (kind(name), percent));
     let typed: Vec<(String, Option<f64>)> = typed.filter(|(kind, _)| !kind.is_empty()).collect();
     let kinds: Vec<&String> = typed.iter().map(|(kind, _)| kind).collect();
-    let wires = scenario["clusters"][cluster]["design"]["wires"].as_array_mut();
+    let Some(design) = scenario.pointer_mut(&format!("/clusters/{cluster}/design")) else { return };
+    set_on_wire(design, wire, "data", (!kinds.is_empty()).then(|| json!(kinds)));
+    know_kinds(scenario);
+    share_out(scenario, &typed);
+}
+
+/// Writes a field of a wire, or takes it away. A wire that says nothing but its ends is written as a pair.
+fn set_on_wire(design: &mut Value, wire: (&str, &str), field: &str, value: Option<Value>) {
+    let wires = design.get_mut("wires").and_then(Value::as_array_mut);
     let Some(found) = wires.into_iter().flatten().find(|other| ends(other) == Some(wire)) else { return };
     if !found.is_object() {
         *found = json!({"from": wire.0, "to": wire.1});
     }
     let said = fields(found);
-    said.insert("data".to_string(), json!(kinds));
-    if kinds.is_empty() {
-        said.remove("data");
-    }
+    match value {
+        Some(value) => said.insert(field.to_string(), value),
+        None => said.remove(field),
+    };
     if said.len() == 2 {
         *found = json!([wire.0, wire.1]);
     }
-    know_kinds(scenario);
-    share_out(scenario, &typed);
 }
 
 fn share(kind: &Value) -> f64 {

@@ -29,6 +29,17 @@ pub struct Part<'d> {
     pub section: &'d Value,
 }
 
+impl Part<'_> {
+    /// A name that only repeats the key is no name that somebody gave, and must not become one under another key.
+    pub(super) fn section_of_copy(&self) -> Value {
+        let mut section = self.section.clone();
+        if section["name"] == self.key {
+            fields(&mut section).remove("name");
+        }
+        section
+    }
+}
+
 /// What came of putting a part on the board.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Added {
@@ -176,8 +187,9 @@ impl Drawing {
         if part.kind.is_counting() && self.counts_views() {
             return Err(text!("board.one-counting-service").to_string());
         }
-        let (kind, section) = (part.kind, part.section.clone());
+        let (kind, section) = (part.kind, part.section_of_copy());
         let copy = self.put(kind, section)?;
+        self.name_apart(&copy);
         if let Some((x, y)) = self.place(key) {
             self.move_to(&copy, (x, y + BESIDE / 2.0));
         }
@@ -275,6 +287,12 @@ impl Drawing {
         }
     }
 
+    /// The nodes that have a name of their own on the board, each with that name.
+    pub fn node_names(&self) -> Vec<(&str, &str)> {
+        let names = self.design["board"]["names"].as_array().into_iter().flatten();
+        names.filter_map(|given| given["node"].as_str().zip(given["name"].as_str())).collect()
+    }
+
     /// Where somebody put a part; none if the tidy layout decides.
     pub fn place(&self, key: &str) -> Option<Place> {
         place_of(&self.design["board"]["places"][key])
@@ -346,7 +364,7 @@ impl Drawing {
         let has_store = |caller: &String| {
             self.called(caller).iter().filter_map(|called| self.kind(called)).any(Kind::is_store)
         };
-        let takes_writes = kind == Kind::EventLog && other.is_store();
+        let takes_writes = kind == Kind::EventLog && keeps(other);
         let mut callers = self.callers(there, |_| is_pair || takes_writes);
         callers.retain(|caller| {
             why_not(self, caller, new).is_none() && (!kind.is_store() || !has_store(caller))
@@ -456,7 +474,7 @@ impl Drawing {
     }
 
     /// Puts a part where there is room for one more, under a key of its own: `db`, `db-2` …
-    fn put(&mut self, kind: Kind, section: Value) -> Result<String, String> {
+    pub(super) fn put(&mut self, kind: Kind, section: Value) -> Result<String, String> {
         if self.parts().iter().any(|part| part.kind == kind) {
             // Nodes of two parts cannot be called the same.
             fields(&mut self.design).remove("plain_names");
@@ -542,7 +560,7 @@ pub(super) fn inner<'v>(around: &'v mut Value, field: &str) -> &'v mut Value {
     fields(around).entry(field).or_insert(Value::Null)
 }
 
-fn list(value: &mut Value) -> &mut Vec<Value> {
+pub(super) fn list(value: &mut Value) -> &mut Vec<Value> {
     if !value.is_array() {
         *value = Value::Array(Vec::new());
     }

@@ -1,13 +1,14 @@
 //! Taking changes back, and making them again.
 
+use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 
-/// What is kept of former drawings, in bytes of their text: of a small design ten thousand changes, of the largest
-/// some hundred. Beyond it the oldest is forgotten.
-pub const HISTORY_BYTES_MAX: usize = 16_000_000;
+/// What is kept of former states, in bytes of their text: some hundred changes of a usual design. Beyond it the oldest is
+/// forgotten. A browser's storage has to hold several histories.
+pub const HISTORY_BYTES_MAX: usize = 1_000_000;
 
-/// Drawings before and after the one that is shown, as texts.
-#[derive(Clone, Default, PartialEq, Debug)]
+/// States before and after the one that is shown, as texts.
+#[derive(Clone, Default, PartialEq, Debug, Serialize, Deserialize)]
 pub struct History {
     past: VecDeque<String>,
     future: Vec<String>,

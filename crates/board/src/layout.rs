@@ -11,8 +11,8 @@ use super::BOARD;
 /// A point, or a width and a height.
 pub type Pair = (f32, f32);
 
-/// From this width on a board is never turned.
-pub const WIDE_FROM: f32 = 560.0;
+/// From this width on a board is never turned. A phone shows a large drawing scaled down, so its board is wider than its screen.
+pub const WIDE_FROM: f32 = 1_600.0;
 
 /// Whether a picture of some size shows the board turned.
 pub fn is_turned((width, height): Pair) -> bool {
@@ -73,6 +73,15 @@ pub fn arrange(boxes: &[Wanted], wires: &[(u8, u8)], frame: Pair) -> Vec<Placed>
         }
         scale *= SMALLER;
     }
+}
+
+/// The smallest frame in which boxes stand in their columns at full size, with these gaps across and down.
+pub fn room_for(sizes: &[Pair], wires: &[(u8, u8)], gaps: Pair) -> Pair {
+    let columns = columns(sizes.len(), wires);
+    let width =
+        |column: &Vec<usize>| column.iter().map(|number| sizes[*number].0).fold(0.0, f32::max) + gaps.0;
+    let height = |column: &Vec<usize>| column.iter().map(|number| sizes[*number].1 + gaps.1).sum::<f32>();
+    (columns.iter().map(width).sum(), columns.iter().map(height).fold(0.0, f32::max))
 }
 
 /// The middles of boxes in columns: callers to the left of those they call. Frame and boxes can be turned: then they stand in

@@ -30,6 +30,8 @@ pub(super) struct Blame {
     /// In the order in which they were first seen.
     all: Vec<Blamed>,
     latest: usize,
+    /// When failures were last put down to the latest one.
+    failed_at: Option<SimTime>,
     retries: u64,
     pub is_retry_storm: bool,
 }
@@ -58,6 +60,12 @@ impl ClusterRun {
             .min_by_key(|blamed| std::cmp::Reverse(blamed.failures))
     }
 
+    /// The cause of the requests that failed within the last `span`, if any did.
+    pub fn cause_within(&self, span: SimDuration) -> Option<&RootCause> {
+        let is_recent = self.blame.failed_at.is_some_and(|at| self.world.now().since(at) <= span);
+        self.blame.all.get(self.blame.latest).filter(|_| is_recent).map(|blamed| &blamed.cause)
+    }
+
     /// Puts the failures of the last bucket down to a cause; returns its place in [`blamed`](Self::blamed).
     pub(super) fn blame_failures(&mut self, counts: &Counts, patience: SimDuration) -> Option<usize> {
         let retries = self.world.node_ids().map(|node| match self.world.process(node) {
@@ -73,7 +81,7 @@ impl ClusterRun {
             return None;
         }
         let (now, cause) = (self.world.now(), self.root_cause());
-        let Blame { all, latest, .. } = &mut self.blame;
+        let Blame { all, latest, failed_at, .. } = &mut self.blame;
         let is_recent = |blamed: &Blamed| now.since(blamed.until) <= patience;
         // What piled up during a fault fills nodes for a moment afterwards.
         let has_fault =
@@ -101,6 +109,7 @@ impl ClusterRun {
         }
         let blamed = all.get_mut(*latest).filter(|blamed| is_recent(blamed) && counts.failures() > 0)?;
         blamed.failures += counts.failures();
+        *failed_at = Some(now);
         Some(*latest)
     }
 }

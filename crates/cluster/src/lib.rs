@@ -23,6 +23,7 @@ pub mod counted;
 mod diverged;
 pub mod errand;
 mod figures;
+pub mod flows;
 mod front_settings;
 pub mod incidents;
 mod loads;

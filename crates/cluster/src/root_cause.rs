@@ -225,7 +225,8 @@ impl ClusterRun {
         })
     }
 
-    fn outage_of(&self, node: NodeId) -> Option<Trouble> {
+    /// Why a node cannot answer, whoever asks it.
+    pub fn outage_of(&self, node: NodeId) -> Option<Trouble> {
         let body = self.world.body(node);
         let is_recovering = self.world.process(node).as_mysql().is_some_and(|server| server.is_recovering());
         Some(match () {
@@ -234,6 +235,17 @@ impl ClusterRun {
             () if body.is_paused() => Trouble::Paused,
             () if is_recovering || !self.could_answer(node) => Trouble::Starting,
             () => return None,
+        })
+    }
+
+    /// Whether a cut parts a node from one that it works with.
+    pub fn is_cut_off(&self, node: NodeId) -> bool {
+        let mut cuts =
+            self.world.active_faults().iter().map(|fault| &fault.kind).filter(|kind| kind.is_on_links());
+        cuts.any(|kind| {
+            let is_parted =
+                |peer: &NodeId| *peer != node && (kind.cuts(*peer, node) || kind.cuts(node, *peer));
+            self.world.node_ids().filter(is_parted).any(|peer| self.talks_to(peer, node))
         })
     }
 
@@ -310,7 +322,8 @@ impl ClusterRun {
         own == other && has_members || self.blueprint().design.callers_of(own).any(|part| part == other)
     }
 
-    fn part_of(&self, node: NodeId) -> usize {
+    /// The place of a node's part in the design.
+    pub fn part_of(&self, node: NodeId) -> usize {
         usize::from(self.blueprint().directory.seats[node.index()].part)
     }
 

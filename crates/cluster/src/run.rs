@@ -4,6 +4,7 @@ use super::blame::Blame;
 use super::blueprint::{Blueprint, tariff};
 use super::build::{Built, build};
 use super::busy::BusyNodes;
+use super::flows::Flows;
 use super::losses::Losses;
 use super::outage::{Causes, Outage};
 use super::records::Records;
@@ -79,6 +80,7 @@ pub struct ClusterRun {
     pub(super) outage: Option<Outage>,
     pub(super) outages: u32,
     pub(super) blame: Blame,
+    pub(super) flows: Flows,
     /// How long users wait for an answer.
     patience: SimDuration,
     pub(super) losses: Losses,
@@ -151,6 +153,7 @@ impl ClusterRun {
             outage: None,
             outages: 0,
             blame: Blame::default(),
+            flows: Flows::default(),
             patience: SimDuration::from_ms_f64(scenario.workload.timeout_ms),
             losses: Losses::default(),
             overlay_parts: 1,
@@ -368,6 +371,7 @@ impl ClusterRun {
         );
         self.watcher.tell_rest(self.world.now());
         self.measure_loads();
+        self.measure_flows();
         let blamed = self.blame_failures(&since, self.patience + self.bucket);
         self.look_at_errors(since.ok, blamed, self.bucket);
         self.counts_at_bucket = counts;

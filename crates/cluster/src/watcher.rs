@@ -139,6 +139,8 @@ pub enum Notable {
 /// What listens to the nodes of one cluster.
 #[derive(Clone)]
 pub(super) struct Watcher {
+    /// By part: when a request of its users failed last.
+    pub failed_at: Vec<Option<SimTime>>,
     pub blueprint: Rc<Blueprint>,
     pub recorder: Recorder,
     pub incidents: IncidentWatch,
@@ -160,6 +162,7 @@ pub(super) struct Watcher {
 impl Watcher {
     pub fn new(blueprint: Rc<Blueprint>, recorder: Recorder) -> Watcher {
         Watcher {
+            failed_at: vec![None; blueprint.design.parts.len()],
             blueprint,
             recorder,
             incidents: IncidentWatch::default(),
@@ -230,7 +233,13 @@ impl Watcher {
                 self.recorder.basis(key, id.0, value, is_first);
             }
             Output::Client(ClientEvent::Saw { value, .. }) => self.recorder.saw(value),
-            Output::Client(ClientEvent::Completed(done)) => self.ended(now, done, Recorder::completed),
+            Output::Client(ClientEvent::Completed(done)) => {
+                if done.outcome.is_failure() {
+                    let part = self.part_of(node);
+                    self.failed_at[part] = Some(now);
+                }
+                self.ended(now, done, Recorder::completed);
+            }
             Output::Client(ClientEvent::Step(done)) => self.ended(now, done, Recorder::stepped),
             Output::Sql(event) => {
                 if let SqlEvent::SnapshotBegins { errant, .. } | SqlEvent::Diverged { errant, .. } = event

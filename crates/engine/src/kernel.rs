@@ -42,6 +42,8 @@ impl<P: Process> Kernel<P> {
     #[inline]
     pub(super) fn send(&mut self, from: NodeId, to: NodeId, message: P::Message) {
         let link = self.network.link(from, to);
+        let tally = &mut self.network.links[link].tally;
+        *tally = tally.plus(message.tally());
         if self.links_faulty
             && let Some(fault) = self.cut_between(from, to)
         {

@@ -34,7 +34,7 @@ pub use distribution::{Distribution, DistributionError};
 pub use encryption::Encryption;
 pub use fault::{FaultId, FaultKind, NodeSet, Touched};
 pub use heaviest::Heaviest;
-pub use network::NetworkSpec;
+pub use network::{NetworkSpec, Tally};
 pub use node::{NodeId, NodeSpec};
 pub use paged::PagedVec;
 pub use paged_log::PagedLog;

@@ -88,6 +88,34 @@ pub(super) struct Link<M> {
     /// Messages of stalled connections, in the order in which they were sent.
     pub stalled: VecDeque<Stalled<M>>,
     pub stall_check_armed: bool,
+    pub tally: Tally,
+}
+
+/// What was sent on a link, whether it arrived or not. The counters wrap round, so only their differences mean something.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Tally {
+    /// Requests, and events of a log.
+    pub requests: u32,
+    /// Answers that say that a request has failed.
+    pub failures: u32,
+}
+
+impl Tally {
+    #[must_use]
+    pub fn plus(self, other: Tally) -> Tally {
+        Tally {
+            requests: self.requests.wrapping_add(other.requests),
+            failures: self.failures.wrapping_add(other.failures),
+        }
+    }
+
+    #[must_use]
+    pub fn since(self, before: Tally) -> Tally {
+        Tally {
+            requests: self.requests.wrapping_sub(before.requests),
+            failures: self.failures.wrapping_sub(before.failures),
+        }
+    }
 }
 
 #[derive(Clone)]
@@ -194,6 +222,11 @@ impl<M: Message> Network<M> {
         times
     }
 
+    /// Sender, receiver and counters of every link that was used.
+    pub fn tallies(&self) -> impl Iterator<Item = (NodeId, NodeId, Tally)> + '_ {
+        self.links.iter().map(|link| (link.from, link.to, link.tally))
+    }
+
     /// The latest messages that were stopped, oldest first.
     pub fn stops(&self) -> impl Iterator<Item = &Stop> {
         self.stops.iter()
@@ -216,6 +249,7 @@ impl<M: Message> Network<M> {
             trouble: None,
             stalled: VecDeque::new(),
             stall_check_armed: false,
+            tally: Tally::default(),
         });
         self.index[at] = self.links.len() as u32;
         self.links.len() - 1

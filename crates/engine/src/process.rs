@@ -8,6 +8,7 @@
 use super::disk::{DiskImage, File, UNSYNCED_RECORDS_MAX};
 use super::event::Event;
 use super::kernel::Kernel;
+use super::network::Tally;
 use super::node::{Body, NodeId};
 use super::random::Stream;
 use super::time::{SimDuration, SimTime};
@@ -32,6 +33,10 @@ pub trait Message: Clone {
     /// A small number for its kind: selects a delay override, and is traced.
     fn class(&self) -> u8;
     fn bytes(&self) -> u32;
+    /// What it adds to the counters of its link. They are for observers, and change no run.
+    fn tally(&self) -> Tally {
+        Tally::default()
+    }
     /// What a machine answers when no process listens for this message; none if its sender waits for nothing.
     fn refusal(self) -> Option<Self> {
         None

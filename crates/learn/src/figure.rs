@@ -8,6 +8,7 @@ use faultline_scenario::design::Design;
 use faultline_scenario::document::Step;
 use faultline_scenario::error::UnknownName;
 use faultline_scenario::fault::FaultSpec;
+use faultline_scenario::kind::Kind;
 use faultline_scenario::limits::DURATION_MS_MAX;
 use faultline_scenario::parse::{fault_names, from_tree};
 use faultline_scenario::validate::validate_command;
@@ -309,6 +310,7 @@ fn no_switch(path: &str, switches: &Value) -> Option<Box<UnknownName>> {
         None => ("", path),
         Some((_, of_cluster)) => match of_cluster.split_once('.') {
             Some((_, field)) if field.starts_with("service.") => ("service", &field["service.".len()..]),
+            Some(("design", field)) => setting_of_part(field).unwrap_or(("design", field)),
             Some(kind_and_field) => kind_and_field,
             None => ("", path),
         },
@@ -320,6 +322,14 @@ fn no_switch(path: &str, switches: &Value) -> Option<Box<UnknownName>> {
         .filter(|switch| switch["cluster"].as_str().unwrap_or_default() == kind);
     let paths: Vec<String> = of_kind.filter_map(|switch| switch["path"].as_str()).map(String::from).collect();
     paths.iter().all(|path| path != field).then(|| Box::new(UnknownName::new("switch", field, paths)))
+}
+
+/// Splits a path within a drawn design, such as `parts.db.database.replicas`, into the cluster kind under which the
+/// list of switches has the part's settings, and the field.
+fn setting_of_part(path: &str) -> Option<(&'static str, &str)> {
+    let (_key, of_part) = path.strip_prefix("parts.")?.split_once('.')?;
+    let (kind, field) = of_part.split_once('.')?;
+    Some((Kind::of(kind)?.settings(), field))
 }
 
 /// An error for each name that is not among the possible ones.

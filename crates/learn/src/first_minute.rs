@@ -18,7 +18,8 @@ pub struct FirstMinute {
     pub version: u32,
     /// By name.
     pub scenario: String,
-    /// What nodes are called here, by name; the others stand there without one.
+    /// What nodes are called here, by name, if not as on the board of the scenario.
+    #[serde(default)]
     pub nodes: BTreeMap<String, String>,
     /// What the picture is, in a sentence.
     pub say: String,

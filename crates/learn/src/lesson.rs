@@ -105,7 +105,8 @@ pub struct Lesson {
     pub asks: u64,
     /// Hashes of former texts that ask the same, 16 hexadecimal digits each: hand-ins that name them are graded all the same.
     pub earlier: &'static [&'static str],
-    /// The lesson as it was while it asked something else: hand-ins of that time are graded by it.
+    /// The lesson as it was while it asked something else: hand-ins of that time are graded by it. It may have a former
+    /// version of its own.
     pub former: Option<Box<Lesson>>,
 }
 

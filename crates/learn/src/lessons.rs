@@ -54,12 +54,14 @@ pub fn find(name: &str) -> Option<Bundled> {
     LESSONS.iter().copied().find(|lesson| lesson.name == name)
 }
 
-/// Lessons as they were while they had other runs or tasks. Their earlier hashes belong to these texts.
-const FORMER: [(&str, &str); 8] = [
+/// Lessons as they were while they had other runs or tasks, oldest text first. The earlier hashes of a lesson belong to
+/// its oldest text.
+const FORMER: [(&str, &str); 9] = [
     ("latency-and-queues", include_str!("former/latency-and-queues.md")),
     ("replication-and-lag", include_str!("former/replication-and-lag.md")),
     ("failover-and-lost-writes", include_str!("former/failover-and-lost-writes.md")),
     ("split-brain-and-fencing", include_str!("former/split-brain-and-fencing.md")),
+    ("split-brain-and-fencing", include_str!("former/split-brain-and-fencing-2.md")),
     ("failure-detection", include_str!("former/failure-detection.md")),
     ("hinted-handoff-and-read-repair", include_str!("former/hinted-handoff-and-read-repair.md")),
     ("cost", include_str!("former/cost.md")),
@@ -70,12 +72,12 @@ impl Bundled {
     pub fn lesson(&self) -> Result<Lesson, Vec<Mistake>> {
         let earlier =
             EARLIER.iter().find(|(name, _)| *name == self.name).map_or(&[][..], |(_, hashes)| hashes);
-        let with_earlier = |text| Lesson::parse(text).map(|lesson| Lesson { earlier, ..lesson });
-        match FORMER.iter().find(|(name, _)| *name == self.name) {
-            Some((_, former)) => {
-                Ok(Lesson { former: Some(Box::new(with_earlier(former)?)), ..Lesson::parse(self.text)? })
-            }
-            None => with_earlier(self.text),
+        let former = FORMER.iter().filter(|(name, _)| *name == self.name).map(|(_, text)| *text);
+        let mut texts = former.chain([self.text]);
+        let mut lesson = Lesson { earlier, ..Lesson::parse(texts.next().unwrap_or(self.text))? };
+        for text in texts {
+            lesson = Lesson { former: Some(Box::new(lesson)), ..Lesson::parse(text)? };
         }
+        Ok(lesson)
     }
 }

@@ -1,7 +1,7 @@
 //! The one enum of messages, and the other sums over all parts of a cluster.
 
 use faultline_engine::{
-    DiskImage, Message as EngineMessage, NodeId, Output as EngineOutput, SimDuration, Transport,
+    DiskImage, Message as EngineMessage, NodeId, Output as EngineOutput, SimDuration, Tally, Transport,
 };
 use faultline_event_log::message::{LogEvent, LogMessage, LogTimer, LogToken};
 use faultline_event_log::record::{LogDisk, LogRecord};
@@ -97,6 +97,38 @@ impl EngineMessage for Message {
             Message::Log(message) => message.class(),
             Message::Service(message) => message.class(),
             Message::Front(message) => message.class(),
+        }
+    }
+
+    fn tally(&self) -> Tally {
+        let requests = |requests: usize| Tally { requests: requests as u32, failures: 0 };
+        let failure = |has_failed: bool| Tally { requests: 0, failures: has_failed.into() };
+        let answer = |response: &Response| failure(response.outcome.is_failure());
+        match self {
+            Message::Request(_)
+            | Message::Put(_)
+            | Message::Steps(_)
+            | Message::Front(
+                FrontMessage::Get { .. } | FrontMessage::Put { .. } | FrontMessage::Remove { .. },
+            )
+            | Message::Service(ServiceMessage::Put { .. } | ServiceMessage::Get { .. }) => requests(1),
+            Message::Log(LogMessage::Produce { batch, .. }) => requests(batch.events.len()),
+            Message::Log(LogMessage::Fetched { outcome: Ok(fetched), .. }) => {
+                requests(fetched.batches.iter().map(|stored| stored.batch.events.len()).sum())
+            }
+            Message::Response(response)
+            | Message::Got(Got { response, .. })
+            | Message::Selected(Selected { response, .. }) => answer(response),
+            Message::Stepped(stepped) => answer(stepped.last()),
+            Message::Refused(refused) => failure(refused.tally().requests > 0),
+            Message::Topology(_)
+            | Message::Heartbeat(_)
+            | Message::Reset
+            | Message::Sql(_)
+            | Message::Ring(_)
+            | Message::Log(_)
+            | Message::Service(_)
+            | Message::Front(_) => Tally::default(),
         }
     }
 

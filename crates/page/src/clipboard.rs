@@ -69,7 +69,7 @@ pub struct ByHand {
 impl View for ByHand {
     fn view(&self) -> Html {
         let (title, about) = match self.what {
-            Clip::Link => (text!("copy.link"), text!("copy.link-about")),
+            Clip::Link | Clip::Address => (text!("copy.link"), text!("copy.link-about")),
             Clip::EmbedCode => (text!("copy.embed-code"), text!("copy.embed-code-about")),
             Clip::TraceHash => (text!("copy.trace"), text!("copy.trace-about")),
         };

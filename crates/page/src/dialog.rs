@@ -32,6 +32,9 @@ pub fn Dialog(props: &Props) -> Html {
                 place(dialog, anchor);
                 // Fails only where it is open already.
                 let _ = dialog.show_modal();
+                if dialog.matches(".menu:not(:has([autofocus]))").unwrap_or(false) {
+                    super::focus::go_to("dialog[open] .menu-list button");
+                }
             }
             move || {
                 if let Some(dialog) = dialog {
@@ -82,6 +85,13 @@ pub fn beside(event: &MouseEvent) -> Anchor {
     } else {
         Some((place.left(), place.bottom() + 6.0))
     }
+}
+
+/// Below what was pressed.
+pub fn below(event: &MouseEvent) -> Anchor {
+    let pressed = event.target()?.dyn_into::<web_sys::Element>().ok()?;
+    let place = pressed.closest("button").ok().flatten().unwrap_or(pressed).get_bounding_client_rect();
+    Some((place.left(), place.bottom() + 6.0))
 }
 
 /// The style sheet keeps it inside the window.

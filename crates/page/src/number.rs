@@ -41,6 +41,13 @@ pub fn clock(time_ns: u64) -> String {
     format!("{}.{:03}", count(time_ns / 1_000_000_000), time_ns / 1_000_000 % 1_000)
 }
 
+/// The same to a tenth, while the last digits change too fast to be read: `12.3`.
+pub fn tenths(time_ns: u64, is_fast: bool) -> String {
+    let mut text = clock(time_ns);
+    text.truncate(text.len() - if is_fast { 2 } else { 0 });
+    text
+}
+
 /// The length of a run in seconds, as its clock shows it at the end, without needless zeros: `30`, `3.995`.
 pub fn length(end_ns: u64) -> String {
     let mut text = clock(end_ns);

@@ -5,7 +5,8 @@ const SIZING: &str = "/right-size";
 const INTERVIEW: &str = "/interview";
 const LEARN: &str = "/learn";
 const ON_CALL: &str = "/on-call";
-const BUILD: &str = "/build";
+pub const BUILD: &str = "/build";
+const PRACTISE: &str = "/practise";
 const CHALLENGES: &str = "/challenges";
 const CHALLENGE: &str = "/challenge/";
 const TRAFFIC: &str = "/traffic/";
@@ -25,6 +26,8 @@ pub enum Route {
     Sizing,
     /// `#/build`: a board of one's own.
     Build,
+    /// `#/practise`: the ways to practise.
+    Practise,
     /// `#/challenges`: designs to mend.
     Challenges,
     /// `#/challenge/<name>`: one of them, on the board.
@@ -83,6 +86,7 @@ impl Route {
             None if hash == FIRST => Route::First,
             None if hash == SIZING => Route::Sizing,
             None if hash == BUILD => Route::Build,
+            None if hash == PRACTISE => Route::Practise,
             None if hash == CHALLENGES => Route::Challenges,
             Some(name) if !name.is_empty() => Route::Scenario(name.to_string()),
             _ if hash.starts_with('/') => Route::Gallery,

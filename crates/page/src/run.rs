@@ -2,17 +2,21 @@
 
 use super::picture::{CutView, PartitionView};
 use super::shared::Shared;
+use faultline_scenario::fault::FaultSpec;
 use faultline_session::frame::{
     Bill, BranchFrame, ClusterFrame, ClusterLayout, FaultFrame, Figures, Frame, Inspector, Layout, Line,
-    MarkFrame, NARRATION_MAX, NodeFrame, SeriesPoint,
+    MarkFrame, NARRATION_MAX, NodeFrame, PartFrame, SeriesPoint, WireFrame,
 };
-use faultline_session::story::least_missed;
+use faultline_session::story::{least_missed, read_once};
+use faultline_session::titles::Titles;
 use faultline_texts::text;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
 /// While it plays, numbers and lists change no more often than this: faster ones can't be read.
 const READING_MS: f64 = 220.0;
+/// So many of the last sentences have their numbers in the picture.
+const NUMBERED_MAX: usize = 4;
 
 /// The run's clock and controls.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
@@ -40,6 +44,10 @@ impl Moment {
 pub struct ClusterNow {
     pub figures: Rc<Figures>,
     pub nodes: Rc<Vec<NodeFrame>>,
+    pub parts: Rc<Vec<PartFrame>>,
+    pub wires: Rc<Vec<WireFrame>>,
+    /// Nodes that sentences beside the picture are about, with the numbers of those sentences.
+    pub numbers: Rc<Vec<(u16, u16)>>,
     pub cuts: Rc<Vec<CutView>>,
     pub partitions: Rc<Vec<PartitionView>>,
 }
@@ -57,9 +65,15 @@ pub struct Run {
     pub inspector: Option<Rc<Inspector>>,
     pub bill: Option<Rc<Bill>>,
     pub story: Rc<VecDeque<Line>>,
-    /// Promises that were found broken.
     /// Lines that wait to be shown.
     heard: Vec<Line>,
+    /// By the number of a line: the name of the first node that it names.
+    subjects: BTreeMap<u32, String>,
+    /// What nodes are called in what is said of all clusters, then in what is said of each.
+    titles: Vec<Titles>,
+    /// For the labels of faults.
+    in_labels: Titles,
+    /// Promises that were found broken.
     pub marks: Rc<Vec<MarkFrame>>,
     /// Of each cluster, bucket by bucket.
     pub series: Vec<Vec<SeriesPoint>>,
@@ -73,6 +87,9 @@ impl Run {
         let clusters = layout.clusters.len();
         Run {
             hues: Rc::new(hues(&layout)),
+            titles: titles(&layout),
+            in_labels: Titles::with_parts(&layout),
+            subjects: BTreeMap::new(),
             layout: Shared::new(layout),
             moment: Moment::default(),
             trace_hash: 0,
@@ -91,8 +108,41 @@ impl Run {
         }
     }
 
+    /// Its designs are drawn otherwise from now on.
+    pub fn lay_out(&mut self, layout: Shared<Layout>) {
+        (self.titles, self.in_labels, self.layout) = (titles(&layout), Titles::with_parts(&layout), layout);
+    }
+
+    /// A text about one cluster or about all, with nodes called as people call them.
+    pub fn titled(&self, cluster: Option<u8>, text: &str) -> String {
+        self.titles
+            .get(cluster.map_or(0, |cluster| usize::from(cluster) + 1))
+            .unwrap_or(&self.titles[0])
+            .put_into(text)
+    }
+
+    /// What the page calls a fault.
+    pub fn label_of(&self, fault: &FaultSpec) -> String {
+        self.in_labels.put_into(&fault.describe())
+    }
+
     /// Takes what a frame brings.
-    pub fn hear(&mut self, frame: Frame, now_ms: f64) {
+    pub fn hear(&mut self, mut frame: Frame, now_ms: f64) {
+        for fault in &mut frame.faults {
+            let label = self.in_labels.put_into(&fault.label);
+            // The story tells of a fault by its label.
+            for line in frame.narration.iter_mut().filter(|_| label != self.titles[0].put_into(&fault.label))
+            {
+                line.text = line.text.replace(&fault.label, &label);
+            }
+            fault.label = label;
+        }
+        frame.branches.iter_mut().for_each(|branch| branch.label = self.in_labels.put_into(&branch.label));
+        for (cluster, now) in (0..).zip(&mut frame.clusters) {
+            for text in now.figures.root_cause.iter_mut().flat_map(|(cause, advice)| [cause, advice]) {
+                *text = self.titled(Some(cluster), text);
+            }
+        }
         self.moment = Moment {
             time_ns: frame.time_ns,
             frontier_ns: frame.frontier_ns,
@@ -137,6 +187,8 @@ impl Run {
             };
             if reads || !self.is_drawn {
                 set(&mut cluster.figures, new.figures);
+                set(&mut cluster.parts, new.parts);
+                set(&mut cluster.wires, new.wires);
             }
             set(&mut cluster.nodes, new.nodes);
             set(&mut cluster.partitions, new.partitions.iter().map(PartitionView::new).collect());
@@ -155,11 +207,12 @@ impl Run {
         self.is_drawn = true;
     }
 
-    /// Nodes are called otherwise when the shard map has changed, and own other arcs when the ring has.
+    /// Nodes are called otherwise when the shard map has changed, own other arcs when the ring has, and stand elsewhere when they are promoted.
     fn label(&mut self, clusters: &[ClusterFrame]) {
         let differs = |(layout, frame): (&ClusterLayout, &ClusterFrame)| {
             layout.nodes.iter().zip(&frame.labels).any(|(node, label)| node.label != *label)
                 || layout.nodes.iter().zip(&frame.arcs).any(|(node, arcs)| node.arcs != *arcs)
+                || layout.nodes.iter().zip(leading(layout, frame)).any(|(node, leads)| node.leads != leads)
         };
         if !self.layout.clusters.iter().zip(clusters).any(differs) {
             return;
@@ -172,6 +225,8 @@ impl Run {
             for (node, arcs) in cluster.nodes.iter_mut().zip(&frame.arcs) {
                 node.arcs.clone_from(arcs);
             }
+            let leading = leading(cluster, frame);
+            cluster.nodes.iter_mut().zip(leading).for_each(|(node, leads)| node.leads = leads);
         }
         self.layout = Shared::new(layout);
     }
@@ -187,20 +242,67 @@ impl Run {
         if !reset && (self.heard.is_empty() || !reads && !is_new) {
             return;
         }
-        let story = Rc::make_mut(&mut self.story);
         if reset {
-            story.clear();
+            (self.story, self.subjects) = Default::default();
         }
         for line in std::mem::take(&mut self.heard) {
+            self.subjects
+                .extend(self.titles[0].first_in(&line.text).map(|name| (line.number, name.to_string())));
+            let line = Line { text: self.titled(line.cluster, &line.text), ..line };
+            let story = Rc::make_mut(&mut self.story);
             match story.binary_search_by_key(&line.number, |line| line.number) {
                 Ok(at) => story[at] = line,
                 Err(at) => story.insert(at, line),
             }
-            if story.len() > NARRATION_MAX {
-                story.remove(least_missed(story.iter().map(|line| line.severity)));
+            if story.len() > NARRATION_MAX
+                && let Some(gone) = story.remove(least_missed(story.iter().map(|line| line.severity)))
+            {
+                self.subjects.remove(&gone.number);
             }
         }
+        self.place_numbers();
     }
+
+    /// Finds the places of the last sentences that are about a node.
+    fn place_numbers(&mut self) {
+        let sentences: Vec<_> =
+            read_once(self.story.iter()).into_iter().map(|(sentence, _)| sentence).collect();
+        for ((cluster, layout), now) in (0..).zip(&self.layout.clusters).zip(&mut self.clusters) {
+            let own = sentences
+                .iter()
+                .enumerate()
+                .filter(|(_, sentence)| sentence.clusters.is_empty() || sentence.clusters.contains(&cluster));
+            let placed = own.rev().take(2 * NUMBERED_MAX).filter_map(|(place, sentence)| {
+                let name = self.subjects.get(&sentence.line.number)?;
+                Some((layout.nodes.iter().position(|node| node.name == *name)? as u16, place as u16 + 1))
+            });
+            let mut numbers: Vec<(u16, u16)> = placed.take(NUMBERED_MAX).collect();
+            numbers.reverse();
+            set(&mut now.numbers, numbers);
+        }
+    }
+}
+
+fn titles(layout: &Layout) -> Vec<Titles> {
+    let clusters = (0..layout.clusters.len() as u8).map(Some);
+    [None].into_iter().chain(clusters).map(|cluster| Titles::of(layout, cluster)).collect()
+}
+
+/// For each node, whether it stands where primaries stand. While a shard has no primary, nobody moves.
+fn leading(layout: &ClusterLayout, frame: &ClusterFrame) -> Vec<bool> {
+    let mut leading: Vec<bool> = layout.nodes.iter().map(|node| node.leads).collect();
+    let is_primary = |node: usize| {
+        layout.nodes[node].role == "mysql" && frame.nodes.get(node).is_some_and(|now| now.primary)
+    };
+    for part in layout.parts.iter().filter(|part| part.kind == "database") {
+        let nodes = || part.nodes.iter().map(|node| usize::from(*node));
+        let led: Vec<Option<u8>> =
+            nodes().filter(|node| is_primary(*node)).map(|node| layout.nodes[node].shard).collect();
+        nodes()
+            .filter(|node| led.contains(&layout.nodes[*node].shard))
+            .for_each(|node| leading[node] = is_primary(node));
+    }
+    leading
 }
 
 const NOTHING: SeriesPoint = SeriesPoint {

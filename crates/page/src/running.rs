@@ -14,6 +14,8 @@ pub struct Running {
     pub refusal: Option<(String, String)>,
     /// How often the worker has told one of these.
     pub answers: u32,
+    /// How often it has told one that came from the history.
+    pub restores: u32,
 }
 
 impl Running {

@@ -12,9 +12,11 @@ use faultline_check::split::Fate;
 use faultline_engine::SimTime;
 use faultline_measure::written::whole;
 use faultline_session::Session;
+use faultline_session::layout::layout;
 use faultline_session::lookback::{Stretch, Wanted};
 use faultline_session::question::{Answer, Picture, Sight};
 use faultline_session::sharing;
+use faultline_session::titles::Titles;
 use faultline_texts::text;
 
 /// Writes of a cut that are listed.
@@ -23,12 +25,16 @@ const LISTED_MAX: usize = 400;
 /// Goes through a stretch of the run once more, and says what was seen. The error is for users.
 pub fn look(session: &Session, sight: &Sight) -> Result<Picture, String> {
     let number = usize::from(sight.cluster()).min(session.clusters().len() - 1);
+    let titles = Titles::of(&layout(session), Some(number as u8));
     match *sight {
         Sight::Mark { cluster, at_ns } => {
             let mut marks = session.state().marks().iter();
             let mark = marks.find(|mark| mark.at_ns == at_ns && mark.cluster == cluster);
             let mark = mark.ok_or_else(|| text!("evidence.gone").to_string())?;
-            let told = of_run::look(session, of_run::stretch_of(mark, session.end()), Some(&mark.violation));
+            let told = titled(
+                of_run::look(session, of_run::stretch_of(mark, session.end()), Some(&mark.violation)),
+                &titles,
+            );
             let link = sharing::share(session).ok();
             let search = link.map(|link| (link, mark.violation.broken));
             let from_ns = mark.violation.span().0.0;
@@ -38,7 +44,7 @@ pub fn look(session: &Session, sight: &Sight) -> Result<Picture, String> {
         Sight::Turn { line, .. } => {
             let mut lines = session.narration();
             let told = lines.find(|other| other.number == line).and_then(|line| of_turn::look(session, line));
-            let told = told.ok_or_else(|| text!("evidence.gone").to_string())?;
+            let told = titled(told.ok_or_else(|| text!("evidence.gone").to_string())?, &titles);
             let from_ns = told.diagram.from_ns;
             let picture = drawn(&told.diagram, told.sentence);
             Ok(Picture { steps: steps(&told.steps), from_ns, ..picture })
@@ -47,7 +53,7 @@ pub fn look(session: &Session, sight: &Sight) -> Result<Picture, String> {
             let to = SimTime(to_ns).min(session.end());
             let from = SimTime(from_ns).min(to);
             let stretch = Stretch { cluster: number, from, to, wanted: Wanted::Everything };
-            let told = of_run::look(session, stretch, None);
+            let told = titled(of_run::look(session, stretch, None), &titles);
             let note = match told.operations > told.operations_shown {
                 true => {
                     text!(
@@ -62,9 +68,24 @@ pub fn look(session: &Session, sight: &Sight) -> Result<Picture, String> {
         }
         Sight::Cut { fault, .. } => {
             let ledger = cut_ledger::of(session, fault, number);
-            ledger.map(|ledger| of_cut(&ledger)).ok_or_else(|| text!("cut.lasts").to_string())
+            let picture = of_cut(&ledger.ok_or_else(|| text!("cut.lasts").to_string())?);
+            Ok(Picture { sentence: titles.put_into(&picture.sentence), ..picture })
         }
     }
+}
+
+/// The same with nodes called as the page calls them.
+fn titled(mut told: of_run::Told, titles: &Titles) -> of_run::Told {
+    let Diagram { lanes, flags, bands, .. } = &mut told.diagram;
+    let drawn = lanes
+        .iter_mut()
+        .map(|lane| &mut lane.name)
+        .chain(flags.iter_mut().map(|flag| &mut flag.words))
+        .chain(bands.iter_mut().map(|band| &mut band.words));
+    for text in drawn.chain(told.steps.iter_mut().map(|(_, words)| words)).chain([&mut told.sentence]) {
+        *text = titles.put_into(text);
+    }
+    told
 }
 
 fn steps(steps: &[(u64, String)]) -> Vec<(String, String)> {

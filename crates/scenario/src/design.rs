@@ -69,6 +69,13 @@ pub struct Wire {
     data: Vec<String>,
 }
 
+impl Wire {
+    /// The kinds of data that it names.
+    pub fn data(&self) -> &[String] {
+        &self.data
+    }
+}
+
 impl Part {
     /// What people read: its own name, or the one by which wires know it.
     pub fn name(&self) -> &str {

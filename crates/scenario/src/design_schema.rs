@@ -373,11 +373,31 @@ pub struct BoardSection {
     #[setting(range = entries(0, NOTES_MAX, "notes"))]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<NoteSection>,
+    /// What the page calls single nodes. All others are called after their part: `Posts, copy 2`.
+    #[setting(range = entries(0, NOTES_MAX, "names"))]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub names: Vec<NodeNameSection>,
 }
+
+/// What the page calls one node.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct NodeNameSection {
+    /// The node, as faults name it: `db-mysql-1-2`. An entry for a node that the design lacks does nothing.
+    #[setting(required, range = characters(1, SENTENCE_CHARS_MAX))]
+    pub node: String,
+    /// What people read.
+    #[setting(required, range = characters(1, NODE_TITLE_CHARS_MAX))]
+    pub name: String,
+}
+
+/// A longer name would have no room below its node.
+const NODE_TITLE_CHARS_MAX: usize = 24;
 
 impl BoardSection {
     pub fn is_empty(&self) -> bool {
-        self.places.is_empty() && self.open.is_empty() && self.notes.is_empty()
+        self.places.is_empty() && self.open.is_empty() && self.notes.is_empty() && self.names.is_empty()
     }
 }
 

@@ -15,7 +15,7 @@ use faultline_report::promises::{Standing, answered_percent};
 use faultline_scenario::Scenario;
 use faultline_scenario::promise::Promise;
 use faultline_session::measured::measure;
-use faultline_session::root_cause_words::describe;
+use faultline_session::root_cause_words::{advice, describe};
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
 
@@ -98,8 +98,27 @@ pub(super) fn weigh_pair(quest: &Quest, stage: &Stage, faults: &Schedule, number
 /// A sentence on what requests fail for, where the promise is about answers; otherwise nothing.
 fn in_the_way(promise: Promise, run: &ClusterRun) -> String {
     let blamed = run.most_blamed().filter(|_| promise.is_about_answers());
-    let cause = blamed.map(|blamed| text!("search.remedy.in-the-way", cause = describe(run, &blamed.cause)));
+    let cause = blamed.map(|blamed| {
+        text!(
+            "search.remedy.in-the-way",
+            cause = describe(run, &blamed.cause),
+            advice = advice(run, &blamed.cause)
+        )
+    });
     cause.unwrap_or_default().replace("**", "")
+}
+
+/// A sentence if a design that answers under the faults of this search can lose writes under them; otherwise nothing.
+fn what_it_risks(further: &Quest) -> String {
+    let quest = Quest { promise: Promise::NoAcknowledgedWriteLost, ..further.clone() };
+    let Some(mut alone) = further.promise.is_about_answers().then(|| Alone::new(quest).ok()).flatten() else {
+        return String::new();
+    };
+    while !alone.search.has_found() && alone.step() {}
+    let losing = alone.search.trying().filter(|faults| alone.search.has_found() && !faults.is_empty());
+    losing
+        .map(|faults| text!("search.remedy.loses", steps = steps(alone.search.stage(), faults)))
+        .unwrap_or_default()
 }
 
 /// What a remedy does, and the faults that still break the promise.
@@ -117,7 +136,7 @@ fn try_out(quest: &Quest, Remedy { label, change, mut scenario }: Remedy) -> (We
         shrinks: false,
         ..quest.clone()
     };
-    let (holds_further, verdict, obstacle) = match holds.then(|| Alone::new(further)) {
+    let (holds_further, verdict, obstacle) = match holds.then(|| Alone::new(further.clone())) {
         None => {
             let verdict =
                 text!("search.remedy.breaks", harm = standing.said) + &in_the_way(quest.promise, run);
@@ -135,7 +154,9 @@ fn try_out(quest: &Quest, Remedy { label, change, mut scenario }: Remedy) -> (We
                     text!("search.remedy.only-this", steps = steps(alone.search.stage(), other))
                         + &in_the_way(quest.promise, &broken.clusters()[0])
                 }
-                None => text!("search.remedy.holds", count = alone.search.schedules()),
+                None => {
+                    text!("search.remedy.holds", count = alone.search.schedules()) + &what_it_risks(&further)
+                }
             };
             (obstacle.is_none(), verdict, obstacle.cloned())
         }

@@ -1,6 +1,7 @@
 //! Faults while they last, and what is said of them when they are lifted.
 
-use super::frame::{FaultTouch, Severity};
+use super::answers::lately;
+use super::frame::{Answers, FaultTouch, Severity};
 use super::script::NumberedFault;
 use super::story::Told;
 use faultline_cluster::run::{Bucket, ClusterRun};
@@ -26,6 +27,8 @@ pub struct BegunFault {
     ids: Vec<Option<FaultId>>,
     began: SimTime,
     counts_before: Vec<Counts>,
+    /// By cluster, just before it began.
+    pub(super) answers_before: Vec<Answers>,
     /// What an operator asked for, if that is what it is, and by cluster when it was over and what it had touched.
     operation: Option<(Undertaking, u16)>,
     over: Vec<Option<(SimTime, FaultTouch)>>,
@@ -50,6 +53,7 @@ impl BegunFault {
                 .find(|cluster| cluster.is_here())
                 .map_or(SimTime::ZERO, |cluster| cluster.world().now()),
             counts_before: clusters.iter().map(counts).collect(),
+            answers_before: clusters.iter().map(lately).collect(),
             ids: clusters
                 .iter_mut()
                 .map(|cluster| cluster.is_here().then(|| cluster.begin_fault(&fault.fault)))

@@ -5,6 +5,7 @@
 //! a longer queue. The clock is handed in: the same driver runs under test.
 
 mod following;
+mod undo;
 
 use super::bill::bill;
 use super::frame::{Frame, Line, MarkFrame};
@@ -12,11 +13,12 @@ use super::frames::{branch_frames, cluster_frame, fault_frames};
 use super::inspector::inspect;
 use super::layout::layout;
 use super::measured::measure_replay;
-use super::protocol::{FromWorker, ToWorker};
+use super::protocol::{FromWorker, Steps, ToWorker};
 use super::redraw::{Redrawn, describe, field_and_problem, keep, redraw};
 use super::replay::{note_on_idle_faults, read_traffic};
 use super::run::Session;
 use super::sharing;
+use faultline_board::History;
 use faultline_engine::{SimDuration, SimTime};
 use faultline_scenario::{self as scenario, Scenario, ScenarioError, document, parse};
 use faultline_texts::{text, translate};
@@ -92,6 +94,8 @@ pub struct Driver {
     owed_ns: f64,
     speed_meter: SpeedMeter,
     told: Told,
+    /// None until a page asks for a history.
+    steps: Option<Steps>,
 }
 
 /// A file of recorded traffic, and how it was read.
@@ -139,6 +143,7 @@ impl Driver {
             owed_ns: 0.0,
             speed_meter: SpeedMeter::default(),
             told: Told::default(),
+            steps: None,
         }
     }
 
@@ -170,8 +175,17 @@ impl Driver {
 
     /// Carries out what the page asks for.
     pub fn handle(&mut self, message: ToWorker, clock: Clock) -> Vec<FromWorker> {
+        let is_step = matches!(
+            message,
+            ToWorker::Act(_)
+                | ToWorker::Redraw { .. }
+                | ToWorker::Redesign { .. }
+                | ToWorker::Restart { .. }
+                | ToWorker::SwitchBranch { .. }
+        );
         match self.carry_out(message, clock) {
             Ok(mut answers) => {
+                answers.extend(is_step.then(|| self.record_step()).flatten());
                 answers.extend(self.frame_if_wanted());
                 answers
             }
@@ -295,14 +309,7 @@ impl Driver {
             ToWorker::Redraw { scenario } => {
                 let (play, moment) = (self.playing, leads_to(self.errand, session));
                 return Ok(match redraw(&scenario, session, self.recording.clone()) {
-                    Ok(Redrawn::Alike(scenario)) => {
-                        session.redraw(*scenario);
-                        // A layout has the labels of the beginning.
-                        self.told.labelled.clear();
-                        let mut answers = vec![FromWorker::Redrawn(Box::new(layout(session)))];
-                        answers.extend(self.description());
-                        answers
-                    }
+                    Ok(Redrawn::Alike(scenario)) => self.redrawn(*scenario),
                     Ok(Redrawn::Anew(session)) => {
                         let answers = self.open(*session, play);
                         self.errand = Some(Errand::Seek(moment));
@@ -311,6 +318,9 @@ impl Driver {
                     Err(error) => vec![redesign_refused(&error)],
                 });
             }
+            ToWorker::Undo => return self.travel(History::undo),
+            ToWorker::Redo => return self.travel(History::redo),
+            ToWorker::Resume { earlier, how } => return self.resume(earlier, how),
             ToWorker::Inspect { cluster, node } => self.inspected = Some((cluster, node)),
             ToWorker::InspectNothing => self.inspected = None,
             ToWorker::Bill { cluster } => self.billed = cluster,
@@ -319,6 +329,17 @@ impl Driver {
             _ => {}
         }
         Ok(Vec::new())
+    }
+
+    /// Lets the run go on with a scenario that runs alike.
+    fn redrawn(&mut self, scenario: Scenario) -> Vec<FromWorker> {
+        let Some(session) = &mut self.session else { return Vec::new() };
+        session.redraw(scenario);
+        // A layout has the labels of the beginning, and the story is read with other titles.
+        self.told = Told::default();
+        let mut answers = vec![FromWorker::Redrawn(Box::new(layout(session)))];
+        answers.extend(self.description());
+        answers
     }
 
     pub(super) fn pause(&mut self) {
@@ -334,6 +355,7 @@ impl Driver {
     /// Opens a run of another scenario.
     fn open_new(&mut self, session: Session, play: bool) -> Vec<FromWorker> {
         self.as_opened = Some(session.scenario().clone());
+        self.steps = None;
         self.recording = None;
         self.recorded_in = RecordedIn::default();
         self.open(session, play)

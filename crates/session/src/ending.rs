@@ -45,10 +45,11 @@ pub fn columns() -> [&'static str; 4] {
 pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>) -> Ending {
     let (mut worst, mut worst_kind, mut counts, mut came) = (Wrong::Nothing, "", false, Vec::new());
     let (mut cause, mut are_replaced, mut has_log) = ("", false, false);
-    let (mut all, mut advice) = (Vec::new(), None);
+    let (mut all, mut advice, mut had_faults) = (Vec::new(), None, false);
     for (name, kind, figures) in designs {
         let wrong = wrong(figures);
         all.push((name, kind, wrong));
+        had_faults |= figures.before_fault.is_some();
         if wrong > worst {
             (worst, worst_kind, counts) = (wrong, kind, figures.service.is_some());
             has_log = figures.writes_waiting.is_some();
@@ -71,6 +72,7 @@ pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>
         });
     }
     let next = match (worst, worst_kind == "gossip_ring") {
+        (Wrong::Nothing, _) if had_faults => text!("ending.next.harder"),
         (Wrong::Nothing, _) => text!("ending.next.nothing"),
         (Wrong::Behind, _) => text!("ending.next.backlog"),
         (Wrong::Old, false) if has_log => text!("ending.next.old-log"),
@@ -110,16 +112,16 @@ fn against(cause: &str) -> &'static str {
     }
 }
 
-fn answered(figures: &Figures) -> u64 {
+pub(super) fn answered(figures: &Figures) -> u64 {
     figures.ok + figures.rejected
 }
 
-fn ended(figures: &Figures) -> u64 {
+pub(super) fn ended(figures: &Figures) -> u64 {
     answered(figures) + figures.unanswered()
 }
 
 /// Writes that were confirmed and are gone, or views that were taken and should have been counted long ago.
-fn lost(figures: &Figures) -> u64 {
+pub(super) fn lost(figures: &Figures) -> u64 {
     figures.service.map_or(figures.lost_acknowledged_writes, |service| service.views_overdue)
 }
 

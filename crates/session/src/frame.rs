@@ -45,6 +45,8 @@ pub struct ClusterLayout {
     pub parts: Vec<PartLayout>,
     /// Who calls whom, by places among the parts.
     pub wires: Vec<(u8, u8)>,
+    /// For each wire, the kinds of data that it is for; empty if it names none.
+    pub wire_data: Vec<String>,
 }
 
 /// One part of a design.
@@ -68,6 +70,12 @@ pub struct PartLayout {
 pub struct NodeLayout {
     /// Unique in its cluster; faults name it by this.
     pub name: String,
+    /// What people call it: `Posts, copy 2`. See [`titles`](super::titles).
+    pub title: String,
+    /// The same within its part: `copy 2`.
+    pub caption: String,
+    /// Whether it stands where primaries stand. The page keeps this up to date.
+    pub leads: bool,
     /// `client`, `query-proxy`, `shard-proxy`, `mysql`, `config`, `ring-node`.
     pub role: String,
     /// A few letters to write into it, at first; see [`ClusterFrame::labels`].
@@ -138,6 +146,8 @@ pub struct Frame {
 pub struct ClusterFrame {
     pub figures: Figures,
     pub nodes: Vec<NodeFrame>,
+    pub parts: Vec<PartFrame>,
+    pub wires: Vec<WireFrame>,
     /// Up to [`MESSAGES_SHOWN_MAX`] of those under way; the same ones from frame to frame.
     pub messages: Vec<MessageFrame>,
     /// How many are under way in all.
@@ -154,9 +164,77 @@ pub struct ClusterFrame {
     pub arcs: Vec<Vec<(f32, f32)>>,
 }
 
+/// How a part or a node is doing. The picture has a look for each.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Condition {
+    #[default]
+    Calm,
+    /// Users whose requests fail.
+    Failing,
+    /// It has more work than it can do.
+    Full,
+    /// Its requests wait for another part.
+    Waiting,
+    /// It turns requests away.
+    Refusing,
+    /// It is dead or killed; of a part, some of its nodes are.
+    Down,
+    CutOff,
+    /// It is paused, or a fault slows it.
+    Stalled,
+    /// It starts, warms up or catches up.
+    Recovering,
+}
+
+/// One part at one moment.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct PartFrame {
+    /// See [`PartLayout::key`]. A draft has other parts than its run.
+    pub key: String,
+    pub condition: Condition,
+    /// Whether users feel its trouble, or it does no work at all.
+    pub is_grave: bool,
+    /// Whether the requests that fail now are put down to it.
+    pub is_cause: bool,
+    /// Its state in one short line.
+    pub words: String,
+    /// Utilisation of its busiest node, 0 to 1.
+    pub load: f32,
+    /// Requests or events that have piled up for it; zero while they are merely on their way.
+    pub waiting: u32,
+}
+
+/// One wire at one moment.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct WireFrame {
+    /// The keys of the caller and of the part that it calls.
+    pub from: String,
+    pub to: String,
+    /// Requests or events, averaged over a second.
+    pub per_second: f32,
+    /// Whether it leads to the cause of the failures.
+    pub is_troubled: bool,
+}
+
+/// The answers to four questions about a design: does it answer, is it right, is it fast, what does it cost.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Answers {
+    /// The share of the requests that ended which got an answer; none if none ended.
+    pub answered: Option<f64>,
+    /// Confirmed writes that are gone, or views that should have been counted long ago.
+    pub lost: u64,
+    pub stale_reads: u64,
+    /// Of reads or writes, whichever are slower; none if nothing was answered.
+    pub p99_ms: Option<f64>,
+    pub usd_per_month: f64,
+}
+
 /// The figures above a cluster. Rates are over the last simulated second.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Figures {
+    pub answers: Answers,
+    /// The same just before the faults that act now began, or before the last one.
+    pub before_fault: Option<Answers>,
     pub invoked: u64,
     pub ok: u64,
     pub failed: u64,
@@ -241,6 +319,9 @@ pub enum ArcKind {
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct NodeFrame {
+    pub condition: Condition,
+    /// Whether the requests that fail now are put down to it.
+    pub is_cause: bool,
     pub up: bool,
     /// Not crashed: its power was taken away, to fence it.
     pub switched_off: bool,

@@ -1,9 +1,11 @@
 //! Builds what the page draws of one moment.
 
-use super::ending::{Ending, ending};
+use super::answers::{last_second, lately, share, slower};
+use super::conditions::Conditions;
+use super::ending::{Ending, answered, ended, ending, lost};
 use super::frame::{
-    ArcKind, BranchFrame, ClusterFrame, FaultFrame, FaultTouch, Figures, MESSAGES_SHOWN_MAX, MessageFrame,
-    MessageUse, NodeFrame, PartitionFrame, SeriesPoint, ServiceFigures, StopFrame,
+    Answers, ArcKind, BranchFrame, ClusterFrame, FaultFrame, FaultTouch, Figures, MESSAGES_SHOWN_MAX,
+    MessageFrame, MessageUse, NodeFrame, PartitionFrame, SeriesPoint, ServiceFigures, StopFrame,
 };
 use super::layout::{all_arcs, labels};
 use super::root_cause_words;
@@ -18,7 +20,6 @@ use faultline_engine::world::InFlight;
 use faultline_engine::{NodeId, SimDuration};
 use faultline_event_log::message::{CLASS_FETCHED, CLASS_GROUP, CLASS_LOG_REPLICATION, CLASS_PRODUCED};
 use faultline_front::message::{CLASS_CHECK, CLASS_LOOKED_UP};
-use faultline_measure::recorder::Counts;
 use faultline_ring::message::{CLASS_GOSSIP, CLASS_READ_RESPONSE, CLASS_REPAIR, CLASS_WRITE_ACKNOWLEDGEMENT};
 use faultline_ring::place::Move;
 use faultline_ring::ring_node::RingNode;
@@ -33,8 +34,6 @@ use faultline_texts::text;
 
 /// Stopped messages are shown for this long.
 const STOPS_SHOWN_FOR: SimDuration = SimDuration::from_ms(400);
-/// Rates are over this long.
-const RATE_SPAN: SimDuration = SimDuration::from_ms(1_000);
 /// Nodes that a ring node believes dead and that a frame names, at most.
 const DOUBTED_SHOWN_MAX: usize = 64;
 
@@ -54,9 +53,12 @@ pub fn cluster_frame(
     let now = session.now();
     let is_new = labelled != run.map_version();
     let stops = world.network().stops().filter(|stop| now.since(stop.at) <= STOPS_SHOWN_FOR);
+    let conditions = Conditions::of(run);
     ClusterFrame {
         figures: figures(session, run),
-        nodes: world.node_ids().map(|node| node_frame(run, node)).collect(),
+        nodes: world.node_ids().map(|node| node_frame(run, node, &conditions)).collect(),
+        parts: conditions.parts(),
+        wires: conditions.wires(),
         messages,
         messages_under_way: under_way,
         stops: stops.map(|stop| StopFrame { from: stop.from.0, to: stop.to.0, at_ns: stop.at.0 }).collect(),
@@ -107,7 +109,7 @@ fn figures(session: &Session, run: &ClusterRun) -> Figures {
             [summary.read.p50_ms, summary.read.p99_ms, summary.write.p50_ms, summary.write.p99_ms];
         (summary.invoked as f64 / seconds, summary.goodput_per_second, quantiles)
     } else {
-        let (counts, span) = last_second(session, run);
+        let (counts, span) = last_second(run);
         let seconds = (span.0 as f64 / 1e9).max(f64::MIN_POSITIVE);
         let quantiles = run.recorder().recent_quantiles_ms(now);
         (counts.invoked as f64 / seconds, counts.ok as f64 / seconds, quantiles)
@@ -117,7 +119,9 @@ fn figures(session: &Session, run: &ClusterRun) -> Figures {
     let probes = session.scenario().workload.probes.as_ref();
     let first = probes.and_then(|probes| probes.at_ms.first());
     let tariff = &run.blueprint().tariff;
-    Figures {
+    let mut figures = Figures {
+        answers: lately(run),
+        before_fault: before_fault(session, run),
         invoked: summary.invoked,
         ok: summary.ok,
         failed: summary.failed,
@@ -147,7 +151,22 @@ fn figures(session: &Session, run: &ClusterRun) -> Figures {
         usd_per_month: summary.cost.usd_per_month,
         standing_usd_per_month: tariff.standing_usd_per_hour() * tariff.hours_per_month,
         usd_per_million_operations: summary.cost.usd_per_million_operations,
+    };
+    figures.answers.usd_per_month = figures.usd_per_month;
+    figures.answers.lost = lost(&figures);
+    if over {
+        figures.answers.answered = share(answered(&figures), ended(&figures));
+        figures.answers.p99_ms = slower(quantiles[1], quantiles[3]);
     }
+    figures
+}
+
+/// The answers before the first of the faults that act; without any, before the last one; at the end, before all.
+fn before_fault(session: &Session, run: &ClusterRun) -> Option<Answers> {
+    let begun = &session.state().begun;
+    let fault = begun.iter().find(|fault| fault.ended.is_none() || session.is_over()).or(begun.last())?;
+    let cluster = session.clusters().iter().position(|other| std::ptr::eq(other, run))?;
+    Some(fault.answers_before[cluster]).filter(|answers| answers.answered.is_some())
 }
 
 /// What came of a session as it stands, in words.
@@ -183,27 +202,7 @@ fn partition_frame(partition: &PartitionNow) -> PartitionFrame {
     }
 }
 
-/// Counts of the closed buckets of the last second, and the bucket that is open, with their length.
-fn last_second(session: &Session, run: &ClusterRun) -> (Counts, SimDuration) {
-    let bucket = session.bucket();
-    let closed = run.buckets().len();
-    let wanted = (RATE_SPAN.0 / bucket.0).max(1) as usize;
-    let mut sum = Counts::default();
-    let taken = run.buckets().iter().rev().take(wanted);
-    let mut span = 0;
-    for point in taken {
-        span += bucket.0;
-        sum.invoked += point.counts.invoked;
-        sum.ok += point.counts.ok;
-    }
-    if closed == 0 {
-        let counts = run.recorder().counts;
-        return (counts, SimDuration(session.now().0));
-    }
-    (sum, SimDuration(span))
-}
-
-fn node_frame(run: &ClusterRun, node: NodeId) -> NodeFrame {
+fn node_frame(run: &ClusterRun, node: NodeId, conditions: &Conditions) -> NodeFrame {
     let world = run.world();
     let body = world.body(node);
     let process = world.process(node);
@@ -216,6 +215,8 @@ fn node_frame(run: &ClusterRun, node: NodeId) -> NodeFrame {
         None => (machine.queue_len() as u32, machine.queue_limit),
     };
     NodeFrame {
+        condition: conditions.node(node),
+        is_cause: conditions.is_cause(node),
         up: !body.is_down(),
         switched_off: body.is_switched_off(),
         recovers: server(run, node).is_some_and(|server| server.is_recovering() || server.is_restoring()),

@@ -2,6 +2,7 @@
 
 use super::frame::{ClusterLayout, Layout, LinkLayout, LinkUse, NodeLayout, PartLayout};
 use super::run::Session;
+use super::titles::entitle;
 use faultline_board::Drawing;
 use faultline_cluster::blueprint::Blueprint;
 use faultline_cluster::run::ClusterRun;
@@ -44,7 +45,8 @@ pub fn layout(session: &Session) -> Layout {
 pub fn lay_out(cluster: &mut ClusterLayout, drawing: &Drawing) {
     let parts = drawing.parts();
     let place = |key: &str| parts.iter().position(|part| part.key == key).map(|place| place as u8);
-    let wires = drawing.wires().into_iter().filter_map(|(from, to)| Some((place(from)?, place(to)?)));
+    let wire = |(from, to)| Some(((place(from)?, place(to)?), drawing.data_of((from, to)).join(", ")));
+    let wires = drawing.wires().into_iter().filter_map(wire);
     let nodes = |key: &str| cluster.parts.iter().find(|part| part.key == key).map(|part| part.nodes.clone());
     let part = |part: &faultline_board::Part| PartLayout {
         key: part.key.to_string(),
@@ -54,12 +56,14 @@ pub fn lay_out(cluster: &mut ClusterLayout, drawing: &Drawing) {
         place: drawing.place(part.key),
         is_open: drawing.is_open(part.key),
     };
-    (cluster.parts, cluster.wires) = (parts.iter().map(part).collect(), wires.collect());
+    cluster.parts = parts.iter().map(part).collect();
+    (cluster.wires, cluster.wire_data) = wires.unzip();
+    entitle(cluster, &drawing.node_names());
 }
 
 /// `design` is what runs, as it is drawn now.
 fn cluster_layout(session: &Session, run: &ClusterRun, design: &Design) -> ClusterLayout {
-    ClusterLayout {
+    let mut cluster = ClusterLayout {
         name: run.name().to_string(),
         kind: design.system().to_string(),
         summary: summary(design),
@@ -67,7 +71,13 @@ fn cluster_layout(session: &Session, run: &ClusterRun, design: &Design) -> Clust
         links: links(run.blueprint()),
         parts: parts(run, design),
         wires: design.wires.iter().map(|wire| (wire.from as u8, wire.to as u8)).collect(),
-    }
+        wire_data: design.wires.iter().map(|wire| wire.data().join(", ")).collect(),
+    };
+    let board = design.board();
+    let given: Vec<(&str, &str)> =
+        board.names.iter().map(|given| (given.node.as_str(), given.name.as_str())).collect();
+    entitle(&mut cluster, &given);
+    cluster
 }
 
 fn node_layout(session: &Session, run: &ClusterRun, node: NodeId) -> NodeLayout {
@@ -82,6 +92,9 @@ fn node_layout(session: &Session, run: &ClusterRun, node: NodeId) -> NodeLayout 
     let arcs = ring.map_or_else(Vec::new, |(ring, own)| arcs(ring, own));
     NodeLayout {
         name: blueprint.directory.names[node.index()].clone(),
+        title: blueprint.directory.names[node.index()].clone(),
+        caption: String::new(),
+        leads: matches!(seat.post, Post::Mysql { member: 1, .. }),
         role: seat.role().to_string(),
         label: label(blueprint.database, run.map(), seat),
         zone: blueprint.directory.zones_of[node.index()],

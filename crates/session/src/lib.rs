@@ -3,18 +3,20 @@
 //! [`run`] is a session; its [`state`] at a moment goes through a [`script`] of
 //! faults, is kept in [`checkpoints`], and told by the [`narrator`] as a [`story`]. [`driver`]
 //! runs it for a page, which sees [`frame`]s (made by [`frames`], [`layout`], [`bill`] and
-//! [`inspector`]) and speaks the [`protocol`], in which later parts of it ask [`question`]s. [`link`] is a run as text,
+//! [`inspector`], with [`answers`], [`conditions`] and [`titles`]) and speaks the [`protocol`], in which later parts of it ask [`question`]s. [`link`] is a run as text,
 //! [`measured`] what came of one in a few figures, and [`ending`] in a few words;
 //! [`behaviour`] says which simulator it was made with; [`lookback`] goes through a stretch of it once more;
 //! [`sharing`] makes and opens links, [`redraw`] takes a changed design,
 //! [`replay`] recorded traffic; [`lanes`] spreads a run over several workers.
 
 pub mod active;
+pub mod answers;
 pub mod behaviour;
 pub mod bill;
 mod causes;
 pub mod checkpoints;
 pub mod command;
+pub mod conditions;
 pub mod driver;
 pub mod ending;
 #[doc(hidden)]
@@ -42,6 +44,7 @@ pub mod sharing;
 mod sql_words;
 pub mod state;
 pub mod story;
+pub mod titles;
 pub mod unknown_names;
 
 pub use run::Session;

@@ -3,6 +3,7 @@
 use super::command::{Command, LoggedCommand};
 use super::frame::{Frame, Layout};
 use super::measured::Measured;
+use faultline_board::History;
 use faultline_workload::recorded::KeyParts;
 use serde::{Deserialize, Serialize};
 
@@ -114,6 +115,32 @@ pub enum ToWorker {
     /// Ends a run that the page will not show again, so that its lanes give their memory back. It can still be shared and
     /// described; nothing else is heard until another one is opened.
     Rest,
+    /// Takes back the last edit or command, or makes it again. The run goes to the moment where it was.
+    Undo,
+    Redo,
+    /// Keeps a history for the run that was just opened, and goes on with an earlier one where that belongs to it.
+    Resume {
+        earlier: Option<Steps>,
+        how: Resumption,
+    },
+}
+
+/// A run and its history, each state as a share link.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Steps {
+    pub now: String,
+    pub history: History,
+}
+
+/// What a run that was just opened has to do with an earlier history.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Resumption {
+    /// It takes the history if it is the very run that the history has come to.
+    IfSame,
+    /// It is a board that was kept without its commands. With the same scenario, it takes them and the history.
+    Board,
+    /// It is the next step of that history.
+    Next,
 }
 
 /// From the worker to the page.
@@ -167,6 +194,8 @@ pub enum FromWorker {
     },
     /// A lane's answer to [`Follow`](ToWorker::Follow); empty if it could not.
     Followed(Vec<u8>),
+    /// The history has changed. It is told only after [`Resume`](ToWorker::Resume).
+    Steps(Steps),
 }
 
 /// What it takes to have a board again, with all that does not run yet.
@@ -174,10 +203,10 @@ pub enum FromWorker {
 pub struct Kept {
     /// The scenario with its [draft](faultline_scenario::draft), as JSON.
     pub scenario: String,
-    /// The same with seed and commands, as the part of an address after `#`; none if no link can hold the run.
-    pub link: Option<String>,
     /// Why the draft can't be run: field and problem, as in [`RedesignRefused`](FromWorker::RedesignRefused).
     pub refusal: Option<(String, String)>,
+    /// Whether it comes from the history, and answers no change of the page.
+    pub is_restored: bool,
 }
 
 /// What came of a run so far, and what it takes to have the very same run again.

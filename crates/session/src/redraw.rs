@@ -2,9 +2,7 @@
 
 use super::Session;
 use super::command::still_right;
-use super::link::ShareLink;
 use super::protocol::Kept;
-use super::sharing::run_of;
 use faultline_scenario::alike::run_alike;
 use faultline_scenario::design::draw;
 use faultline_scenario::parse::from_tree;
@@ -37,12 +35,17 @@ pub fn redraw(
             return Ok(Redrawn::Alike(Box::new(unfinished)));
         }
     };
-    if run_alike(&written_out(&scenario), &written_out(old.scenario())) {
+    if runs_alike(&scenario, old.scenario()) {
         return Ok(Redrawn::Alike(Box::new(scenario)));
     }
     let commands = still_right(&scenario, old.scenario().faults.len(), old.commands());
     Session::open(scenario, Some(old.seed()), commands, recording)
         .map(|session| Redrawn::Anew(Box::new(session)))
+}
+
+/// Whether two scenarios differ only in how they are drawn.
+pub(super) fn runs_alike(one: &Scenario, other: &Scenario) -> bool {
+    run_alike(&written_out(one), &written_out(other))
 }
 
 /// A scenario with all of its clusters as parts and wires: so they are drawn, whatever a file says.
@@ -58,11 +61,10 @@ pub(super) fn describe(scenario: &Scenario) -> String {
 }
 
 pub(super) fn keep(session: &Session) -> Kept {
-    let from_start = run_of(session).ok().map(|run| ShareLink { trace_hash: None, at: None, ..run });
     Kept {
         scenario: serde_json::to_string(session.scenario()).expect("a scenario is JSON"),
-        link: from_start.and_then(|run| run.encode().ok()),
         refusal: session.scenario().draft_error().as_ref().map(field_and_problem),
+        is_restored: false,
     }
 }
 

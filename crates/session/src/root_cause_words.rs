@@ -5,12 +5,15 @@ use faultline_cluster::root_cause::{RootCause, Trouble};
 use faultline_cluster::run::ClusterRun;
 use faultline_scenario::design::Content;
 use faultline_scenario::names::Post;
+use faultline_scenario::schema::ReplicationMode;
 use faultline_texts::text;
 
 /// What is wrong with which node, and who waits for it, in whole sentences.
 pub fn describe(run: &ClusterRun, cause: &RootCause) -> String {
-    let node = name(run, cause.node);
+    let (node, body) = (name(run, cause.node), run.world().body(cause.node));
     let mut said = match cause.trouble {
+        Trouble::Dead if !body.is_machine_dead() => text!("said.root.was_dead", node),
+        Trouble::Killed if !body.is_down() || body.is_starting() => text!("said.root.was_killed", node),
         Trouble::Dead => text!("said.root.dead", node),
         Trouble::Killed => text!("said.root.killed", node),
         Trouble::Starting => text!("said.root.starting", node),
@@ -45,6 +48,13 @@ pub fn advice(run: &ClusterRun, cause: &RootCause) -> String {
         (other.part, other.role(), other.post.numbers().0) == (seat.part, seat.role(), seat.post.numbers().0)
     });
     let is_alone = kin.count() == 1;
+    let callers = || {
+        blueprint
+            .design
+            .callers_of(usize::from(seat.part))
+            .map(|caller| &blueprint.design.parts[caller].content)
+    };
+    let has_checks = |caller: &Content| matches!(caller, Content::LoadBalancer(balancer) if balancer.health_check.is_some());
     // Only a primary that waits for it can lead from one server to another.
     let holds_up_commits =
         cause.through.last().is_some_and(|last| run.world().process(*last).as_mysql().is_some());
@@ -67,11 +77,20 @@ pub fn advice(run: &ClusterRun, cause: &RootCause) -> String {
         (_, Post::Mysql { .. }, Content::Database(sql)) if sql.replicas == 0 || sql.config_nodes == 0 => {
             text!("ending.next.no-failover", node, has_copy = sql.replicas > 0)
         }
+        (_, Post::Mysql { .. }, Content::Database(sql))
+            if sql.replicas == 1 && sql.replication_in_effect() != ReplicationMode::Asynchronous =>
+        {
+            text!("ending.next.no-copy-left", node)
+        }
         (_, Post::Mysql { .. }, _) => text!("ending.next.slow-failover", node),
         (_, Post::RingNode(_), _) => text!("ending.next.ring-node", node),
         (_, Post::Broker(_), _) if !is_alone => text!("ending.next.broker", node),
         (_, Post::Cache(_), _) => text!("ending.next.cache", node),
         _ if is_alone => text!("ending.next.alone", node),
+        _ if callers().all(|caller| matches!(caller, Content::Users(_))) => {
+            text!("ending.next.users-ask", node)
+        }
+        _ if callers().any(has_checks) => text!("ending.next.slow-checks", node),
         _ => text!("ending.next.still-asked", node),
     }
 }

@@ -179,6 +179,37 @@ pub fn read<'a>(lines: impl Iterator<Item = &'a Line>) -> Vec<Sentence<'a>> {
     read
 }
 
+/// The same for the page, where nodes have their titles. What is told alike of several nodes of a part is read once, with the number of
+/// the others.
+pub fn read_once<'a>(lines: impl Iterator<Item = &'a Line>) -> Vec<(Sentence<'a>, usize)> {
+    let about = |sentence: &Sentence<'a>| {
+        let (subject, rest) = sentence.line.text.strip_prefix("**")?.split_once("**")?;
+        Some((
+            subject
+                .strip_suffix(|last: char| last.is_ascii_digit())?
+                .trim_end_matches(|last: char| last.is_ascii_digit()),
+            rest,
+        ))
+    };
+    let mut once: Vec<(Sentence, usize)> = Vec::new();
+    for sentence in read(lines) {
+        let mut recent = once
+            .iter_mut()
+            .rev()
+            .take_while(|(other, _)| sentence.line.at_ns.saturating_sub(other.line.at_ns) <= TOGETHER_NS);
+        let is_alike = |other: &Sentence<'a>| {
+            other.clusters == sentence.clusters
+                && other.line.text != sentence.line.text
+                && about(other).is_some_and(|other| Some(other) == about(&sentence))
+        };
+        match recent.find(|(other, _)| is_alike(other)) {
+            Some((_, others)) => *others += 1,
+            None => once.push((sentence, 0)),
+        }
+    }
+    once
+}
+
 /// The names of the clusters that a sentence is about; none if it is about all.
 pub fn names(session: &Session, clusters: &[u8]) -> Option<String> {
     let all = session.clusters();

@@ -361,6 +361,11 @@ pub enum Outcome {
 }
 
 impl Outcome {
+    /// Whether the request failed or got no answer. A rejection is an answer.
+    pub fn is_failure(self) -> bool {
+        matches!(self, Outcome::Failed(cause) | Outcome::Unknown(cause) if !cause.is_rejection())
+    }
+
     /// What giving up on an answer means.
     pub const TIMED_OUT: Outcome = Outcome::Unknown(Cause::TimedOut);
 

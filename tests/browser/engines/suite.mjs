@@ -50,9 +50,9 @@ export function testEngine(engine, launch) {
       });
     inBrowser("first minute: a newcomer breaks a database, mends it, and stands in the playground", firstMinute);
     inBrowser("lesson: a prediction and a task are done, handed in, and graded by the command line", lesson);
-    inBrowser("board: two parts answer below one heading, and are there after a reload", board);
+    inBrowser("board: two parts answer, and are there after a reload", board);
     inBrowser("trace hash: the page's run is the command line's", traceHash);
-    inBrowser("picture: the saved PNG has the track of the speed slider, and the heading in its place", picture);
+    inBrowser("picture: the saved PNG has the nodes, the timeline, and the heading in its place", picture);
   });
 }
 
@@ -98,20 +98,12 @@ async function board(visit, site) {
   await visit.open(`${site}#/build`);
   for (const part of ["Users", "Database"]) {
     await visit.press(".board-palette button", part);
-    await visit.waitFor("[role=button]", `${part}: settings`);
+    await visit.waitFor(".grip .hold", new RegExp(`^${part},`));
   }
   await visit.waitFor(".board-toast", /^It answers \d+\/s/);
-  assert.deepEqual(await visit.evaluate(visibleHeadings), ["My design"], "the design's name is seen once");
   await visit.assertNoProblems();
   await visit.open(`${site}#/build`);
-  await visit.waitFor("[role=button]", "Database: settings");
-}
-
-/** The names that can be seen above a design: in the field that changes it, and as a heading. Runs in the page. */
-function visibleHeadings() {
-  const names = [...document.querySelectorAll(".cluster-head :is(input, h2)")];
-  // What is kept for screen readers is one pixel wide.
-  return names.filter((name) => name.getBoundingClientRect().width > 1).map((name) => name.value ?? name.textContent);
+  await visit.waitFor(".grip .hold", /^Database,/);
 }
 
 async function traceHash(visit, site) {
@@ -119,24 +111,24 @@ async function traceHash(visit, site) {
   await visit.open(`${site}#/s/video-views`);
   await visit.press("button", "Run to the end");
   await visit.waitFor("button", "Play again from the start");
-  assert.equal(await visit.waitFor("code[data-trace]", undefined, (code) => code.dataset.trace), native.trace_hash);
+  assert.equal(await visit.waitFor(".time[data-trace]", undefined, (code) => code.dataset.trace), native.trace_hash);
 }
 
 async function picture(visit, site) {
   await visit.open(`${site}#/s/primary-crash`);
   await visit.press("button", "Pause");
   await visit.waitFor("button", "Play");
-  await visit.press("button", "Save");
+  await visit.press("button", "Menu");
+  await visit.press("dialog button", "Save");
   await visit.press("dialog button", /PNG/);
   const { content } = await visit.takeDownload(".png", (png) => png.subarray(-8, -4).toString() === "IEND");
   await visit.keepPicture("saved", content);
   const isDrawn = await visit.evaluate(drawnIn, content.toString("base64"), {
-    // The thumb stands between these two.
-    trackBefore: [".speed input", { left: 0.1, top: 0, width: 0.1, height: 1 }],
-    trackBehind: [".speed input", { left: 0.8, top: 0, width: 0.1, height: 1 }],
+    node: [".node .body", { left: 0, top: 0, width: 1, height: 1 }],
+    timeline: [".bands", { left: 0.2, top: 0, width: 0.3, height: 1 }],
     topOfHeading: ["h1", { left: 0, top: 0, width: 1, height: 0.45 }],
   });
-  assert.deepEqual(isDrawn, { trackBefore: true, trackBehind: true, topOfHeading: true });
+  assert.deepEqual(isDrawn, { node: true, timeline: true, topOfHeading: true });
 }
 
 /**

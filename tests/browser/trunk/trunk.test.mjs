@@ -10,6 +10,7 @@ import { after, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 
+import { traceOf } from "../controls.mjs";
 import { launchBrowser, openPage, runCommandLine, runToTheEnd } from "../harness.mjs";
 import { serve } from "../host.mjs";
 
@@ -39,7 +40,7 @@ async function plays(url, options) {
   const { page } = opened;
   await runToTheEnd(opened);
   const { trace_hash } = JSON.parse(await runCommandLine("run", "primary-crash", "--json"));
-  assert.equal(await page.locator("code[data-trace]").getAttribute("data-trace"), trace_hash);
+  assert.equal(await traceOf(page), trace_hash);
   await page.goto(`${url}#/learn/quorums`);
   await page.locator("figure .picture .node").first().waitFor();
   for (const file of ["embed.html", "static/model-cards/mysql.txt", "version.txt"]) {

@@ -1,3 +1,7 @@
 //! The tests of this crate, in one binary.
 
+mod clipping;
+mod load;
+mod refusal;
+mod routes;
 mod typed_numbers;

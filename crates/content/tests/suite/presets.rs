@@ -95,3 +95,19 @@ fn nodes_are_named_and_placed_as_documented() {
         ]
     );
 }
+
+#[test]
+fn hints_lead_to_groups_of_settings_or_to_parts_that_exist() {
+    const PARTS: [&str; 4] = ["Collectors", "Event log", "Workers", "Readers"];
+    let switches = include_str!("../../../../static/switches.json");
+    let texts =
+        PRESETS.iter().map(|preset| preset.json).chain([include_str!("../../../../static/texts/en.json")]);
+    let places: Vec<&str> = texts
+        .flat_map(|text| text.split("(Settings, ").skip(1))
+        .filter_map(|rest| rest.split([')', ':']).next())
+        .collect();
+    assert!(places.len() > 20);
+    for place in places {
+        assert!(PARTS.contains(&place) || switches.contains(&format!("\"part\": \"{place}\"")), "{place}");
+    }
+}

@@ -64,11 +64,12 @@ impl Shelf {
         let read = |source: Source| Lesson::parse(&source.text).ok().map(|lesson| (source, lesson));
         let mut versions: Vec<(Source, Lesson)> = sources.into_iter().filter_map(read).collect();
         for bundled in LESSONS {
-            let mut lesson = bundled.lesson().expect("every bundled lesson can be read");
+            let mut next = Some(bundled.lesson().expect("every bundled lesson can be read"));
             let source = Source { file: bundled.name.into(), name: bundled.name.into(), ..Source::default() };
-            let former = lesson.former.take().map(|former| (source.clone(), *former));
-            versions.push((source, lesson));
-            versions.extend(former);
+            while let Some(mut lesson) = next {
+                next = lesson.former.take().map(|former| *former);
+                versions.push((source.clone(), lesson));
+            }
         }
         Shelf { versions }
     }

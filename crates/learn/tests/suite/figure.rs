@@ -56,6 +56,17 @@ fn a_figure_is_its_scenario_with_what_it_changes() {
 }
 
 #[test]
+fn a_figure_offers_the_switches_of_a_drawn_part() {
+    let drawn = scenario("two-primaries");
+    let errors = |field: &str| {
+        let path = format!("clusters.design.parts.db.database.{field}");
+        figure(json!({ "scenario": "two-primaries", "switches": [path] })).errors(&drawn, &switches())
+    };
+    assert_eq!(errors("failover.fencing"), []);
+    assert!(matches!(errors("name")[..], [FigureError::NoSwitch { .. }]), "a name is no switch");
+}
+
+#[test]
 fn a_figure_that_shows_or_offers_what_does_not_exist_is_told_what_would_be_right() {
     for (fields, told) in [
         (json!({ "clusters": ["Gossip rng"] }), "did you mean `Gossip ring`?"),

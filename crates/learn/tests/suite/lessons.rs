@@ -6,6 +6,8 @@ use faultline_learn::claim::Verdict;
 use faultline_learn::examination::{Scenarios, examine};
 use faultline_learn::figure::Control;
 use faultline_learn::glossary::Glossary;
+use faultline_learn::grades::shelf::Shelf;
+use faultline_learn::hand_in::HandIn;
 use faultline_learn::lesson::{Block, Lesson};
 use faultline_learn::lessons::{self, LESSONS};
 use faultline_learn::task::Task;
@@ -66,6 +68,21 @@ fn every_lesson_is_short_and_has_something_to_predict_to_reach_and_to_play_with(
         let playground = &lesson.figures().last().expect("it has figures").figure;
         assert!(playground.faults.len() + playground.switches.len() >= 4, "{name} ends without a playground");
         assert!(playground.controls.contains(&Control::Time), "{name}: its playground has no timeline");
+    }
+}
+
+#[test]
+fn hand_ins_of_each_former_version_of_a_lesson_are_graded() {
+    let name = "split-brain-and-fencing";
+    let shelf = Shelf::new(Vec::new());
+    for text in [
+        include_str!("../../src/former/split-brain-and-fencing.md"),
+        include_str!("../../src/former/split-brain-and-fencing-2.md"),
+    ] {
+        let former = Lesson::parse(text).expect("it can be read");
+        let is_graded =
+            shelf.grade(&HandIn::new(name, &former, "Ada")).is_ok_and(|marked| marked.asks_the_same);
+        assert!(is_graded, "no version grades the text with the hash {:016x}", former.hash);
     }
 }
 
@@ -147,8 +164,8 @@ const TRIED: &[Tried] = &[
     ("failover-and-lost-writes", "replicas", &[], &["0", "1", "4"]),
     ("failover-and-lost-writes", "replication", &["some replicas, for a while"], &["no replica", "all replicas"]),
     ("failover-and-lost-writes", "health_check.interval_ms", &[], &["50", "2000", "3000", "60000"]),
-    ("split-brain-and-fencing", "failover.fencing", &["by lease", "switch it off", "commits always wait for a replica (Vitess)"], &["none"]),
-    ("split-brain-and-fencing", "config_nodes", &[], &["none: a person promotes", "1", "3, by majority"]),
+    ("split-brain-and-fencing", "parts.db.database.failover.fencing", &["by lease", "switch it off"], &["none", "commits always wait for a replica (Vitess)"]),
+    ("split-brain-and-fencing", "parts.db.database.config_nodes", &[], &["none: a person promotes", "1", "3, by majority"]),
     ("caching-and-staleness", "cache.entries", &[], &["on", "off", "1", "20", "10000"]),
     ("caching-and-staleness", "cache.ttl_ms", &["100", "400"], &["1", "600"]),
     ("sharding-and-hot-keys", "hash_shards", &[], &["on", "off", "1", "64"]),
@@ -183,6 +200,8 @@ const TRIED: &[Tried] = &[
 fn listed_values(switch: &str) -> Vec<(String, Value)> {
     let entries: Vec<Value> =
         serde_json::from_str(include_str!("../../../../static/switches.json")).expect("a list of switches");
+    // A drawn database has the switches of a finished SQL cluster.
+    let switch = switch.replace(".database.", ".sharded_sql.");
     let mut values = Vec::new();
     for entry in &entries {
         let (Some(cluster), Some(path)) = (entry["cluster"].as_str(), entry["path"].as_str()) else {

@@ -1,8 +1,10 @@
 //! What people do: transport, faults, inspecting, sharing.
 
-use super::{App, Clip, Message, NodeAddress, Popup};
+use super::{App, Clip, Message, NodeAddress, Page, Popup};
 use crate::clipboard;
 use crate::dialog::Anchor;
+use crate::playground::Question;
+use crate::route;
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_session::command::Command;
 use faultline_session::protocol::ToWorker;
@@ -39,9 +41,24 @@ impl App {
         false
     }
 
+    /// Copies the link of the run, or on other pages their address.
     pub(super) fn share(&mut self) -> bool {
+        if self.page != Page::Playground || self.player.run.is_none() {
+            self.copy(Clip::Address, route::address());
+            return false;
+        }
         clipboard::reserve();
         self.tell(ToWorker::Share)
+    }
+
+    pub(super) fn ask(&mut self, question: Question) -> bool {
+        self.question = (question, self.question != (question, true));
+        true
+    }
+
+    pub(super) fn fit(&mut self) -> bool {
+        self.fits += 1;
+        true
     }
 
     pub(super) fn copy_trace(&mut self) -> bool {
@@ -67,6 +84,7 @@ impl App {
         }
         let text = match what {
             Clip::Link => text!("app.link-copied"),
+            Clip::Address => text!("app.address-copied"),
             Clip::EmbedCode => text!("app.embed-code-copied"),
             Clip::TraceHash => text!("app.trace-copied"),
         };

@@ -1,9 +1,10 @@
 //! What reaches the page from outside: its address, its files, keys, dropped files, the system's theme.
 
-use super::{App, Message, Page, Popup, Then};
+use super::{App, Message, Page, Then};
 use crate::board::{self, Boards};
 use crate::challenge;
 use crate::gallery;
+use crate::playground::Section;
 use crate::route::Route;
 use crate::site;
 use crate::teach::folders::dropped;
@@ -12,7 +13,7 @@ use faultline_session::protocol::ToWorker;
 use faultline_texts::text;
 use gloo::events::{EventListener, EventListenerOptions};
 use wasm_bindgen::JsCast;
-use web_sys::{Element, Event, EventTarget, KeyboardEvent};
+use web_sys::{Event, EventTarget, KeyboardEvent};
 use yew::Callback;
 
 /// Where the browser remembers that it has shown the first minute.
@@ -124,11 +125,23 @@ impl App {
         if self.page == Page::First {
             remember_visit();
         }
-        // An empty board is one for newcomers, too.
-        self.is_newcomer = self.page == Page::First && !matches!(route, Route::Build | Route::Challenge(_));
+        self.history.is_sized = self.page == Page::Sizing;
+        (self.shows_palette, self.order, self.shown) = (false, None, 0);
+        (self.question, self.before_change) = Default::default();
         if let Some(said) = self.said.take() {
             self.say(said, false);
         }
+        self.section = match route {
+            Route::Learn(_) | Route::First => Section::Learn,
+            Route::Start if is_new_here() => Section::Learn,
+            Route::Build => Section::Build,
+            Route::Practise
+            | Route::Challenges
+            | Route::Challenge(_)
+            | Route::OnCall(_)
+            | Route::Interview(_) => Section::Practise,
+            _ => Section::Scenarios,
+        };
         match route {
             Route::First => self.show_page(Page::First),
             Route::Start if is_new_here() => self.show_page(Page::First),
@@ -165,6 +178,10 @@ impl App {
                         }
                     }
                 });
+            }
+            Route::Practise => {
+                self.show_page(Page::Practise);
+                gallery::set_title(text!("header.practise"));
             }
             Route::Challenges => {
                 self.show_page(Page::Challenges);
@@ -253,7 +270,7 @@ impl App {
 
     pub(super) fn open_interview_board(&mut self, scenario: String) -> bool {
         if self.page == Page::Interview {
-            (self.page, self.is_interviewed, self.is_newcomer) = (Page::Playground, true, false);
+            (self.page, self.is_interviewed) = (Page::Playground, true);
             self.opening = Some(text!("app.opening-board").to_string());
             self.player.run = None;
             self.tell(ToWorker::Open { scenario, seed: None, commands: Vec::new(), play: true });
@@ -323,63 +340,6 @@ impl App {
         self.page = Page::Gallery;
         self.load_names();
         self.say(text!("app.no-scenario", name), true);
-    }
-
-    pub(super) fn hear_key(&mut self, event: &KeyboardEvent) -> bool {
-        let has_modifier = event.ctrl_key() || event.meta_key();
-        if let (Some(sought), false, true) = (&self.sought, has_modifier, event.key().chars().count() == 1) {
-            sought.borrow_mut().push_str(&event.key());
-        }
-        if event.default_prevented() || event.alt_key() || self.popup.is_some() || self.panel.is_some() {
-            return false;
-        }
-        if has_modifier && event.key().eq_ignore_ascii_case("k") {
-            event.prevent_default();
-            return self.find();
-        }
-        if has_modifier {
-            return false;
-        }
-        let focused = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-        let is_in = |selector: &str| {
-            focused.as_ref().and_then(|element| element.closest(selector).ok().flatten()).is_some()
-        };
-        if is_in("input:not([type=range]), select, textarea") {
-            return false;
-        }
-        if event.key() == "/" {
-            event.prevent_default();
-            return self.find();
-        }
-        if self.page != Page::Playground {
-            return false;
-        }
-        let arrows_are_taken = is_in("[role=slider], [type=range], .node");
-        match event.key().as_str() {
-            " " if !is_in("button, a, summary, [role=button]") => {
-                event.prevent_default();
-                self.play_or_pause()
-            }
-            "ArrowLeft" if !arrows_are_taken => {
-                event.prevent_default();
-                self.step_back()
-            }
-            "ArrowRight" if !arrows_are_taken => {
-                event.prevent_default();
-                self.step_event()
-            }
-            "d" | "D" => {
-                // Or the letter would land in the search, which has the focus by then.
-                event.prevent_default();
-                self.switch_board()
-            }
-            "p" | "P" => self.present(!self.is_presented),
-            "?" => self.open_popup(Popup::Shortcuts, None),
-            "Escape" if self.is_drawing => self.stop_drawing(),
-            "Escape" if self.is_presented => self.present(false),
-            "Escape" if self.inspected.is_some() => self.inspect(None),
-            _ => false,
-        }
     }
 
     /// Shows the run large. Where the browser gives no full screen, it has the window.

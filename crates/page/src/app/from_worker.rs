@@ -22,7 +22,7 @@ impl App {
             FromWorker::Opened(layout) => self.opened(*layout),
             FromWorker::Redrawn(layout) => {
                 if let Some(run) = &mut self.player.run {
-                    run.layout = Shared::new(*layout);
+                    run.lay_out(Shared::new(*layout));
                 }
                 true
             }
@@ -33,6 +33,7 @@ impl App {
                 }
                 true
             }
+            FromWorker::Steps(steps) => self.store_history(&steps),
             FromWorker::Frame(frame) => self.show(*frame),
             FromWorker::Remark(what) => {
                 // It stays until it is dismissed, as refusals do.
@@ -73,8 +74,9 @@ impl App {
         let is_new = self.opening.take().is_some();
         if is_new {
             // What was told is about another scenario.
-            let answers = self.running.answers;
-            self.running = Shared::new(Running { answers, ..Running::default() });
+            let Running { answers, restores, .. } = *self.running;
+            self.running = Shared::new(Running { answers, restores, ..Running::default() });
+            self.resume_history();
         }
         self.choose_board(&layout, is_new);
         self.inspected = None;
@@ -89,6 +91,9 @@ impl App {
     fn show(&mut self, frame: Frame) -> bool {
         let is_shown = self.player.show(frame) && self.page == Page::Playground;
         let now_ns = self.player.run.as_ref().map_or(0, |run| run.moment.time_ns);
+        if now_ns > self.before_change.1 && !self.before_change.0.is_empty() {
+            self.before_change = Default::default();
+        }
         match self.arrives_at.take_if(|(time_ns, _)| now_ns >= *time_ns) {
             Some((_, Some(sight))) if is_shown => self.look(sight),
             _ => is_shown,

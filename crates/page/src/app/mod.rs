@@ -9,22 +9,29 @@ mod evidence;
 mod files;
 mod from_outside;
 mod from_worker;
+mod history;
+mod keys;
+mod popups;
 mod redesign;
 mod saving;
 mod sizing;
+mod stage;
 mod view;
 
-use super::board::Boards;
+use super::board::{Boards, Order};
 use super::dialog::Anchor;
 use super::faults::Kind;
+use super::focus::FocusKeeper;
 use super::player::Player;
-use super::route::Route;
+use super::playground::{Question, Section};
+use super::route::{self, Route};
 use super::running::Running;
 use super::shared::Shared;
 use super::sizing::{Act, AnySizing};
 use super::theme::Theme;
 use faultline_scenario::fault::FaultSpec;
-use faultline_session::frame::Layout;
+use faultline_session::command::Command;
+use faultline_session::frame::{Answers, Layout};
 use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_session::question::Sight;
 use faultline_texts::text;
@@ -131,8 +138,20 @@ pub enum Message {
         layout: Shared<Layout>,
         scenario: String,
     },
-    /// Lets a design be changed where it is drawn, or no longer.
-    SwitchBoard,
+    /// Shows the parts that can be added, or no longer.
+    SwitchPalette,
+    /// Shows the settings of the scenario, or no longer.
+    SwitchSettings,
+    /// Has the board of a design do something, and opens it for that.
+    Order(u8, Order),
+    /// Shows all of every picture.
+    Fit,
+    /// Draws the chart of a question, and opens or closes its figures.
+    Ask(Question),
+    /// Shows the picture of this design where there is room for one only.
+    ShowDesign(u8),
+    /// Opens the board anew: the browser's storage has another one now.
+    OpenBoard,
     /// Says which designs can be changed from now on.
     ShowBoards(Boards),
     /// So many settings of the run are not as its scenario has them.
@@ -164,6 +183,8 @@ pub struct Replay {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Clip {
     Link,
+    /// Of a page without a run.
+    Address,
     EmbedCode,
     TraceHash,
 }
@@ -179,7 +200,20 @@ pub struct NodeAddress {
 #[derive(Clone, PartialEq, Debug)]
 pub enum Popup {
     Fault(Kind),
-    Node(NodeAddress),
+    /// Nodes, and the key of the part that was pressed for them on a board.
+    Node(NodeAddress, Option<String>),
+    Menu,
+    /// All faults.
+    Faults,
+    /// The speed, single steps, the seed and the trace hash.
+    Playback,
+    Charts,
+    /// What can be done to a design as a whole.
+    Design(u8),
+    /// What the marks of a picture mean.
+    Legend(u8),
+    /// The designs that the browser keeps.
+    Designs,
     Futures,
     /// What a cluster costs, would need and asks for.
     Bill(u8),
@@ -230,6 +264,7 @@ pub enum Page {
     Interview,
     Learn,
     Challenges,
+    Practise,
 }
 
 /// What the next share link of the run is for, if not for the clipboard: to come back to what is open now.
@@ -248,8 +283,11 @@ pub struct App {
     send: Callback<Message>,
     player: Player,
     page: Page,
+    /// The part of the site that the navigation marks.
+    section: Section,
     /// See [`BoardEditors::interventions`](crate::board::BoardEditors).
-    interventions: std::cell::Cell<u32>,
+    interventions: u32,
+    faults_begun: u32,
     /// The site's first scenario, once that is known.
     first_scenario: Option<String>,
     /// Says what is being opened, until it is open.
@@ -261,7 +299,19 @@ pub struct App {
     files: u32,
     running: Shared<Running>,
     boards: Boards,
-    /// The address at which a design was changed last. It follows the board from then on.
+    shows_palette: bool,
+    /// The last order to a board, with a number that tells it from the one before.
+    order: Option<(u32, u8, Order)>,
+    history: history::Stored,
+    /// The question whose chart is drawn, and whether its figures are open.
+    question: (Question, bool),
+    /// The answers before the last change of a design, and the moment of the run until which they are shown.
+    before_change: (Rc<Vec<Answers>>, u64),
+    /// The design whose picture a phone shows.
+    shown: u8,
+    /// How often *Fit* was pressed.
+    fits: u32,
+    /// The address at which the run was changed last. It follows the run from then on.
     redrawn_at: Option<String>,
     /// Settings that the run has otherwise than its scenario.
     changed: usize,
@@ -300,12 +350,11 @@ pub struct App {
     /// Whether the run is shown large, for a projector.
     is_presented: bool,
     is_drawing: bool,
-    /// Whether somebody comes from the first minute.
-    is_newcomer: bool,
     /// The duration of a fault that was chosen last.
     for_ms: Option<f64>,
     theme: Theme,
     _listeners: Vec<EventListener>,
+    _focus: Option<FocusKeeper>,
 }
 
 impl Component for App {
@@ -322,7 +371,9 @@ impl Component for App {
         let mut app = App {
             player,
             page: Page::Playground,
-            interventions: Default::default(),
+            section: Section::Scenarios,
+            interventions: 0,
+            faults_begun: 0,
             first_scenario: None,
             opening: None,
             then: None,
@@ -330,6 +381,14 @@ impl Component for App {
             files: 0,
             running: Shared::new(Running::default()),
             boards: Boards::default(),
+            shows_palette: false,
+            order: None,
+            history: history::Stored::default(),
+            question: Default::default(),
+            before_change: Default::default(),
+            shown: 0,
+            fits: 0,
+            _focus: FocusKeeper::begin(),
             redrawn_at: None,
             changed: 0,
             sizing: None,
@@ -352,7 +411,6 @@ impl Component for App {
             notice_ends: None,
             inspected: None,
             is_presented: false,
-            is_newcomer: false,
             is_drawing: false,
             for_ms: None,
             theme: Theme::current(),
@@ -421,7 +479,13 @@ impl Component for App {
             }
 
             Message::Redraw { layout, scenario } => self.redraw(layout, scenario),
-            Message::SwitchBoard => self.switch_board(),
+            Message::SwitchPalette => self.switch_palette(),
+            Message::SwitchSettings => self.switch_settings(),
+            Message::Order(cluster, order) => self.give_order(cluster, order),
+            Message::Fit => self.fit(),
+            Message::Ask(question) => self.ask(question),
+            Message::ShowDesign(cluster) => self.show_design(cluster),
+            Message::OpenBoard => route::go_to(route::BUILD) || self.go(Route::Build),
             Message::ShowBoards(boards) => self.show_boards(boards),
             Message::Changed(settings) => std::mem::replace(&mut self.changed, settings) != settings,
             Message::SetPrice(item, usd) => self.set_price(&item, usd),
@@ -445,10 +509,19 @@ impl Component for App {
 
 impl App {
     /// Tells the worker something. Nothing has to be drawn for it.
-    fn tell(&self, said: ToWorker) -> bool {
-        if matches!(said, ToWorker::Act(_) | ToWorker::Restart { .. } | ToWorker::SwitchBranch { .. }) {
-            self.interventions.update(|count| count.wrapping_add(1));
+    fn tell(&mut self, said: ToWorker) -> bool {
+        use ToWorker::{Act, Redesign, Redo, Redraw, Restart, SwitchBranch, Undo};
+        if matches!(said, Act(_) | Restart { .. } | SwitchBranch { .. } | Undo | Redo) {
+            self.interventions = self.interventions.wrapping_add(1);
+            self.before_change = Default::default();
         }
+        if matches!(
+            said,
+            Act(_) | Restart { .. } | SwitchBranch { .. } | Undo | Redo | Redraw { .. } | Redesign { .. }
+        ) {
+            self.redrawn_at = Some(route::hash());
+        }
+        self.faults_begun += u32::from(matches!(said, Act(Command::Begin { .. })));
         self.player.tell(said);
         false
     }

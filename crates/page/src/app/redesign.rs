@@ -1,8 +1,7 @@
 //! Changing the design of the run. How that is done stands in [`board`](crate::board); here is what the page keeps of it.
 
 use super::{App, Popup};
-use crate::board::Boards;
-use crate::route::{self, Route};
+use crate::board::{Boards, Order};
 use crate::running::Running;
 use crate::shared::Shared;
 use faultline_scenario::document::parse_tree;
@@ -13,68 +12,102 @@ use serde_json::{Map, Value};
 use std::rc::Rc;
 use yew::AttrValue;
 
+/// For so much of the run after a change, the answers say what they were before it.
+const COMPARED_NS: u64 = 15_000_000_000;
+
 impl App {
     /// Shows at once what was drawn, and lets it run up to the moment that is shown.
     pub(super) fn redraw(&mut self, layout: Shared<Layout>, scenario: String) -> bool {
         let Some(run) = &mut self.player.run else { return false };
-        run.layout = layout;
-        self.redrawn_at = Some(route::hash());
+        // Of several changes in a row, the first one's answers are those before.
+        if self.before_change.0.is_empty() || run.moment.leads_to_ns.is_none() {
+            let answers = run.clusters.iter().map(|cluster| cluster.figures.answers).collect();
+            self.before_change = (Rc::new(answers), run.moment.time_ns + COMPARED_NS);
+        }
+        run.lay_out(layout);
         self.tell(ToWorker::Redraw { scenario });
         true
     }
 
-    /// Opens the board of the design that somebody looks at, or closes those that are open.
-    pub(super) fn switch_board(&mut self) -> bool {
-        let Some(run) = &self.player.run else { return false };
-        let looked_at = self.inspected.as_ref().map_or(0, |address| address.cluster);
-        self.show_boards(match self.boards.open {
-            Some(_) => Boards::one(None, None),
-            None => Boards::open(&run.layout, looked_at, Some(AttrValue::default())),
-        })
+    /// Opens a board if none is open: that of the design that somebody looks at.
+    fn open_board(&mut self) {
+        if let Some(run) = self.player.run.as_ref().filter(|_| self.boards.open.is_none()) {
+            self.boards = Boards::open(
+                &run.layout,
+                self.inspected.as_ref().map_or(self.shown, |address| address.cluster),
+                None,
+            );
+        }
+    }
+
+    /// A finished system shows all of its nodes again once nobody changes it.
+    fn close_idle_board(&mut self) {
+        let is_drawn =
+            self.player.run.as_ref().is_some_and(|run| Boards::open(&run.layout, 0, None).are_beside);
+        if !is_drawn && !self.shows_palette && self.boards.sought.is_none() && !self.running.has_draft() {
+            self.boards = Boards::one(None, None);
+        }
+    }
+
+    pub(super) fn switch_palette(&mut self) -> bool {
+        self.open_board();
+        self.shows_palette = !self.shows_palette;
+        self.close_idle_board();
+        true
+    }
+
+    pub(super) fn switch_settings(&mut self) -> bool {
+        self.open_board();
+        self.boards.sought = self.boards.sought.is_none().then(AttrValue::default);
+        self.close_idle_board();
+        true
+    }
+
+    pub(super) fn give_order(&mut self, cluster: u8, order: Order) -> bool {
+        if !self.boards.has(cluster) {
+            self.show_boards(Boards::one(Some(cluster), None));
+        }
+        self.order = Some((self.order.as_ref().map_or(0, |(number, ..)| number + 1), cluster, order));
+        true
     }
 
     pub(super) fn show_boards(&mut self, boards: Boards) -> bool {
+        self.shows_palette &= boards.open.is_some();
+        self.shown = boards.open.unwrap_or(self.shown);
         self.boards = boards;
         true
     }
 
-    /// Whoever opens designs that were drawn can go on drawing. Newcomers look first.
+    pub(super) fn show_design(&mut self, cluster: u8) -> bool {
+        self.shown = cluster;
+        self.boards.open = self.boards.open.map(|_| cluster);
+        true
+    }
+
+    /// Whoever opens designs that were drawn can go on drawing, and an empty one shows what can be put there.
     pub(super) fn choose_board(&mut self, layout: &Layout, is_new: bool) {
         let boards = Boards::open(layout, 0, None);
-        if is_new && boards.are_beside && !self.is_newcomer {
+        if is_new && boards.are_beside {
             self.boards = boards;
+            self.shows_palette = layout.clusters.iter().any(|cluster| cluster.parts.is_empty());
         }
         // The last of them may have been taken away.
         let last = layout.clusters.len().saturating_sub(1) as u8;
         self.boards.open = self.boards.open.map(|open| open.min(last));
+        self.shown = self.shown.min(last);
     }
 
     /// The worker says what runs.
     pub(super) fn described(&mut self, text: String, as_opened: String, kept: Kept) {
-        let Kept { scenario, link, refusal } = kept;
-        let answers = self.running.answers + 1;
+        let Kept { scenario, refusal, is_restored } = kept;
+        let answers = self.running.answers + u32::from(!is_restored);
+        let restores = self.running.restores + u32::from(is_restored);
         let (text, as_opened) = (Rc::new(text), Rc::new(as_opened));
-        self.running = Shared::new(Running { text, kept: Rc::new(scenario), as_opened, refusal, answers });
+        self.running =
+            Shared::new(Running { text, kept: Rc::new(scenario), as_opened, refusal, answers, restores });
         // Only a board says why a draft does not run.
-        if let Some(run) =
-            self.player.run.as_ref().filter(|_| self.running.has_draft() && !self.boards.are_there)
-        {
-            self.boards = Boards::open(&run.layout, 0, None);
-        }
-        if let Some(link) = link {
-            self.keep_in_address(&link);
-        }
-    }
-
-    /// Lets a reload bring back a changed board whose address names a run. The browser's storage keeps all other boards.
-    fn keep_in_address(&mut self, link: &str) {
-        // A link that was shared is of the board as it was.
-        route::hide_link();
-        let names_run = matches!(Route::current(), Route::Start | Route::Scenario(_) | Route::Link(_));
-        // Somebody may have gone elsewhere meanwhile.
-        if names_run && self.redrawn_at == Some(route::hash()) {
-            route::replace_with_link(link);
-            self.redrawn_at = Some(route::hash());
+        if self.running.has_draft() && !self.boards.are_there {
+            self.open_board();
         }
     }
 

@@ -1,6 +1,8 @@
 //! What a change did: the figures at the same moment of the same traffic, before it and after it.
 
+use crate::design::SwitchPlace;
 use crate::number;
+use faultline_board::refusal::Fix;
 use faultline_session::frame::Figures;
 use faultline_texts::text;
 
@@ -15,18 +17,40 @@ pub struct Said {
     /// The part that they are about, by its key; empty for none.
     pub at: String,
     pub words: String,
-    pub is_refusal: bool,
+    pub tone: Tone,
+    /// Edits that help, and a setting that the words name.
+    pub fixes: Vec<Fix>,
+    pub setting: Option<SwitchPlace>,
+}
+
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum Tone {
+    /// Nothing was changed, and nothing is wrong.
+    Remark,
+    Changed,
+    /// The change was not made.
+    Refused,
+    /// The change was made, and the drawing cannot run.
+    Stuck,
 }
 
 impl Said {
+    pub fn remark(cluster: u8, words: String) -> Said {
+        Said { cluster, at: String::new(), words, tone: Tone::Remark, fixes: Vec::new(), setting: None }
+    }
+
     /// Why something can't be.
     pub fn refusal(cluster: u8, at: &str, words: String) -> Said {
-        Said { cluster, at: at.to_string(), words, is_refusal: true }
+        Said { at: at.to_string(), tone: Tone::Refused, ..Said::remark(cluster, words) }
     }
 
     /// What was changed, which can be taken back.
     pub fn change(cluster: u8, words: String) -> Said {
-        Said { cluster, at: String::new(), words, is_refusal: false }
+        Said { tone: Tone::Changed, ..Said::remark(cluster, words) }
+    }
+
+    pub fn is_refusal(&self) -> bool {
+        matches!(self.tone, Tone::Refused | Tone::Stuck)
     }
 }
 

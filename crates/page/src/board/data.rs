@@ -1,7 +1,8 @@
 //! Which data each store of a service has, where it has several.
 
 use super::BoardEditor;
-use super::state::{Act, Editor};
+use super::act::Act;
+use super::state::Editor;
 use crate::name_field::{NameField, name_field};
 use faultline_board::Drawing;
 use faultline_board::Kind;

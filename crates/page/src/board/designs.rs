@@ -1,56 +1,15 @@
-//! Beside the name of each design: what can be done to all of it. Designs run beside each other, to be compared.
+//! Several designs run beside each other, to be compared: one more of them, one fewer, and their names.
 
 use super::compared::Said;
-use super::state::{Act, Editor};
+use super::state::Editor;
 use super::{BoardEditor, BoardEditors, Boards};
 use crate::app::Message;
-use crate::icon::icon;
-use crate::name_field::{NameField, name_field};
 use faultline_board::{duplicate_design, remove_design, rename_design};
 use faultline_scenario as scenario;
 use faultline_texts::text;
 use serde_json::Value;
-use web_sys::MouseEvent;
-use yew::prelude::*;
 
 impl Editor {
-    pub(super) fn board_head(&self, props: &BoardEditor) -> Html {
-        let act = self.on(props.cluster);
-        // The run knows it before the whole scenario is here.
-        let running = props.layout.clusters.get(usize::from(props.cluster));
-        let name = match self.name(props.cluster) {
-            name if name.is_empty() => running.map_or_else(String::new, |cluster| cluster.name.clone()),
-            name => name,
-        };
-        let rename = act.reform(Act::RenameDesign);
-        let tool = |sign: &str, words: &str, act_of: fn() -> Act| {
-            let words = words.to_string();
-            let onclick = act.reform(move |_: MouseEvent| act_of());
-            html! { <button class="plain" aria-label={words.clone()} title={words} {onclick}>{ icon(sign) }</button> }
-        };
-        let title = NameField {
-            class: "board-title",
-            label: text!("board.design-name").to_string(),
-            hint: "",
-            text: name.clone(),
-            done: rename,
-        };
-        let has_others = props.layout.clusters.len() > 1;
-        html! {
-            <>
-                { name_field(format!("design-{}", props.cluster), title) }
-                <div class="board-tools" role="group" aria-label={text!("board.tools")}>
-                    { tool("tidy", text!("board.tidy"), || Act::Tidy) }
-                    { tool("note", text!("board.add-note"), || Act::AddNote) }
-                    { tool("save", text!("board.save-svg"), || Act::Save("svg")) }
-                    { tool("picture", text!("board.save-png"), || Act::Save("png")) }
-                    { tool("duplication", text!("board.design-duplicate"), || Act::DuplicateDesign) }
-                    if has_others { { tool("close", &text!("board.design-remove", design = name), || Act::RemoveDesign) } }
-                </div>
-            </>
-        }
-    }
-
     /// What a design is called.
     pub(super) fn name(&self, cluster: u8) -> String {
         let design = &self.design.draft["clusters"][usize::from(cluster)]["design"];

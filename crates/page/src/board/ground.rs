@@ -1,16 +1,22 @@
-//! Where on the page boards are drawn: each above the picture of its cluster, with its tools beside the cluster's name.
+//! Where on the page boards are drawn: each above the picture of its cluster.
 
-use super::state::{Act, Editor};
+use super::act::Act;
+use super::hand::Held;
+use super::state::Editor;
 use crate::instance;
+use crate::keys::is_within;
+use crate::picture::{Plan, point_in};
 use faultline_board::layout::Pair;
+use faultline_session::frame::Layout;
 use gloo::events::EventListener;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
-use web_sys::{Element, Event, PointerEvent, ResizeObserver};
+use web_sys::{Element, Event, MouseEvent, ResizeObserver};
 use yew::Callback;
 
-/// What can be pressed on a board, or beside it.
-const SOMETHING: &str = ".grip, .node, .board-toast, button, input, textarea, select, a, [role=button]";
+/// Whatever makes a press no press on the bare board. The tool that cuts the network takes every press.
+const SOMETHING: &str =
+    ".grip, .node, .board-note, .board-wire-hold, .board-toast, .cutting, button, input, select, a";
 
 /// The place of one board.
 pub struct Ground {
@@ -18,13 +24,14 @@ pub struct Ground {
     /// would hear nothing.
     pub number: u32,
     pub cluster: u8,
-    /// Above the picture.
+    /// Above the picture. It is zoomed with it.
     pub layer: Element,
-    /// Beside the name.
-    pub head: Element,
-    /// Of the picture, in CSS pixels.
+    /// Above both, and never zoomed.
+    pub words: Element,
+    /// Of the picture, in its own pixels.
     pub size: Pair,
-    _on_press: Option<[EventListener; 2]>,
+    pub plan: Plan,
+    _on_press: [EventListener; 2],
 }
 
 impl Ground {
@@ -32,30 +39,32 @@ impl Ground {
     fn find(cluster: u8, act: &Callback<Act>) -> Option<Ground> {
         let document = web_sys::window()?.document()?;
         let element = |name: &str| document.get_element_by_id(&format!("{name}-{cluster}"));
-        let (layer, head) = (element("board")?, element("board-head")?);
-        let touched = act.reform(move |()| Act::Touch(cluster));
-        let left = act.reform(|()| Act::Select(None));
-        // Nothing is there: who presses it is done with what was selected.
-        let leave = move |event: &Event| {
-            let pressed = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-            let is_something = pressed.and_then(|element| element.closest(SOMETHING).ok().flatten());
-            if is_something.is_none() {
-                left.emit(());
+        let (layer, words, board) = (element("board")?, element("board-words")?, element("picture")?);
+        let (pressed, twice) = (act.clone(), act.clone());
+        let press = move |event: &Event| {
+            pressed.emit(Act::Touch(cluster));
+            if !is_within(event, SOMETHING) {
+                pressed.emit(Act::Press(Held::Area, event.clone().unchecked_into()));
             }
         };
-        let on_press = layer.parent_element().map(|board| {
-            [
-                EventListener::new(&board, "pointerdown", move |_| touched.emit(())),
-                EventListener::new(&board, "click", leave),
-            ]
-        });
-        Some(Ground { number: instance::next(), cluster, layer, head, size: (0.0, 0.0), _on_press: on_press })
-    }
-
-    /// Where a pointer is, from the left and from the top of the picture.
-    fn point(&self, event: &PointerEvent) -> Pair {
-        let frame = self.layer.get_bounding_client_rect();
-        (event.client_x() as f32 - frame.left() as f32, event.client_y() as f32 - frame.top() as f32)
+        let press_twice = move |event: &Event| {
+            if !is_within(event, SOMETHING) {
+                twice.emit(Act::AddNoteAt(event.clone().unchecked_into()));
+            }
+        };
+        let on_press = [
+            EventListener::new(&board, "pointerdown", press),
+            EventListener::new(&board, "dblclick", press_twice),
+        ];
+        Some(Ground {
+            number: instance::next(),
+            cluster,
+            layer,
+            words,
+            size: (0.0, 0.0),
+            plan: Plan::default(),
+            _on_press: on_press,
+        })
     }
 
     pub fn has(&self, (x, y): Pair) -> bool {
@@ -98,9 +107,15 @@ impl Editor {
         }
     }
 
-    pub(super) fn measure(&mut self) {
+    /// Finds out where the picture below has its parts and wires.
+    pub(super) fn measure(&mut self, layout: &Layout) {
         for ground in &mut self.grounds {
             ground.size = (ground.layer.client_width() as f32, ground.layer.client_height() as f32);
+            let cluster = layout
+                .clusters
+                .get(usize::from(ground.cluster))
+                .filter(|_| ground.size.0.min(ground.size.1) > 0.0);
+            ground.plan = cluster.map(|cluster| Plan::new(cluster, ground.size)).unwrap_or_default();
         }
     }
 
@@ -108,18 +123,21 @@ impl Editor {
         self.grounds.iter().find(|ground| ground.cluster == cluster)
     }
 
-    /// Of the picture of a cluster, in CSS pixels.
+    /// Of the picture of a cluster, in its own pixels.
     pub(super) fn size(&self, cluster: u8) -> Pair {
         self.ground(cluster).map_or((0.0, 0.0), |ground| ground.size)
     }
 
     /// Where a pointer is on the board that was touched last.
-    pub(super) fn point(&self, event: &PointerEvent) -> Pair {
-        self.ground(self.touched).map_or((0.0, 0.0), |ground| ground.point(event))
+    pub(super) fn point(&self, event: &MouseEvent) -> Pair {
+        self.ground(self.touched).map_or((0.0, 0.0), |ground| point_in(&ground.layer, event))
     }
 
     /// The board below a pointer.
-    pub(super) fn ground_below(&self, event: &PointerEvent) -> Option<u8> {
-        self.grounds.iter().find(|ground| ground.has(ground.point(event))).map(|ground| ground.cluster)
+    pub(super) fn ground_below(&self, event: &MouseEvent) -> Option<u8> {
+        self.grounds
+            .iter()
+            .find(|ground| ground.has(point_in(&ground.layer, event)))
+            .map(|ground| ground.cluster)
     }
 }

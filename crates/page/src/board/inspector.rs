@@ -1,10 +1,11 @@
 //! The selected part: what it is called, how many it has, whom it calls, and its settings. A few matter first
-//! (`few.json`); all others are behind one press, and can be searched.
+//! (`few.json`); all others stand in groups by what they are for, and can be searched.
 
-use super::BoardEditor;
-use super::state::{Act, Editor};
+use super::act::Act;
+use super::selection::{Selected, called};
+use super::state::Editor;
 use super::systems::RealSystems;
-use crate::app::{Message, NodeAddress, Popup};
+use super::{BoardEditor, Order};
 use crate::design::{Change, Design, SettingRows};
 use crate::dialog;
 use crate::icon::icon;
@@ -12,6 +13,7 @@ use crate::name_field::{NameField, name_field};
 use crate::route::Route;
 use crate::shared::Shared;
 use crate::view::{View, draw};
+use faultline_board::load::load_as_typed;
 use faultline_board::wire::why_not;
 use faultline_board::{Drawing, Kind};
 use faultline_scenario::document::parse_tree;
@@ -29,24 +31,32 @@ impl Editor {
     pub(super) fn inspector(&self, props: &BoardEditor, drawing: &Drawing) -> Html {
         let side = web_sys::window().and_then(|window| window.document()?.get_element_by_id(SIDE));
         let Some(side) = side.filter(|_| props.is_open()) else { return Html::default() };
-        let is_interview = matches!(Route::current(), Route::Interview(_));
-        let selected = self.selected.as_ref().and_then(|key| Some((key.as_str(), drawing.kind(key)?)));
-        let Some((key, kind)) = selected else {
-            // Of an empty board nothing can be set. Challenges and interviews have their own traffic.
-            let has_settings = !drawing.parts().is_empty()
-                && !matches!(Route::current(), Route::Challenge(_))
-                && !is_interview;
-            let content = html! {
-                <>
-                    if has_settings { { self.scenario(props) } }
-                    { self.notes(drawing) }
-                </>
+        let content =
+            match (&self.selected, self.selected.one().and_then(|key| Some((key, drawing.kind(key)?)))) {
+                (_, Some((key, kind))) => self.part_panel(props, key, kind, drawing),
+                (Selected::Wire(from, to), _) => self.wire_panel(props, (from, to), drawing),
+                (Selected::Parts(keys), _) => html! {
+                    <section class="board-part" aria-label={called(drawing, keys)}>
+                        <div class="section-head"><h3>{ called(drawing, keys) }</h3>{ self.closes() }</div>
+                        <div class="board-ways">
+                            { self.order(text!("board.duplicate"), Order::Duplicate) }
+                            { self.order(text!("board.copy"), Order::Copy) }
+                            { self.order(text!("board.remove"), Order::Remove) }
+                        </div>
+                    </section>
+                },
+                (Selected::Nothing, _) if props.boards.sought.is_some() => self.scenario(props),
+                (Selected::Nothing, _) => Html::default(),
             };
-            return create_portal(content, side);
-        };
-        let content = html! {
+        create_portal(content, side)
+    }
+
+    fn part_panel(&self, props: &BoardEditor, key: &str, kind: Kind, drawing: &Drawing) -> Html {
+        let is_interview = matches!(Route::current(), Route::Interview(_));
+        html! {
             <section key={key.to_string()} class="board-part" aria-label={text!("board.settings-of", part = drawing.name(key))}>
                 { self.head(key, kind, drawing) }
+                if kind == Kind::Users && !is_interview { { load_field(&self.design.draft, &self.act) } }
                 { self.count_row(key, kind, drawing) }
                 { self.ways(props, key, drawing) }
                 { self.wires(key, drawing) }
@@ -55,8 +65,17 @@ impl Editor {
                 if !is_interview || kind != Kind::Users { { self.settings(props, key, kind) } }
                 else if !self.design.draft["workload"]["requests"].is_null() { { super::requests::requests(&self.design.draft, &self.act) } }
             </section>
-        };
-        create_portal(content, side)
+        }
+    }
+
+    /// The button that ends the selection.
+    pub(super) fn closes(&self) -> Html {
+        let onclick = self.act.reform(|_| Act::Select(Selected::Nothing));
+        html! { <button class="plain close" aria-label={text!("page.close")} {onclick}>{ icon("close") }</button> }
+    }
+
+    pub(super) fn order(&self, words: impl Into<AttrValue>, order: Order) -> Html {
+        html! { <button onclick={self.act.reform(move |_| Act::Order(order.clone()))}>{ words.into() }</button> }
     }
 
     fn head(&self, key: &str, kind: Kind, drawing: &Drawing) -> Html {
@@ -69,12 +88,11 @@ impl Editor {
             text: drawing.name(key),
             done: rename,
         };
-        let close = self.act.reform(|_: MouseEvent| Act::Select(None));
         html! {
             <div class="section-head">
                 { name_field(format!("name-{key}"), name) }
                 <span>{ kind.title() }</span>
-                <button class="plain close" aria-label={text!("page.close")} onclick={close}>{ icon("close") }</button>
+                { self.closes() }
             </div>
         }
     }
@@ -103,13 +121,19 @@ impl Editor {
         }
     }
 
-    /// Whom it calls, to be taken away, and whom it may call.
+    /// Whom it calls, each wire to be edited or taken away, and whom it may call.
     fn wires(&self, key: &str, drawing: &Drawing) -> Html {
         let called = |to: &&str| {
             let (from, to_key, name) = (key.to_string(), to.to_string(), drawing.name(to));
             let label = text!("board.unwire", part = name);
             let onclick = self.act.reform(move |_: MouseEvent| Act::Unwire(from.clone(), to_key.clone()));
-            html! { <button class="chip" aria-label={label} {onclick}>{ name }{ icon("close") }</button> }
+            let wire = Selected::Wire(key.to_string(), to.to_string());
+            html! {
+                <span class="board-called">
+                    <button class="plain" aria-label={text!("board.edit-wire", part = name)} onclick={self.act.reform(move |_| Act::Select(wire.clone()))}>{ name }</button>
+                    <button class="plain" aria-label={label} {onclick}>{ icon("close") }</button>
+                </span>
+            }
         };
         let parts = drawing.parts();
         let free: Vec<_> = parts.iter().filter(|part| why_not(drawing, key, part.key).is_none()).collect();
@@ -149,78 +173,35 @@ impl Editor {
 
     /// What can be done to the part as a whole.
     fn ways(&self, props: &BoardEditor, key: &str, drawing: &Drawing) -> Html {
-        let way = |words: &'static str, act: fn(String) -> Act| {
-            let key = key.to_string();
-            let onclick = self.act.reform(move |_: MouseEvent| act(key.clone()));
-            html! { <button {onclick}>{ words }</button> }
-        };
-        let layout = self.cluster(props);
-        let part = layout.and_then(|cluster| cluster.parts.iter().find(|part| part.key == key));
-        // One of them, and of a database a server: its menu offers the others, and all.
-        let is_server = |node: &&u16| {
-            let node = layout.and_then(|cluster| cluster.nodes.get(usize::from(**node)));
-            node.is_some_and(|node| node.role == "mysql")
-        };
-        let node = part.and_then(|part| part.nodes.iter().find(is_server).or(part.nodes.first())).copied();
-        let has_nodes = node.is_some();
-        let cluster = props.cluster;
-        let harm = props.send.reform(move |event: MouseEvent| {
-            let address = NodeAddress { cluster, nodes: node.into_iter().collect() };
-            Message::OpenPopup(Popup::Node(address), dialog::beside(&event))
+        let has_nodes = self.cluster(props).is_some_and(|cluster| {
+            cluster.parts.iter().any(|part| part.key == key && !part.nodes.is_empty())
         });
+        let harmed = key.to_string();
+        let harm = self.act.reform(move |event: MouseEvent| {
+            Act::Menu(harmed.clone(), dialog::beside(&event).unwrap_or_default())
+        });
+        let is_open = drawing.is_open(key);
         html! {
             <div class="board-ways">
-                if drawing.is_open(key) { { way(text!("board.close-part"), |key| Act::Open(key, false)) } }
-                else { { way(text!("board.open-part"), |key| Act::Open(key, true)) } }
+                { self.order(if is_open { text!("board.close-part") } else { text!("board.open-part") }, Order::Open(key.to_string(), !is_open)) }
                 if has_nodes { <button aria-haspopup="dialog" onclick={harm}>{ text!("board.break") }</button> }
-                { way(text!("board.duplicate"), Act::Duplicate) }
-                { way(text!("board.remove"), Act::Remove) }
+                { self.order(text!("board.duplicate"), Order::Duplicate) }
+                { self.order(text!("board.remove"), Order::Remove) }
             </div>
         }
     }
+}
 
-    /// The words on the board.
-    fn notes(&self, drawing: &Drawing) -> Html {
-        let notes = drawing.notes();
-        let note = |(number, note): (usize, &faultline_board::Note)| {
-            let field = NameField {
-                class: "",
-                label: text!("board.note", number = (number + 1)),
-                hint: "",
-                text: note.text.clone(),
-                done: self.act.reform(move |text| Act::ChangeNote(number, text)),
-            };
-            name_field(format!("note-{number}"), field)
-        };
-        // What is typed takes the place of a new note's words.
-        let onfocusin = |event: FocusEvent| {
-            let field = event.target_dyn_into::<web_sys::HtmlInputElement>();
-            field
-                .iter()
-                .filter(|field| field.value() == text!("board.new-note"))
-                .for_each(|field| field.select());
-        };
-        // A note is often the last thing that is typed, so it is taken over in each pause, too.
-        let oninput = |event: InputEvent| {
-            const PAUSE_MS: u32 = 600;
-            let Some(field) = event.target_dyn_into::<web_sys::HtmlInputElement>() else { return };
-            let typed = field.value();
-            let take_over = move || {
-                if field.value() == typed && !typed.trim().is_empty() {
-                    let _ = Event::new("change").map(|change| field.dispatch_event(&change));
-                }
-            };
-            gloo::timers::callback::Timeout::new(PAUSE_MS, take_over).forget();
-        };
-        html! {
-            if !notes.is_empty() {
-                <section class="board-part" aria-label={text!("board.notes")} {onfocusin} {oninput}>
-                    <h3>{ text!("board.notes") }</h3>
-                    { for notes.iter().enumerate().map(note) }
-                </section>
-            }
-        }
-    }
+/// The load of a scenario, as people say it.
+pub fn load_field(scenario: &serde_json::Value, act: &Callback<Act>) -> Html {
+    let field = NameField {
+        class: "",
+        label: text!("board.load").to_string(),
+        hint: "",
+        text: load_as_typed(scenario),
+        done: act.reform(Act::TypeLoad),
+    };
+    html! { <label class="board-field"><span>{ text!("board.load") }</span>{ name_field("load".to_string(), field) }</label> }
 }
 
 /// The settings of one part: a few first, the others to fold out.
@@ -240,7 +221,9 @@ impl View for PartSettings {
         let rows = SettingRows { design: design.clone(), send: change.clone() };
         let row = |path: &String| {
             // Those of the workload belong to all users.
-            let switch = design.switch_of(path).or_else(|| design.switch_of(&format!("{prefix}{path}")));
+            let switch =
+                design.any_switch_of(path).or_else(|| design.any_switch_of(&format!("{prefix}{path}")));
+            let switch = switch.filter(|switch| design.shows(switch));
             switch.map(|switch| rows.row(&switch))
         };
         // It is a setting of the whole counting service. People look for it at those who store.
@@ -259,13 +242,10 @@ impl View for PartSettings {
                     <RealSystems kind={self.kind} {scope} design={design.clone()} change={change.clone()} />
                 }
                 if !others.is_empty() || !design.search.is_empty() {
-                    <details>
-                        <summary>{ text!("board.all-settings", count = others.len()) }</summary>
-                        <input type="search" aria-label={text!("design.search")} placeholder={text!("design.search")}
-                            value={design.search.clone()} oninput={search} />
-                        if others.is_empty() { <p role="status">{ text!("design.not-found") }</p> }
-                        { rows.rows(&others) }
-                    </details>
+                    <input type="search" aria-label={text!("design.search")} placeholder={text!("design.search")}
+                        value={design.search.clone()} oninput={search} />
+                    if others.is_empty() { <p role="status">{ text!("design.not-found") }</p> }
+                    <div>{ rows.rows(&others) }</div>
                 }
             </div>
         }

@@ -1,8 +1,9 @@
 //! The browser keeps what is built, and all tabs that show the same board follow each other.
 
 use super::BoardEditors;
+use super::act::Act;
 use super::start::written_out;
-use super::state::{Act, Editor, designs, text_of};
+use super::state::{Editor, designs};
 use crate::route::Route;
 use faultline_scenario as scenario;
 use faultline_scenario::document::parse_tree;
@@ -15,6 +16,9 @@ use yew::Callback;
 
 /// Where the browser keeps what was built last.
 const KEPT: &str = "faultline-board";
+/// What the entries of the other designs begin with. The time at which each was put there follows, in ms.
+const SHELVED: &str = "faultline-board-design-";
+const SHELVED_MAX: usize = 50;
 /// The longest text that is kept; what is larger can be saved as a file.
 const KEPT_BYTES_MAX: usize = 512 << 10;
 
@@ -34,12 +38,62 @@ pub fn kept(route: &Route) -> Option<String> {
 }
 
 pub fn keep(route: &Route, scenario: &str) {
-    if scenario.len() <= KEPT_BYTES_MAX
-        && let Some((storage, entry)) = storage().zip(entry(route))
-    {
-        // Where there is no room, the last one stays.
-        let _ = storage.set_item(&entry, scenario);
+    // Where there is no room, the last one stays.
+    let _ = entry(route).map(|entry| put(&entry, scenario));
+}
+
+/// The designs beside the one on the board, the latest first: the entry and the scenario of each.
+pub fn shelved() -> Vec<(String, String)> {
+    let Some(storage) = storage() else { return Vec::new() };
+    let entries = (0..storage.length().unwrap_or(0)).filter_map(|number| storage.key(number).ok()?);
+    let with_text = |entry: String| Some((entry.clone(), storage.get_item(&entry).ok()??));
+    let mut all: Vec<(String, String)> =
+        entries.filter(|entry| entry.starts_with(SHELVED)).filter_map(with_text).collect();
+    all.sort_by(|one, other| other.0.cmp(&one.0));
+    all
+}
+
+/// Keeps one more design. The error says why it cannot be kept.
+pub fn shelve(scenario: &str) -> Result<(), String> {
+    let all = shelved();
+    if all.iter().any(|(_, kept)| kept == scenario) {
+        return Ok(());
     }
+    if all.len() >= SHELVED_MAX {
+        return Err(text!("designs.too-many", most = SHELVED_MAX));
+    }
+    put(&format!("{SHELVED}{:.0}", js_sys::Date::now()), scenario)
+}
+
+/// Puts another scenario on the board, from an entry that goes then. What is on the board is shelved, unless it is empty.
+/// After an error all designs are where they were.
+pub fn exchange(scenario: &str, entry: Option<&str>) -> Result<(), String> {
+    let has_parts = |text: &String| {
+        let drawn = as_on_board(&parse_tree(text).unwrap_or_default());
+        designs(&drawn)
+            .iter()
+            .any(|design| design["design"]["parts"].as_object().is_none_or(|parts| !parts.is_empty()))
+    };
+    entry.into_iter().for_each(forget);
+    let exchanged = kept(&Route::Build)
+        .filter(has_parts)
+        .map_or(Ok(()), |open| shelve(&open))
+        .and_then(|()| put(KEPT, scenario));
+    if let Some(entry) = entry.filter(|_| exchanged.is_err()) {
+        put(entry, scenario)?;
+    }
+    exchanged
+}
+
+pub fn forget(entry: &str) {
+    let _ = storage().map(|storage| storage.remove_item(entry));
+}
+
+fn put(entry: &str, scenario: &str) -> Result<(), String> {
+    let kept = storage()
+        .filter(|_| scenario.len() <= KEPT_BYTES_MAX)
+        .and_then(|storage| storage.set_item(entry, scenario).ok());
+    kept.ok_or_else(|| text!("designs.no-room").to_string())
 }
 
 fn storage() -> Option<Storage> {
@@ -64,7 +118,6 @@ impl Editor {
         if draft == *self.design.draft {
             return None;
         }
-        self.history.keep(text_of(&self.design.draft));
         self.touch(self.touched.min(designs(&draft).len().saturating_sub(1) as u8));
         let props = &all.one(self.touched);
         // A draft stands beside a run with as many designs.

@@ -1,71 +1,113 @@
 //! The board by keyboard.
 
-use super::BoardEditor;
-use super::state::{Act, Editor};
-use crate::picture::boxes;
+use super::act::Act;
+use super::hand::Held;
+use super::in_place::Typing;
+use super::selection::Selected;
+use super::state::Editor;
+use super::{BoardEditor, Order};
+use crate::app::Message;
+use crate::keys::{is_taken, is_within};
 use faultline_board::layout::Pair;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 
+/// How far an arrow key moves something, in pixels.
+const STEP: f32 = 24.0;
+
 impl Editor {
-    /// Keys of a part that has the focus, and of the page: Ctrl+Z and Ctrl+Y.
+    /// Keys of a part or a note that has the focus, and of the page. None if it is no key of the board.
     pub(super) fn hear_key(
         &mut self,
         props: &BoardEditor,
-        key: Option<String>,
+        on: Option<Held>,
         event: &KeyboardEvent,
-    ) -> bool {
-        // What is open above the page closes first.
-        let document = web_sys::window().and_then(|window| window.document());
-        let has_dialog =
-            document.is_some_and(|page| matches!(page.query_selector("dialog[open]"), Ok(Some(_))));
-        if !props.is_open() || has_dialog {
-            return false;
+    ) -> Option<()> {
+        self.has_dropped = false;
+        // Escape also leaves a field of the panel, with the panel.
+        let leaves_panel = event.key() == "Escape" && is_within(event, "#board-side");
+        if !props.is_open() || event.alt_key() || is_taken(event) && !leaves_panel {
+            return None;
         }
-        let is_command = event.ctrl_key() || event.meta_key();
-        let act = match (event.key().as_str(), key) {
-            ("z" | "Z", None) if is_command && !is_typing(event) => {
-                if event.shift_key() {
-                    Act::Redo
-                } else {
-                    Act::Undo
-                }
-            }
-            ("y", None) if is_command && !is_typing(event) => Act::Redo,
-            ("Escape", _) if self.selected.is_some() => Act::Select(None),
-            ("Enter" | " ", Some(key)) => Act::Select(Some(key)),
-            ("Delete" | "Backspace", Some(key)) => Act::Remove(key),
-            ("+", Some(key)) => Act::Count(key, 1),
-            ("-", Some(key)) => Act::Count(key, -1),
-            ("ArrowLeft" | "ArrowRight" | "ArrowUp" | "ArrowDown", Some(key)) => {
-                const STEP: f32 = 24.0;
-                let (x, y) = match event.key().as_str() {
-                    "ArrowLeft" => (-STEP, 0.0),
-                    "ArrowRight" => (STEP, 0.0),
-                    "ArrowUp" => (0.0, -STEP),
-                    _ => (0.0, STEP),
-                };
-                event.prevent_default();
-                if let Some(place) = self.place_of(props, &key) {
-                    self.move_part(props, &key, (place.0 + x, place.1 + y));
-                }
-                return true;
-            }
-            _ => return false,
-        };
+        let key = event.key().to_lowercase();
+        match on {
+            None if event.ctrl_key() || event.meta_key() => self.hear_command(props, &key)?,
+            None => self.hear_on_page(props, &key)?,
+            Some(_) if event.ctrl_key() || event.meta_key() => return None,
+            Some(Held::Part(part)) => self.hear_on_part(props, part, event)?,
+            Some(Held::Note(number)) => match key.as_str() {
+                "enter" | " " | "f2" => self.typing = Some(Typing::Note(number)),
+                "delete" | "backspace" => self.change_note(props, number, |note| note.text.clear()),
+                _ => self.move_note(props, number, step(event)?),
+            },
+            Some(_) => return None,
+        }
         event.prevent_default();
-        self.act.emit(act);
-        false
+        Some(())
     }
 
-    fn place_of(&self, props: &BoardEditor, key: &str) -> Option<Pair> {
-        let cluster = self.cluster(props)?;
-        let number = cluster.parts.iter().position(|part| part.key == key)?;
-        Some(boxes(cluster, self.size(props.cluster)).get(number)?.at)
+    fn hear_command(&mut self, props: &BoardEditor, key: &str) -> Option<()> {
+        // Text that somebody has marked is the browser's to copy.
+        let marked = web_sys::window().and_then(|window| window.get_selection().ok()?);
+        let has_parts =
+            !self.selected.parts().is_empty() && marked.is_none_or(|marked| marked.is_collapsed());
+        let orders: &[Order] = match key {
+            "a" => &[Order::SelectAll],
+            "v" => &[Order::Paste],
+            "c" if has_parts => &[Order::Copy],
+            "x" if has_parts => &[Order::Copy, Order::Remove],
+            "d" if has_parts => &[Order::Duplicate],
+            _ => return None,
+        };
+        orders.iter().for_each(|order| self.on(props.cluster).emit(Act::Order(order.clone())));
+        Some(())
+    }
+
+    fn hear_on_page(&mut self, props: &BoardEditor, key: &str) -> Option<()> {
+        match key {
+            "escape" if self.selected == Selected::Nothing && props.boards.sought.is_some() => {
+                props.send.emit(Message::SwitchSettings)
+            }
+            _ if self.selected == Selected::Nothing => return None,
+            "escape" => {
+                self.focus_selected();
+                self.selected = Selected::Nothing;
+            }
+            "delete" | "backspace" => self.remove_selected(props),
+            _ => return None,
+        }
+        Some(())
+    }
+
+    fn hear_on_part(&mut self, props: &BoardEditor, part: String, event: &KeyboardEvent) -> Option<()> {
+        match event.key().as_str() {
+            "Enter" => {
+                let seen = event.target()?.dyn_into::<Element>().ok()?.get_bounding_client_rect();
+                self.open_menu(props, part, Some((seen.right(), seen.top())));
+            }
+            " " if event.shift_key() => self.selected.toggle(part),
+            " " => self.selected = Selected::part(part),
+            "F2" => self.typing = Some(Typing::Name(part)),
+            "Delete" | "Backspace" => {
+                self.selected = Selected::Parts(self.selected.with(&part));
+                self.remove_selected(props);
+            }
+            "+" => self.count(props, &part, 1),
+            "-" => self.count(props, &part, -1),
+            _ => self.move_parts(props, &self.selected.with(&part), step(event)?),
+        }
+        Some(())
     }
 }
 
-fn is_typing(event: &KeyboardEvent) -> bool {
-    let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-    target.is_some_and(|element| element.matches("input, textarea, select").unwrap_or(false))
+/// The way of an arrow key. With Shift the arrows move the view.
+fn step(event: &KeyboardEvent) -> Option<Pair> {
+    match event.key().as_str() {
+        _ if event.shift_key() => None,
+        "ArrowLeft" => Some((-STEP, 0.0)),
+        "ArrowRight" => Some((STEP, 0.0)),
+        "ArrowUp" => Some((0.0, -STEP)),
+        "ArrowDown" => Some((0.0, STEP)),
+        _ => None,
+    }
 }

@@ -1,112 +1,166 @@
-//! What lies above the picture: something to hold each part by, notes, and words at the place that they are about.
+//! What lies above the picture: something to hold each part and wire by, and what a pointer holds.
 
-use super::BoardEditor;
-use super::compared::Said;
-use super::hand::{Hand, Held};
-use super::state::{Act, Editor};
-use crate::icon::icon;
-use crate::number;
-use crate::picture::boxes;
-use crate::playground::marked;
+use super::act::Act;
+use super::ground::Ground;
+use super::hand::{Hand, Held, touches};
+use super::in_place::{InPlace, Typing};
+use super::selection::Selected;
+use super::state::Editor;
+use super::{BoardEditor, Order};
+use crate::picture::{TITLE, Wire, describe, is_open};
 use faultline_board::layout::{Pair, Placed};
-use faultline_board::{BOARD, Drawing, Note};
+use faultline_board::{Drawing, NAME_CHARS_MAX};
 use faultline_session::frame::{ClusterLayout, PartLayout};
 use faultline_texts::text;
-use web_sys::{KeyboardEvent, MouseEvent, PointerEvent};
 use yew::prelude::*;
 
-/// Room for a sentence at a part.
-const SENTENCE: Pair = (250.0, 92.0);
+/// The box that stands for a part of the palette while it is dragged.
+const NEW: Pair = (144.0, 72.0);
+
+pub fn grip_id(cluster: u8, key: &str) -> String {
+    format!("part-{cluster}-{key}")
+}
 
 /// What lies above one picture.
 pub struct Layer<'l> {
     editor: &'l Editor,
-    props: &'l BoardEditor,
+    pub props: &'l BoardEditor,
+    pub ground: &'l Ground,
     drawing: Drawing,
     /// Tells the editor which board it is about, and then what happened there.
-    act: Callback<Act>,
-    /// Of the picture, in pixels.
-    size: Pair,
+    pub act: Callback<Act>,
     is_touched: bool,
 }
 
 impl<'l> Layer<'l> {
-    pub fn new(editor: &'l Editor, props: &'l BoardEditor) -> Layer<'l> {
+    pub fn new(editor: &'l Editor, props: &'l BoardEditor, ground: &'l Ground) -> Layer<'l> {
         let is_touched = props.cluster == editor.touched;
-        let (drawing, act, size) =
-            (editor.drawing(props), editor.on(props.cluster), editor.size(props.cluster));
-        Layer { editor, props, drawing, act, size, is_touched }
+        Layer {
+            editor,
+            props,
+            ground,
+            drawing: editor.drawing(props),
+            act: editor.on(props.cluster),
+            is_touched,
+        }
     }
 
     pub fn view(&self) -> Html {
         let Some(cluster) = self.editor.cluster(self.props) else { return Html::default() };
-        let placed = boxes(cluster, self.size);
-        let parts = || cluster.parts.iter().zip(&placed);
+        let plan = &self.ground.plan;
         // Whatever comes and goes stands apart from the grips, and they keep their order, though the run has parts in another
         // one than the drawing: an element that is made anew or moved loses the focus, and the pointer that holds it.
-        let mut by_key: Vec<_> = parts().collect();
-        by_key.sort_by(|(one, _), (other, _)| one.key.cmp(&other.key));
-        let (width, height) = self.size;
-        let notes = self.drawing.notes();
-        let said = self.said().filter(|said| !said.at.is_empty());
-        let said = said.and_then(|said| Some((said, parts().find(|(part, _)| part.key == said.at)?.1)));
-        let hand = self.editor.hand.as_ref().filter(|hand| hand.is_moved && self.is_touched);
+        let mut parts: Vec<_> = cluster.parts.iter().zip(&plan.boxes).collect();
+        parts.sort_by(|(one, _), (other, _)| one.key.cmp(&other.key));
+        let ((width, height), notes) = (self.ground.size, self.drawing.notes());
+        let field = self.typing().and_then(|typing| match typing {
+            Typing::Name(key) => {
+                parts.iter().find(|(part, _)| part.key == *key).map(|(_, place)| self.name_field(key, place))
+            }
+            Typing::Note(number) => notes.get(*number).map(|note| self.note_field(*number, note)),
+        });
         // Where there is one design, everybody knows which one is meant.
         let is_marked = self.is_touched && self.props.layout.clusters.len() > 1;
         html! {
             <div class={classes!("board-layer", is_marked.then_some("touched"))}>
                 if width > 0.0 && height > 0.0 {
                     <svg width={width.to_string()} height={height.to_string()} role="group" aria-label={text!("board.parts")}>
-                        <g>{ for notes.iter().map(|note| self.note(note)) }</g>
-                        <g>{ for by_key.into_iter().map(|(part, place)| self.grip(part, place)) }</g>
-                        <g>{ for hand.map(|hand| held(hand, cluster, &placed)) }</g>
-                        <g>{ for said.map(|(said, place)| self.sentence(&said.words, place)) }</g>
+                        <g aria-hidden="true">{ for cluster.wires.iter().zip(&plan.wires).map(|(ends, wire)| self.wire(cluster, *ends, wire)) }</g>
+                        <g>{ for parts.iter().map(|(part, place)| self.grip(part, place)) }</g>
+                        <g>{ for notes.iter().enumerate().map(|note| self.note(note)) }</g>
+                        <g class="board-hand">{ for self.hand().map(|hand| self.held(hand, &parts)) }</g>
                     </svg>
                 }
-                if cluster.parts.is_empty() { { self.editor.start(&self.act) } }
-                { self.toast() }
-                { self.progress() }
+                <>{ for field }</>
             </div>
         }
     }
 
-    /// What is said of this design.
-    fn said(&self) -> Option<&Said> {
-        self.editor.said.as_ref().filter(|said| said.cluster == self.props.cluster)
+    pub fn hand(&self) -> Option<&Hand> {
+        self.editor.hand.as_ref().filter(|hand| hand.is_moved && self.is_touched)
+    }
+
+    pub fn typing(&self) -> Option<&Typing> {
+        self.editor.typing.as_ref().filter(|_| self.is_touched)
+    }
+
+    /// Ends the typing, and passes its words on.
+    pub fn when_typed(&self, then: Callback<String>) -> Callback<String> {
+        let act = self.editor.act.clone();
+        Callback::from(move |words| {
+            act.emit(Act::Type(None));
+            then.emit(words);
+        })
+    }
+
+    fn name_field(&self, key: &str, place: &Placed) -> Html {
+        let renamed = key.to_string();
+        let done = self.when_typed(self.act.reform(move |name| Act::Rename(renamed.clone(), name)));
+        let corner = (place.at.0 - place.size.0 / 2.0 + 4.0, place.at.1 - place.size.1 / 2.0 + 4.0);
+        html! {
+            <InPlace key={key.to_string()} at={corner} width={place.size.0 - 8.0} label={text!("board.new-name")} text={self.drawing.name(key)}
+                chars_max={NAME_CHARS_MAX} back_to={grip_id(self.props.cluster, key)} {done} />
+        }
+    }
+
+    /// A wire can be pressed. The keyboard reaches it in the panel of the part that calls.
+    fn wire(&self, cluster: &ClusterLayout, (from, to): (u8, u8), wire: &Wire) -> Html {
+        let key = |part: u8| cluster.parts[usize::from(part)].key.clone();
+        let selected = Selected::Wire(key(from), key(to));
+        let class = classes!(
+            "board-wire-hold",
+            (self.is_touched && self.editor.selected == selected).then_some("selected")
+        );
+        html! { <path {class} d={wire.curve.path()} onclick={self.act.reform(move |_| Act::Select(selected.clone()))} /> }
     }
 
     /// A part can be pressed, dragged, and changed by keys.
     fn grip(&self, part: &PartLayout, place: &Placed) -> Html {
-        let drawing = &self.drawing;
-        let is_selected = self.is_touched && self.editor.selected.as_ref() == Some(&part.key);
+        let is_selected = self.is_touched && self.editor.selected.has(&part.key);
+        let is_blamed = self
+            .editor
+            .said
+            .as_ref()
+            .is_some_and(|said| said.cluster == self.props.cluster && said.at == part.key);
         let (half_width, half_height) = (place.size.0 / 2.0, place.size.1 / 2.0);
-        let name = drawing.name(&part.key);
-        let (select, press, hears) = (part.key.clone(), part.key.clone(), part.key.clone());
-        let onclick = self.act.reform(move |_: MouseEvent| Act::Select(Some(select.clone())));
-        let onpointerdown =
-            self.act.reform(move |event: PointerEvent| Act::Press(Held::Part(press.clone()), event));
-        let onkeydown = self.act.reform(move |event: KeyboardEvent| Act::Key(Some(hears.clone()), event));
-        let is_users = part.kind == "users";
-        let has_count = is_users || drawing.count(&part.key).is_some();
-        let is_open = part.is_open && !part.nodes.is_empty();
+        let onclick = self.hears(part, |key, event: MouseEvent| {
+            if event.shift_key() || event.ctrl_key() || event.meta_key() {
+                Act::Toggle(key)
+            } else {
+                Act::Select(Selected::part(key))
+            }
+        });
+        let ondblclick = self.hears(part, |key, _| Act::Order(Order::Rename(key)));
+        let oncontextmenu = self.hears(part, |key, event: MouseEvent| {
+            event.prevent_default();
+            Act::Menu(key, (f64::from(event.client_x()), f64::from(event.client_y())))
+        });
+        let onpointerdown = self.hears(part, |key, event| Act::Press(Held::Part(key), event));
+        let onkeydown = self.hears(part, |key, event| Act::Key(Some(Held::Part(key)), event));
+        let has_count = part.kind == "users" || self.drawing.count(&part.key).is_some();
         // Within an open part, its nodes can be pressed: it is held by its title.
-        let height = if is_open { 26.0 } else { half_height * 2.0 };
+        let height = if is_open(part) { TITLE } else { place.size.1 };
         html! {
-            <g key={part.key.clone()} class={classes!("grip", is_selected.then_some("selected"))}
+            <g key={part.key.clone()} class={classes!("grip", is_selected.then_some("selected"), is_blamed.then_some("blamed"))}
                 transform={format!("translate({:.1},{:.1})", place.at.0, place.at.1)}>
-                <rect class="outline" x={(-half_width).to_string()} y={(-half_height).to_string()}
-                    width={(half_width * 2.0).to_string()} height={(half_height * 2.0).to_string()} rx="11" />
-                <rect class="hold" x={(-half_width).to_string()} y={(-half_height).to_string()}
-                    width={(half_width * 2.0).to_string()} height={height.to_string()} rx="11"
-                    tabindex="0" role="button" aria-pressed={is_selected.to_string()} aria-label={text!("board.grip", part = name)}
-                    {onclick} {onpointerdown} {onkeydown} />
+                { outline("outline", Placed { at: (0.0, 0.0), size: (place.size.0 + 8.0, place.size.1 + 8.0) }) }
+                <rect id={grip_id(self.props.cluster, &part.key)} class="hold" x={(-half_width).to_string()} y={(-half_height).to_string()}
+                    width={place.size.0.to_string()} height={height.to_string()} rx="12"
+                    tabindex="0" role="button" aria-pressed={is_selected.to_string()} aria-label={describe(part, &self.props.parts)}
+                    {onclick} {ondblclick} {oncontextmenu} {onpointerdown} {onkeydown} />
                 if has_count {
-                    { self.sign(part, "M-3.5 0H3.5", -1, (-half_width + 16.0, half_height)) }
-                    { self.sign(part, "M-3.5 0H3.5M0 -3.5V3.5", 1, (half_width - 16.0, half_height)) }
+                    { self.sign(part, "M-3.5 0H3.5", -1, (-half_width + 16.0, half_height + 4.0)) }
+                    { self.sign(part, "M-3.5 0H3.5M0 -3.5V3.5", 1, (half_width - 16.0, half_height + 4.0)) }
                 }
                 { self.wire_handle(part, half_width) }
             </g>
         }
+    }
+
+    /// Makes an act of an event on a part.
+    fn hears<E: 'static>(&self, part: &PartLayout, act: fn(String, E) -> Act) -> Callback<E> {
+        let key = part.key.clone();
+        self.act.reform(move |event| act(key.clone(), event))
     }
 
     /// + or − at the foot of a part. Keys and the part's settings do the same.
@@ -135,85 +189,53 @@ impl<'l> Layer<'l> {
         }
     }
 
-    fn note(&self, note: &Note) -> Html {
-        let (x, y) = (note.at.0 * self.size.0 / BOARD.0, note.at.1 * self.size.1 / BOARD.1);
-        html! { <text class="board-note" x={x.to_string()} y={y.to_string()}>{ note.text.clone() }</text> }
-    }
-
-    /// Why something can't be, at the part that it is about.
-    fn sentence(&self, words: &str, place: &Placed) -> Html {
-        let (width, height) = (SENTENCE.0.min(self.size.0 - 8.0), SENTENCE.1);
-        let x = (place.at.0 - width / 2.0).clamp(4.0, (self.size.0 - width - 4.0).max(4.0));
-        let below = place.at.1 + place.size.1 / 2.0 + 8.0;
-        let is_below = below + height <= self.size.1;
-        let y = if is_below { below } else { (place.at.1 - place.size.1 / 2.0 - 8.0 - height).max(2.0) };
-        let class = if is_below { "board-sentence" } else { "board-sentence above" };
-        html! {
-            <foreignObject x={x.to_string()} y={y.to_string()} width={width.to_string()} height={height.to_string()}>
-                <div xmlns="http://www.w3.org/1999/xhtml" {class}>
-                    <p role="alert">{ words.to_string() }</p>
-                </div>
-            </foreignObject>
-        }
-    }
-
-    /// What the last change did, with the way back.
-    fn toast(&self) -> Html {
-        let Some(said) = self.said().filter(|said| said.at.is_empty()) else { return Html::default() };
-        let undo = self.act.reform(|_: MouseEvent| Act::Undo);
-        let dismiss = self.act.reform(|_: MouseEvent| Act::Dismiss);
-        html! {
-            <div class={classes!("board-toast", said.is_refusal.then_some("refusal"))}>
-                <p role={if said.is_refusal { "alert" } else { "status" }}>{ marked(&said.words) }</p>
-                if !said.is_refusal && self.editor.history.can_undo() { <button class="plain" onclick={undo}>{ text!("board.take-back") }</button> }
-                <button class="plain" aria-label={text!("app.dismiss")} onclick={dismiss}>{ icon("close") }</button>
-            </div>
-        }
-    }
-
-    /// How far a run is that goes to the moment where the one before was.
-    fn progress(&self) -> Html {
-        let Some((moment_ns, percent)) = self.props.progress.filter(|_| self.is_touched) else {
-            return Html::default();
+    /// What a pointer holds, and the parts that letting go would act on.
+    fn held(&self, hand: &Hand, parts: &[(&PartLayout, &Placed)]) -> Html {
+        let (own, way) = (
+            |key: &str| parts.iter().find(|(part, _)| part.key == key).map(|(_, place)| **place),
+            hand.way(),
+        );
+        let targets = |area: Placed, but: &str| -> Html {
+            parts
+                .iter()
+                .filter(|(part, place)| part.key != but && touches(place, &area))
+                .map(|(_, place)| outline("board-target", **place))
+                .collect()
         };
-        html! {
-            <label class="board-progress">
-                { text!("board.runs-up-to", moment = number::seconds(moment_ns), percent) }
-                <progress max="100" value={percent.to_string()}></progress>
-            </label>
-        }
+        let tip = Placed { at: hand.at, size: (0.0, 0.0) };
+        let (targets, shown) = match &hand.held {
+            Held::Note(_) => return Html::default(),
+            Held::Area => (targets(hand.area(), ""), outline("board-area", hand.area())),
+            Held::New(_) => (targets(tip, ""), outline("board-ghost", Placed { size: NEW, ..tip })),
+            Held::Wire(key) => {
+                let line = |from: Placed| {
+                    format!(
+                        "M{:.0} {:.0}L{:.0} {:.0}",
+                        from.at.0 + from.size.0 / 2.0,
+                        from.at.1,
+                        hand.at.0,
+                        hand.at.1
+                    )
+                };
+                (targets(tip, key), html! { <path class="board-wire" d={own(key).map(line)} /> })
+            }
+            Held::Part(key) => {
+                let moved = self.editor.selected.with(key);
+                let ghost = |place: Placed| {
+                    outline("board-ghost", Placed { at: (place.at.0 + way.0, place.at.1 + way.1), ..place })
+                };
+                (
+                    if moved.len() == 1 { targets(tip, key) } else { Html::default() },
+                    moved.iter().filter_map(|key| own(key)).map(ghost).collect(),
+                )
+            }
+        };
+        html! { <>{ targets }{ shown }</> }
     }
 }
 
-/// What a pointer holds, and the part over which it would let go.
-fn held(hand: &Hand, cluster: &ClusterLayout, placed: &[Placed]) -> Html {
-    let (x, y) = hand.at;
-    let is_over = |place: &&Placed| {
-        (x - place.at.0).abs() <= place.size.0 / 2.0 && (y - place.at.1).abs() <= place.size.1 / 2.0
-    };
-    let part = |key: &String| cluster.parts.iter().position(|part| part.key == *key).map(|part| placed[part]);
-    let own = match &hand.held {
-        Held::New(_) => None,
-        Held::Part(key) | Held::Wire(key) => part(key),
-    };
-    let target = placed.iter().find(is_over).filter(|target| Some(**target) != own);
-    let outline = |class: &'static str, at: Pair, size: Pair| {
-        html! {
-            <rect {class} x={(at.0 - size.0 / 2.0).to_string()} y={(at.1 - size.1 / 2.0).to_string()}
-                width={size.0.to_string()} height={size.1.to_string()} rx="11" />
-        }
-    };
-    let shown = match (&hand.held, own) {
-        (Held::Wire(_), Some(from)) => {
-            let begin = from.at.0 + from.size.0 / 2.0;
-            html! { <path class="board-wire" d={format!("M{begin:.0} {:.0}L{x:.0} {y:.0}", from.at.1)} /> }
-        }
-        (_, own) => outline("board-ghost", hand.at, own.map_or((110.0, 66.0), |own| own.size)),
-    };
+fn outline(class: &'static str, Placed { at, size }: Placed) -> Html {
     html! {
-        <g class="board-hand">
-            { for target.map(|target| outline("board-target", target.at, target.size)) }
-            { shown }
-        </g>
+        <rect {class} x={(at.0 - size.0 / 2.0).to_string()} y={(at.1 - size.1 / 2.0).to_string()} width={size.0.to_string()} height={size.1.to_string()} rx="14" />
     }
 }

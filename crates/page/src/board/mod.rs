@@ -1,44 +1,56 @@
 //! Changing a design where it is drawn: above the picture of a cluster that somebody drew.
 //!
 //! The picture below shows what runs, and what was drawn since. Here is what one holds it by: [`palette`], grips on the
-//! parts ([`layer`]), what can be done to a design as a whole ([`head`]), the settings of the part that is selected
-//! ([`inspector`]), and those of the scenario as a whole ([`scenario`]). [`state`] is what is drawn, and everything that can
+//! parts ([`layer`]), what is done to the [`selection`], the settings of the part that is selected
+//! ([`inspector`]), and those of the scenario as a whole ([`scenario`]). [`state`] is what is drawn, and [`act`] everything that can
 //! happen to it; [`run`] has it run, and [`compared`] says what a change did. A change applies at once: the run begins anew,
 //! with the same seed and the same traffic, and goes on from the moment that was shown.
 //!
-//! Up to four designs stand beside each other, each on its [`ground`]. One editor has them all: so there is one history, and
-//! one palette.
+//! Up to four designs stand beside each other, each on its [`ground`]. One editor has them all, so there is one palette. The
+//! history of edits is the worker's, which also has the faults in it.
 //!
 //! Every scenario has boards. One that has finished clusters is written out as parts and wires when a board of it is
 //! opened; the worker hears of it with the first change.
 //!
-//! [`start`] is how somebody begins, and what the browser keeps of what was built. All of it is loaded when the first
+//! [`start`] is how somebody begins, and the [`shelf`] shows what the browser keeps of what was built. All of it is loaded when the first
 //! board is shown.
 
+mod act;
 mod compared;
 mod data;
+mod designs;
 mod ground;
 mod hand;
-mod head;
+mod in_place;
 mod inspector;
 pub mod keeping;
 mod keys;
 mod layer;
+mod notes;
 mod palette;
+mod refused;
 mod requests;
 mod run;
 mod saving;
 mod scenario;
+mod selection;
+mod shelf;
 pub mod start;
 mod state;
 mod systems;
+mod toast;
+mod wire_panel;
+
+pub use refused::in_board_words;
+pub use saving::save_drawing;
+pub use shelf::Designs;
 
 use super::app::Message;
 use super::running::Running;
 use super::shared::Shared;
 use super::view::View;
 use crate::in_later_part;
-use faultline_session::frame::{Figures, Layout};
+use faultline_session::frame::{Figures, Layout, PartFrame};
 use std::rc::Rc;
 use wasm_split_helpers::SplitLoaderError;
 use yew::prelude::*;
@@ -76,20 +88,47 @@ impl Boards {
     }
 }
 
+/// What a menu or a key asks of a board. Those that name no part are about the parts that are selected.
+#[derive(Clone, PartialEq, Debug)]
+pub enum Order {
+    /// Shows the settings of a part, and puts the focus there.
+    Settings(String),
+    /// Lets somebody type its name where it stands.
+    Rename(String),
+    /// Shows its nodes, or hides them.
+    Open(String, bool),
+    Duplicate,
+    Copy,
+    Paste,
+    Remove,
+    SelectAll,
+    Tidy,
+    AddNote,
+    DuplicateDesign,
+    RemoveDesign,
+    RenameDesign(String),
+}
+
 /// What stands above the pictures of all designs.
 #[derive(Properties, PartialEq, Clone)]
 pub struct BoardEditors {
     /// How often somebody has broken or mended something, or begun the run anew.
     pub interventions: u32,
+    /// How many faults of those were begun.
+    pub faults_begun: u32,
     pub layout: Shared<Layout>,
     /// Of each cluster.
     pub figures: Vec<Rc<Figures>>,
+    pub parts: Vec<Rc<Vec<PartFrame>>>,
     /// Which of the clusters' colours each has.
     pub hues: Rc<Vec<u8>>,
     /// Where the run goes as fast as it can, in simulated ns, and how much of the way is done, in percent.
     pub progress: Option<(u64, u64)>,
     pub running: Shared<Running>,
     pub boards: Boards,
+    pub shows_palette: bool,
+    /// The last order, with a number that tells it from the one before, and the design that it is for.
+    pub order: Option<(u32, u8, Order)>,
     pub send: Callback<Message>,
 }
 
@@ -98,6 +137,7 @@ pub struct BoardEditor {
     pub cluster: u8,
     pub layout: Shared<Layout>,
     pub figures: Rc<Figures>,
+    pub parts: Rc<Vec<PartFrame>>,
     pub progress: Option<(u64, u64)>,
     pub running: Shared<Running>,
     pub boards: Boards,
@@ -110,6 +150,7 @@ impl BoardEditors {
             cluster,
             layout: self.layout.clone(),
             figures: self.figures.get(usize::from(cluster)).cloned().unwrap_or_default(),
+            parts: self.parts.get(usize::from(cluster)).cloned().unwrap_or_default(),
             progress: self.progress,
             running: self.running.clone(),
             boards: self.boards.clone(),

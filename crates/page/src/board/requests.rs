@@ -1,7 +1,8 @@
 //! Where kinds of requests are written, a line for each.
 
 use super::BoardEditor;
-use super::state::{Act, Editor};
+use super::act::Act;
+use super::state::Editor;
 use crate::view::{View, draw};
 use faultline_board::requests::{requests_of, write_requests};
 use faultline_texts::text;

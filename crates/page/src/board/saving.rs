@@ -8,7 +8,7 @@ use wasm_bindgen::JsValue;
 const DRAWING: Script = Script { name: "drawing.js", event: "faultline-drawing", attribute: "data-drawing" };
 
 /// Saves the drawing of a cluster as `svg` or `png`.
-pub fn save(format: &str, cluster: u8) {
+pub fn save_drawing(format: &str, cluster: u8) {
     DRAWING.ask(&format!("{format} {cluster}"));
 }
 

@@ -1,11 +1,14 @@
-//! What stands beside the stage while no part is selected: settings of the scenario as a whole, and one search over all
+//! What *Settings* shows beside the stage while no part is selected: settings of the scenario as a whole, and one search over all
 //! settings. Those of a part are changed at the part, whereto the search leads.
 
 use super::BoardEditor;
-use super::inspector::few;
+use super::act::Act;
+use super::inspector::{few, load_field};
 use super::requests::requests;
-use super::state::{Act, Editor};
+use super::state::Editor;
+use crate::app::Message;
 use crate::design::{self, Change, Design, SettingRows, Switch};
+use crate::icon::icon;
 use crate::route::Route;
 use crate::shared::Shared;
 use crate::view::{View, draw};
@@ -14,6 +17,7 @@ use faultline_texts::text;
 use web_sys::{HtmlInputElement, MouseEvent};
 use yew::prelude::*;
 
+const HEADING: &str = "scenario-settings";
 const READS: &str = "workload.reads";
 
 #[derive(PartialEq)]
@@ -23,31 +27,45 @@ struct ScenarioSettings {
     layout: Shared<Layout>,
     design: Shared<Design>,
     is_as_opened: bool,
-    /// Who builds from nothing has other things to look at first.
-    is_folded: bool,
+    /// Whether it is somebody's own board.
+    is_own: bool,
     act: Callback<Act>,
     change: Callback<Change>,
 }
 
 impl Editor {
     pub(super) fn scenario(&self, props: &BoardEditor) -> Html {
-        draw(ScenarioSettings {
+        let settings = ScenarioSettings {
             cluster: props.cluster,
             layout: props.layout.clone(),
             design: self.design.clone(),
             is_as_opened: self.is_as_opened,
-            is_folded: self.home == Route::Build,
+            is_own: self.home == Route::Build,
             act: self.act.clone(),
             change: self.change.clone(),
-        })
+        };
+        // Challenges and interviews have their own traffic.
+        let is_given = matches!(self.home, Route::Challenge(_) | Route::Interview(_));
+        html! {
+            <section class="board-part" aria-label={text!("board.scenario")}>
+                <div class="section-head">
+                    <h3 id={HEADING} tabindex="-1">{ text!("board.scenario") }</h3>
+                    <button class="plain close" aria-label={text!("page.close")} onclick={props.send.reform(|_| Message::SwitchSettings)}>{ icon("close") }</button>
+                </div>
+                <p class="hint">{ if is_given { text!("board.scenario-given") } else { text!("board.scenario-about") } }</p>
+                if !is_given { { draw(settings) } }
+            </section>
+        }
     }
 }
 
 /// Whoever opened a board to change something can type what.
 pub fn focus_search(design: &Design) {
-    // There the field would cover the page with a keyboard.
+    // On a touch screen the field would cover the page with a keyboard. The heading brings the settings into sight, too.
     let query = web_sys::window().and_then(|window| window.match_media("(pointer: coarse)").ok().flatten());
-    if !query.is_some_and(|query| query.matches()) {
+    if query.is_some_and(|query| query.matches()) {
+        design::focus(HEADING.to_string());
+    } else {
         design::focus(search_id(design));
     }
 }
@@ -68,7 +86,7 @@ impl View for ScenarioSettings {
             Some(Ok(_)) if !design.scopes.is_empty() => self.found(),
             _ => html! { <p role="status">{ text!("design.loading") }</p> },
         };
-        let all = html! {
+        html! {
             <>
                 <div class="design board-settings">
                     <input type="search" id={search_id(design)} aria-label={text!("design.search")} placeholder={text!("design.search")}
@@ -77,17 +95,6 @@ impl View for ScenarioSettings {
                 </div>
                 { self.foot() }
             </>
-        };
-        let title = text!("board.scenario");
-        html! {
-            <section class="board-part" aria-label={title}>
-                if self.is_folded {
-                    <details class="board-folded"><summary>{ title }</summary>{ all }</details>
-                } else {
-                    <h3>{ title }</h3>
-                    { all }
-                }
-            </section>
         }
     }
 }
@@ -118,12 +125,10 @@ impl ScenarioSettings {
         let rows = self.rows();
         html! {
             <>
+                { load_field(&self.design.draft, &self.act) }
                 <>{ for first.iter().map(|switch| rows.row(switch)) }</>
                 { requests(&self.design.draft, &self.act) }
-                <details>
-                    <summary>{ text!("board.all-settings", count = others.len()) }</summary>
-                    { rows.rows(&others) }
-                </details>
+                <div>{ rows.rows(&others) }</div>
             </>
         }
     }
@@ -170,7 +175,7 @@ impl ScenarioSettings {
         let start_over = self.act.reform(|_: MouseEvent| Act::StartOver);
         let save = self.act.reform(|_: MouseEvent| Act::SaveScenario);
         // Who builds from nothing has no scenario to go back to.
-        if self.is_folded {
+        if self.is_own {
             return html! { <div class="board-ways"><button onclick={save}>{ text!("design.save") }</button></div> };
         }
         html! {

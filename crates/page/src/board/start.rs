@@ -1,7 +1,8 @@
 //! How somebody begins: with nothing, with a few parts, or with a scenario of the site.
 
+use super::act::Act;
 use super::keeping::kept;
-use super::state::{Act, Editor};
+use super::state::Editor;
 use crate::app::Message;
 use crate::route::Route;
 use crate::{gallery, site};
@@ -11,7 +12,7 @@ use faultline_scenario::design::draw;
 use faultline_scenario::schema::ClusterSection;
 use faultline_session::protocol::ToWorker;
 use faultline_texts::text;
-use serde_json::{Value, json};
+use serde_json::json;
 use web_sys::{HtmlSelectElement, MouseEvent};
 use yew::prelude::*;
 
@@ -23,7 +24,7 @@ const RING: &[Kind] = &[Kind::Users, Kind::Ring];
 
 /// Opens the board that was kept, or an empty one.
 pub fn begin(send: Callback<Message>) {
-    open(&send, kept(&Route::Build).unwrap_or_else(|| empty().to_string()));
+    open(&send, kept(&Route::Build).unwrap_or_else(|| empty(text!("board.mine"))));
 }
 
 /// A scenario of the site, as it is changed here.
@@ -71,16 +72,17 @@ pub fn put(drawing: &mut Drawing, kinds: &[Kind]) {
     }
 }
 
-/// A scenario with an empty board.
-fn empty() -> Value {
-    json!({
+/// A scenario (JSON) with an empty board.
+pub fn empty(name: &str) -> String {
+    let scenario = json!({
         "version": 1,
         "name": "board",
-        "title": text!("board.mine"),
+        "title": name,
         "duration_ms": 60_000,
         "workload": {"rate_per_s": 200, "reads": 0.9, "keys": 1_000},
-        "clusters": [{"design": {"name": text!("board.mine"), "parts": {}}}],
-    })
+        "clusters": [{"design": {"name": name, "parts": {}}}],
+    });
+    scenario.to_string()
 }
 
 impl Editor {

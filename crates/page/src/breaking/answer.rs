@@ -12,6 +12,7 @@ use faultline_search::stage::end_ms;
 use faultline_search::words::steps;
 use faultline_search::{Break, Finding};
 use faultline_session::question::Sight;
+use faultline_session::titles::Titles;
 use faultline_texts::text;
 use yew::prelude::*;
 
@@ -31,30 +32,30 @@ pub fn progress(hunt: &Hunt) -> Html {
     html! {
         <>
             <label class="progress"><progress max={most.to_string()} value={value.to_string()} />{ words }</label>
-            <p class="hint trying">{ now }</p>
+            <p class="hint trying">{ hunt.titles.put_into(&now) }</p>
         </>
     }
 }
 
 pub fn answer(hunt: &Hunt, finding: &Finding, act: &Callback<Act>, send: &Callback<Message>) -> Html {
-    let is_broken = finding.broken.is_some();
+    let (is_broken, titles) = (finding.broken.is_some(), &hunt.titles);
     html! {
         <>
             <div class={classes!("found", if is_broken { "broken" } else { "held" })} role="status">
                 <h3>{ icon(if is_broken { "bad" } else { "ok" }) }{ if is_broken { text!("break.yes") } else { text!("break.not-yet") } }</h3>
-                <p>{ finding.sentence() }</p>
+                <p>{ titles.put_into(&finding.sentence()) }</p>
                 <p class="hint">{ finding.caveat() }</p>
             </div>
             if let Some(broken) = &finding.broken {
-                if !broken.faults.is_empty() { { bands(broken) } }
-                if !broken.story.is_empty() { { story(broken) } }
+                if !broken.faults.is_empty() { { bands(broken, titles) } }
+                if !broken.story.is_empty() { { story(broken, titles) } }
                 <div class="form-foot">
                     { open_at_moment(broken, send) }
                     if hunt.remedies.is_empty() { <button onclick={act.reform(|_| Act::Remedies)}>{ text!("break.remedies") }</button> }
                 </div>
                 if !hunt.remedies.is_empty() { { remedies(hunt, act, send) } }
             } else {
-                if let Some(closest) = &finding.closest { <p>{ closest.sentence.clone() }</p> }
+                if let Some(closest) = &finding.closest { <p>{ titles.put_into(&closest.sentence) }</p> }
                 <div class="form-foot">
                     <button class="primary" onclick={act.reform(|_| Act::More)}>{ text!("break.more", count = SCHEDULES) }</button>
                     if let Some(address) = finding.closest.as_ref().and_then(|closest| closest.address.as_ref()) {
@@ -85,7 +86,7 @@ fn open_at_moment(broken: &Break, send: &Callback<Message>) -> Html {
 }
 
 /// Each fault as a band in time, and the moment at which the promise broke.
-fn bands(broken: &Break) -> Html {
+fn bands(broken: &Break, titles: &Titles) -> Html {
     let until_ms = broken.faults.iter().map(end_ms).fold(broken.at_ms, f64::max) * 1.05;
     let row = |words: String, when: String, from_ms: f64, for_ms: f64| {
         let [x, width] = [from_ms, for_ms].map(|ms| format!("{:.1}%", ms / until_ms * 100.0));
@@ -100,7 +101,7 @@ fn bands(broken: &Break) -> Html {
     let time = |ms| Unit::Ms.written(ms);
     let band = |one: &ScheduledFault| {
         let when = format!("{} – {}", time(one.at_ms), time(end_ms(one)));
-        row(one.fault.describe(), when, one.at_ms, end_ms(one) - one.at_ms)
+        row(titles.put_into(&one.fault.describe()), when, one.at_ms, end_ms(one) - one.at_ms)
     };
     html! {
         <ol class="fault-bands">
@@ -110,8 +111,8 @@ fn bands(broken: &Break) -> Html {
     }
 }
 
-fn story(broken: &Break) -> Html {
-    let line = |(ms, line): &(f64, String)| html! { <li><time>{ Unit::Ms.written(*ms) }</time><span>{ marked(line) }</span></li> };
+fn story(broken: &Break, titles: &Titles) -> Html {
+    let line = |(ms, line): &(f64, String)| html! { <li><time>{ Unit::Ms.written(*ms) }</time><span>{ marked(&titles.put_into(line)) }</span></li> };
     html! {
         <details class="how"><summary>{ text!("break.story") }</summary><ol>{ for broken.story.iter().map(line) }</ol></details>
     }
@@ -137,7 +138,7 @@ fn remedies(hunt: &Hunt, act: &Callback<Act>, send: &Callback<Message>) -> Html 
         html! {
             <li data-mark={mark}>
                 { icon(mark) }
-                <div><b>{ label.clone() }</b><p>{ weighed.verdict.clone() }</p><dl>{ for figures }</dl></div>
+                <div><b>{ label.clone() }</b><p>{ hunt.titles.put_into(&weighed.verdict) }</p><dl>{ for figures }</dl></div>
                 <div class="ways">
                     if number > 0 {
                         <button aria-label={text!("break.use-named", label)} onclick={act.reform(move |_| Act::Use(number))}>{ text!("break.use") }</button>

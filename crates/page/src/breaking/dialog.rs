@@ -13,6 +13,7 @@ use faultline_scenario::{self as scenario, Scenario};
 use faultline_search::remedies::remedies;
 use faultline_session::link::ShareLink;
 use faultline_session::protocol::ToWorker;
+use faultline_session::titles::Titles;
 use faultline_texts::text;
 use std::cell::RefCell;
 use web_sys::HtmlElement;
@@ -53,10 +54,10 @@ impl Component for Breaking {
     type Properties = BreakPanel;
 
     fn create(context: &Context<Self>) -> Breaking {
-        let BreakPanel { running, seed, cluster, .. } = context.props();
+        let BreakPanel { running, layout, cluster, .. } = context.props();
         let mut dialog = Breaking { form: None, hunt: None, refusal: None, body: NodeRef::default() };
         let scenario = match scenario::parse(&running.text) {
-            Ok(scenario) => Scenario { seed: *seed, ..scenario },
+            Ok(scenario) => Scenario { seed: layout.seed, ..scenario },
             Err(error) => return Breaking { refusal: Some(error.to_string()), ..dialog },
         };
         let (kept, hunt) = KEPT.take().unzip();
@@ -87,7 +88,15 @@ impl Component for Breaking {
                 self.refusal = None;
             }
             (Act::Begin, _) => match form.quest(SCHEDULES).and_then(Hunt::new) {
-                Ok(hunt) => self.hunt = Some(hunt),
+                Ok(mut hunt) => {
+                    let layout = &context.props().layout;
+                    let searched = layout
+                        .clusters
+                        .iter()
+                        .position(|cluster| cluster.name == hunt.search.stage().design.name);
+                    hunt.titles = Titles::with_added(layout, searched.unwrap_or(0) as u8);
+                    self.hunt = Some(hunt);
+                }
                 Err(why) => self.refusal = Some(why),
             },
             (Act::AskAnother, _) => self.hunt = None,

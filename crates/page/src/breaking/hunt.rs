@@ -7,6 +7,7 @@ use faultline_search::rig::{Done, Job};
 use faultline_search::{Finding, Quest, Search};
 use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_session::question::{Answer, Question};
+use faultline_session::titles::Titles;
 use yew::Callback;
 
 /// Workers at most: each holds a world with its checkpoints.
@@ -21,6 +22,8 @@ enum Task {
 
 pub struct Hunt {
     pub search: Search,
+    /// What people call the nodes that its texts name.
+    pub titles: Titles,
     /// The answer, while the search is over.
     pub finding: Option<Finding>,
     /// The label of each remedy that was asked for, and its result once it is there.
@@ -40,6 +43,7 @@ impl Hunt {
         let search = Search::new(quest).map_err(|error| error.to_string())?;
         Ok(Hunt {
             search,
+            titles: Titles::default(),
             finding: None,
             remedies: Vec::new(),
             firsts: Vec::new(),

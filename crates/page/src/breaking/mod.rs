@@ -15,13 +15,14 @@ use super::app::Message;
 use super::running::Running;
 use super::shared::Shared;
 use super::view::View;
+use faultline_session::frame::Layout;
 use yew::prelude::*;
 
 /// The dialog.
 #[derive(Clone, PartialEq, Properties)]
 pub struct BreakPanel {
     pub running: Shared<Running>,
-    pub seed: u64,
+    pub layout: Shared<Layout>,
     /// The design that is in front.
     pub cluster: u8,
     pub send: Callback<Message>,

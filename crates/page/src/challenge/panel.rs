@@ -86,7 +86,7 @@ impl Component for Panel {
                 match verdict {
                     None => {}
                     Some(Ok(verdict)) => self.judge(&verdict),
-                    Some(Err(why)) => self.fail(why),
+                    Some(Err(why)) => self.fail(crate::board::in_board_words(&why, &self.judged)),
                 }
             }
             Act::Heard(FromWorker::Refused(why)) | Act::Failed(why) => self.fail(why),

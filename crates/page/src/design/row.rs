@@ -20,20 +20,30 @@ pub struct SettingRows {
 }
 
 impl SettingRows {
-    /// Several switches, with a heading above those that belong together.
+    /// Several switches, in groups by what they are for. The groups are folded unless somebody searches.
     pub fn rows(&self, switches: &[Switch]) -> Html {
-        let groups = switches.chunk_by(|one, next| one.text("part") == next.text("part"));
-        let group = |switches: &[Switch]| {
-            let part = switches[0].text("part").to_string();
+        let mut purposes: Vec<&str> = Vec::new();
+        for purpose in switches.iter().map(|switch| switch.text("part")) {
+            if !purposes.contains(&purpose) {
+                purposes.push(purpose);
+            }
+        }
+        let is_searched = !self.design.search.is_empty();
+        let group = |purpose: &str| {
+            let rows: Vec<Html> = switches
+                .iter()
+                .filter(|switch| switch.text("part") == purpose)
+                .map(|switch| self.row(switch))
+                .collect();
             // Where another row comes or goes, what somebody is at keeps its place and the focus.
             html! {
-                <key={part.clone()}>
-                    <h3>{ part.clone() }</h3>
-                    <>{ for switches.iter().map(|switch| self.row(switch)) }</>
-                </>
+                <details key={format!("{purpose} {is_searched}")} class="setting-group" open={is_searched}>
+                    <summary>{ purpose.to_string() }<span aria-hidden="true">{ rows.len() }</span></summary>
+                    <>{ for rows }</>
+                </details>
             }
         };
-        groups.map(group).collect()
+        purposes.into_iter().map(group).collect()
     }
 
     /// One switch, with what it does.

@@ -23,6 +23,8 @@ pub struct Design {
     pub running_text: Rc<String>,
     pub draft: Rc<Value>,
     pub search: String,
+    /// See [`Change::Reveal`].
+    pub revealed: Option<Place>,
     pub refusal: Option<Refusal>,
     /// Settings that the draft has otherwise than the run.
     pub pending: usize,
@@ -43,6 +45,8 @@ pub enum Change {
     /// The site's list of switches is there.
     Loaded(Result<Rc<Vec<Value>>, String>),
     Search(String),
+    /// Ends the search, and shows a switch even where it means nothing yet: a message asks for it.
+    Reveal(Place),
     /// What now stands in a switch's control, and whether it is checked.
     Set(Place, String, bool),
     /// The same of a field for a number.
@@ -67,12 +71,13 @@ pub enum Change {
 
 impl Design {
     pub fn change(&mut self, change: Change) {
-        if !matches!(change, Change::Search(_)) {
+        if !matches!(change, Change::Search(_) | Change::Reveal(_)) {
             self.refusal = None;
         }
         match change {
             Change::Loaded(switches) => self.switches = Some(switches),
             Change::Search(search) => self.search = search,
+            Change::Reveal(place) => (self.search, self.revealed) = (String::new(), Some(place)),
             Change::Set(place, typed, is_checked) => self.write(place, |switch, design| {
                 switch.written(typed, is_checked, [&design.running, &design.as_opened])
             }),
@@ -185,12 +190,17 @@ impl Design {
         (0..self.scopes.len()).flat_map(|scope| self.switches(scope)).find(|switch| switch.field() == field)
     }
 
+    /// Whether a switch has a row: it means something, or a message has asked for it.
+    pub fn shows(&self, switch: &Switch) -> bool {
+        switch.is_shown(&self.draft) || self.revealed == Some(switch.place)
+    }
+
     /// The switches of a scope that mean anything and have every word that is searched for, in the order of the file.
     pub fn found(&self, scope: usize) -> Vec<Switch<'_>> {
         let search = self.search.to_ascii_lowercase();
         let all = self.switches(scope);
         let mut found = all.clone();
-        found.retain(|switch| switch.is_shown(&self.draft) && is_found(switch, &all, &search));
+        found.retain(|switch| self.shows(switch) && is_found(switch, &all, &search));
         found
     }
 

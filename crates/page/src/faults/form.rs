@@ -178,13 +178,14 @@ fn sides(
         let checked = draft.zones.contains(zone);
         html! { <label class="chip-choice"><input type="checkbox" {checked} {onchange} /><span>{ text!("faults.zone", zone) }</span></label> }
     };
+    let titles = faultline_session::titles::Titles::of(&props.layout, None);
     let node = |name: &String| {
         let onchange = toggle_node.reform({
             let name = name.clone();
             move |_: Event| name.clone()
         });
         let checked = draft.cut_nodes.contains(name);
-        html! { <label class="chip-choice"><input type="checkbox" {checked} {onchange} /><span>{ name.clone() }</span></label> }
+        html! { <label class="chip-choice"><input type="checkbox" {checked} {onchange} /><span>{ titles.put_into(name) }</span></label> }
     };
     let cluster = |(clusters, names): (Vec<&str>, Vec<String>)| {
         html! { <><h3>{ clusters.join(", ") }</h3><div class="chips">{ for names.iter().map(node) }</div></> }

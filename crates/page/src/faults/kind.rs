@@ -22,14 +22,14 @@ pub struct Face {
 /// Where it is offered.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Shelf {
-    /// Among the first.
-    First,
-    /// After a press on *more*.
-    More,
-    /// First, where a cluster has a counting service.
+    /// What happens to machines and processes.
+    Nodes,
+    /// What happens to messages and to the load.
+    Traffic,
+    /// What somebody does on purpose.
+    Operators,
+    /// Offered only where a cluster has a counting service.
     Service,
-    /// After a press on *more*, where a cluster has one.
-    ServiceMore,
 }
 
 /// What it does by itself.
@@ -65,31 +65,31 @@ macro_rules! kinds {
 }
 
 kinds! {
-    Partition: First, Breaks, "partition", "partition", text!("faults.partition");
-    Crash: First, Breaks, "crash", "crash", text!("faults.crash");
-    Kill: First, Breaks, "kill", "kill", text!("faults.kill");
-    Pause: First, Breaks, "pause", "pause_node", text!("faults.pause");
-    SlowMachine: First, Breaks, "slow_machine", "slow_machine", text!("faults.slow-machine");
-    Loss: First, Breaks, "loss", "loss", text!("faults.loss");
-    ClockSkew: First, Breaks, "clock_skew", "clock_skew", text!("faults.clock-skew");
-    LoadSpike: First, Breaks, "load_spike", "load_spike", text!("faults.load-spike");
-    HotKey: First, Breaks, "hot_key", "hot_key", text!("faults.hot-key");
-    Restart: More, Breaks, "restart", "restart_node", text!("faults.restart");
-    SlowDisk: More, Breaks, "slow_disk", "slow_disk", text!("faults.slow-disk");
-    OneWayCut: More, Breaks, "one_way_cut", "one_way_cut", text!("faults.one-way-cut");
-    Delay: More, Breaks, "delay", "delay", text!("faults.delay");
-    Duplication: More, Breaks, "duplication", "duplication", text!("faults.duplication");
-    Split: More, Changes, "split", "split", text!("faults.split");
-    Merge: More, Changes, "merge", "merge", text!("faults.merge");
-    SchemaChange: More, Changes, "schema_change", "schema_change", text!("faults.schema-change");
-    Restore: More, Changes, "restore", "restore", text!("faults.restore");
-    Join: More, Changes, "join", "split", text!("faults.join");
-    Leave: More, Changes, "leave", "merge", text!("faults.leave");
-    Replace: More, Changes, "replace", "restore", text!("faults.replace");
-    Promote: More, Changes, "promote", "restore", text!("faults.promote");
-    Switchover: More, Changes, "switchover", "restart_node", text!("faults.switchover");
-    Rebuild: More, Changes, "rebuild", "restore", text!("faults.rebuild");
-    LongTransaction: More, Changes, "long_transaction", "pause_node", text!("faults.long-transaction");
+    Partition: Traffic, Breaks, "partition", "partition", text!("faults.partition");
+    Crash: Nodes, Breaks, "crash", "crash", text!("faults.crash");
+    Kill: Nodes, Breaks, "kill", "kill", text!("faults.kill");
+    Pause: Nodes, Breaks, "pause", "pause_node", text!("faults.pause");
+    SlowMachine: Nodes, Breaks, "slow_machine", "slow_machine", text!("faults.slow-machine");
+    Loss: Traffic, Breaks, "loss", "loss", text!("faults.loss");
+    ClockSkew: Nodes, Breaks, "clock_skew", "clock_skew", text!("faults.clock-skew");
+    LoadSpike: Traffic, Breaks, "load_spike", "load_spike", text!("faults.load-spike");
+    HotKey: Traffic, Breaks, "hot_key", "hot_key", text!("faults.hot-key");
+    Restart: Nodes, Breaks, "restart", "restart_node", text!("faults.restart");
+    SlowDisk: Nodes, Breaks, "slow_disk", "slow_disk", text!("faults.slow-disk");
+    OneWayCut: Traffic, Breaks, "one_way_cut", "one_way_cut", text!("faults.one-way-cut");
+    Delay: Traffic, Breaks, "delay", "delay", text!("faults.delay");
+    Duplication: Traffic, Breaks, "duplication", "duplication", text!("faults.duplication");
+    Split: Operators, Changes, "split", "split", text!("faults.split");
+    Merge: Operators, Changes, "merge", "merge", text!("faults.merge");
+    SchemaChange: Operators, Changes, "schema_change", "schema_change", text!("faults.schema-change");
+    Restore: Operators, Changes, "restore", "restore", text!("faults.restore");
+    Join: Operators, Changes, "join", "split", text!("faults.join");
+    Leave: Operators, Changes, "leave", "merge", text!("faults.leave");
+    Replace: Operators, Changes, "replace", "restore", text!("faults.replace");
+    Promote: Operators, Changes, "promote", "restore", text!("faults.promote");
+    Switchover: Operators, Changes, "switchover", "restart_node", text!("faults.switchover");
+    Rebuild: Operators, Changes, "rebuild", "restore", text!("faults.rebuild");
+    LongTransaction: Operators, Changes, "long_transaction", "pause_node", text!("faults.long-transaction");
     KillWorker: Service, Breaks, "kill", "kill", text!("faults.kill-worker");
     ScaleWorkers: Service, Changes, "scale_workers", "split", text!("faults.scale-workers");
     DatabaseDown: Service, Breaks, "partition", "partition", text!("faults.database-down");
@@ -98,8 +98,8 @@ kinds! {
     Rebalance: Service, Changes, "rebalance", "split", text!("faults.rebalance");
     CountingBug: Service, Changes, "counting_bug", "bad", text!("faults.counting-bug");
     Recount: Service, Changes, "recount", "restart_node", text!("faults.recount");
-    Rename: ServiceMore, Changes, "rename", "file", text!("faults.rename");
-    AddField: ServiceMore, Changes, "add_field", "schema_change", text!("faults.add-field");
+    Rename: Service, Changes, "rename", "file", text!("faults.rename");
+    AddField: Service, Changes, "add_field", "schema_change", text!("faults.add-field");
 }
 
 /// What a fault asks before it begins, and what becomes of the answers.

@@ -11,4 +11,4 @@ pub use draft::Draft;
 pub use form::FaultForm;
 pub use kind::{Kind, Shelf};
 pub use list::FaultList;
-pub use palette::Palette;
+pub use palette::{AllFaults, Palette};

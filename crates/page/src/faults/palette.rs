@@ -1,60 +1,67 @@
-//! "Break something": the faults as things to press.
+//! "Break something": the three faults that people try first, all others behind one press, and the search.
 
 use super::kind::{Kind, Shelf};
 use crate::app::{Message, Popup};
-use crate::dialog;
+use crate::dialog::{self, Dialog};
 use crate::icon::icon;
-use faultline_session::frame::FaultFrame;
+use crate::view::View;
 use faultline_texts::text;
-use std::rc::Rc;
 use web_sys::MouseEvent;
 use yew::prelude::*;
 
-#[derive(Properties, PartialEq)]
-pub struct Props {
-    pub faults: Rc<Vec<FaultFrame>>,
+const FIRST: [Kind; 3] = [Kind::Crash, Kind::Partition, Kind::LoadSpike];
+
+#[derive(PartialEq)]
+pub struct Palette {
+    /// A run that is over cannot be broken by hand any more.
+    pub is_over: bool,
+    pub send: Callback<Message>,
+}
+
+fn opens(send: &Callback<Message>, popup: Popup) -> Callback<MouseEvent> {
+    send.reform(move |event: MouseEvent| Message::OpenPopup(popup.clone(), dialog::beside(&event)))
+}
+
+impl View for Palette {
+    fn view(&self) -> Html {
+        let tile = |words: &'static str, popup: Popup| html! { <button aria-haspopup="dialog" onclick={opens(&self.send, popup)}>{ words }</button> };
+        html! {
+            <section class="palette" aria-label={text!("faults.title")}>
+                if !self.is_over {
+                    <h3>{ text!("faults.title") }</h3>
+                    <div class="tiles">
+                        { for FIRST.map(|kind| tile(kind.face().title, Popup::Fault(kind))) }
+                        { tile(text!("faults.others"), Popup::Faults) }
+                    </div>
+                }
+                <button class="primary breaker" aria-haspopup="dialog" onclick={opens(&self.send, Popup::Breaking)}>{ text!("break.title") }</button>
+            </section>
+        }
+    }
+}
+
+/// Every fault that can be done to the run.
+#[derive(PartialEq)]
+pub struct AllFaults {
     /// Whether a cluster has a counting service.
     pub has_service: bool,
     pub send: Callback<Message>,
 }
 
-#[component]
-pub fn Palette(props: &Props) -> Html {
-    let shows_more = use_state(|| false);
-    let tile = |kind: Kind| {
-        let face = kind.face();
-        let is_active = props.faults.iter().any(|fault| fault.active && fault.name == face.name);
-        let onclick = props
-            .send
-            .reform(move |event: MouseEvent| Message::OpenPopup(Popup::Fault(kind), dialog::beside(&event)));
+impl View for AllFaults {
+    fn view(&self) -> Html {
+        let tile = |kind: Kind| {
+            let onclick = self.send.reform(move |_| Message::OpenPopup(Popup::Fault(kind), None));
+            html! { <button class="tile" aria-haspopup="dialog" {onclick}>{ icon(kind.face().icon) }<span>{ kind.face().title }</span></button> }
+        };
+        let group = |title: &'static str, shelf: Shelf| html! { <><h3>{ title }</h3><div class="tiles">{ for Kind::on(shelf).map(tile) }</div></> };
         html! {
-            <button class={classes!("tile", is_active.then_some("on"))} aria-haspopup="dialog" {onclick}>
-                { icon(face.icon) }<span>{ face.title }</span>
-                if is_active { <span class="hidden">{ text!("faults.acting") }</span> }
-            </button>
+            <Dialog title={text!("faults.title")} class="all-faults" on_close={self.send.reform(|()| Message::ClosePopup)}>
+                if self.has_service { { group(text!("faults.of-service"), Shelf::Service) } }
+                { group(text!("faults.of-nodes"), Shelf::Nodes) }
+                { group(text!("faults.of-traffic"), Shelf::Traffic) }
+                { group(text!("faults.of-operators"), Shelf::Operators) }
+            </Dialog>
         }
-    };
-    let toggle = {
-        let shows_more = shows_more.clone();
-        Callback::from(move |_: MouseEvent| shows_more.set(!*shows_more))
-    };
-    let (words, label) = if *shows_more {
-        (text!("faults.fewer"), text!("faults.fewer-ways"))
-    } else {
-        (text!("faults.more"), text!("faults.more-ways"))
-    };
-    html! {
-        <section class="palette" aria-label={text!("faults.title")}>
-            <div class="section-head">
-                <h3>{ text!("faults.title") }</h3>
-                <button class="plain more" aria-label={label} aria-expanded={shows_more.to_string()} onclick={toggle}>{ words }</button>
-            </div>
-            <div class="tiles">
-                if props.has_service { { for Kind::on(Shelf::Service).map(tile) } }
-                { for Kind::on(Shelf::First).map(tile) }
-                if *shows_more && props.has_service { { for Kind::on(Shelf::ServiceMore).map(tile) } }
-                if *shows_more { { for Kind::on(Shelf::More).map(tile) } }
-            </div>
-        </section>
     }
 }

@@ -3,6 +3,7 @@
 use crate::view::View;
 use faultline_scenario::fault::Selector;
 use faultline_session::frame::{ClusterLayout, Layout, NodeLayout};
+use faultline_session::titles::Titles;
 use faultline_texts::text;
 use yew::prelude::*;
 
@@ -112,7 +113,7 @@ fn one_of_each(layout: &Layout) -> Option<Target> {
     let selector = Selector { nodes: chiefs(layout)?, ..Selector::default() };
     (selector.nodes.len() > 1).then(|| Target {
         value: "each".to_string(),
-        words: text!("faults.one-of-each", nodes = selector.describe()),
+        words: text!("faults.one-of-each", nodes = Titles::with_parts(layout).put_into(&selector.describe())),
         selector,
     })
 }
@@ -140,11 +141,11 @@ pub fn of_zone(zone: &str) -> Target {
 
 /// A database with copies says whether it is the one that takes writes.
 fn of_one(cluster: &ClusterLayout, node: &NodeLayout) -> Target {
-    let target = of_node(&node.name);
+    let target = Target { words: node.title.clone(), ..of_node(&node.name) };
     let is_copied =
         |other: &NodeLayout| other.role == "mysql" && other.shard == node.shard && other.ordinal > 0;
     if node.role == "mysql" && node.ordinal == 0 && cluster.nodes.iter().any(is_copied) {
-        return Target { words: text!("faults.primary", node = node.name), ..target };
+        return Target { words: text!("faults.primary", node = node.title), ..target };
     }
     target
 }

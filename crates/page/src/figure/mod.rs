@@ -373,6 +373,7 @@ impl LiveFigure {
             | FromWorker::Recorded { .. }
             | FromWorker::Reported(_)
             | FromWorker::Told(_)
+            | FromWorker::Steps(_)
             | FromWorker::File { .. } => {}
         }
     }
@@ -468,7 +469,7 @@ impl LiveFigure {
     /// The fault of a kind that acts now, unless it is what an action does.
     fn acting<'r>(&self, props: &Props, run: &'r Run, kind: Kind) -> Option<&'r FaultFrame> {
         let is_of_action = |fault: &FaultFrame| {
-            props.figure.actions.iter().any(|action| action.fault.describe() == fault.label)
+            props.figure.actions.iter().any(|action| run.label_of(&action.fault) == fault.label)
         };
         let mut acting = run.faults.iter().filter(|fault| fault.active && fault.name == kind.face().name);
         acting.find(|fault| !is_of_action(fault))
@@ -489,7 +490,7 @@ impl LiveFigure {
     /// Lifts a fault that acts and is called the same, or begins it.
     fn begin_or_lift(&mut self, fault: FaultSpec, for_ms: Option<f64>) {
         let Some(run) = &self.player.run else { return };
-        let words = fault.describe();
+        let words = run.label_of(&fault);
         match run.faults.iter().find(|other| other.active && other.label == words) {
             Some(acting) => self.player.tell(ToWorker::Act(Command::Lift { fault: acting.number })),
             None => self.begin(fault, for_ms),

@@ -6,9 +6,9 @@ use crate::design::{Change, Design, SettingRows};
 use crate::faults::Kind;
 use crate::icon::icon;
 use crate::number;
-use crate::picture::Picture;
+use crate::picture::{Picture, Viewport};
 use crate::playground::{Announcer, Charts, FigureRow, Speed, Story, Timeline, marks, reached};
-use crate::run::Run;
+use crate::run::{ClusterNow, Run};
 use crate::shared::Shared;
 use crate::view::{View, draw};
 use faultline_learn::figure::{Control, Part};
@@ -63,7 +63,7 @@ impl LiveFigure {
                     <div class={classes!("time", (!has_time).then_some("without-slider"))}>
                         if has_time {
                             <Timeline moment={run.moment} end_ns={run.layout.end_ns} faults={run.faults.clone()}
-                                branches={run.branches.clone()} story={run.story.clone()} marks={run.marks.clone()} can_look=false send={self.ask.clone()} />
+                                branches={run.branches.clone()} story={run.story.clone()} marks={run.marks.clone()} send={self.ask.clone()} />
                         }
                         if let Some(data) = self.player.charts.as_ref().filter(|_| self.shows(props, Part::Charts)) {
                             <Charts data={data.clone()} {only} />
@@ -100,20 +100,27 @@ impl LiveFigure {
         let shows_bands = self.player.fast.shows_bands(cluster);
         let meanings = marks(&run.layout.clusters[index], now, shows_bands).map(|mark| mark.words);
         let meanings: Vec<&str> = meanings.collect();
+        // The numbers are those of the whole story.
+        let has_numbers = self.shows(props, Part::Story) && self.player.hidden.is_empty();
+        let now = ClusterNow {
+            numbers: if has_numbers { now.numbers.clone() } else { Rc::default() },
+            ..now.clone()
+        };
         let draws_cuts = props.figure.faults.iter().any(|name| name == Kind::Partition.face().name);
         html! {
             <div key={index} class={classes!("cluster", format!("k{}", run.hues[index]))} role="group" aria-label={name.clone()}>
                 <div class="cluster-head"><p class="name">{ name.clone() }</p><p>{ summary.clone() }</p></div>
                 if self.shows(props, Part::Figures) {
                     { draw(FigureRow {
-                        cluster, figures: now.figures.clone(), only: Rc::new(props.figure.figures.clone()), opens_bill: false,
+                        cluster, figures: now.figures.clone(), only: Rc::new(props.figure.figures.clone()), question: None,
                         send: self.ask.clone(),
                     }) }
                 }
                 if self.shows(props, Part::Picture) {
-                    <Picture {cluster} layout={run.layout.clone()} nodes={now.nodes.clone()} cuts={now.cuts.clone()}
-                        partitions={now.partitions.clone()} selected={None::<u16>} doubted={Rc::<Vec<u16>>::default()} is_drawing={false} per_second={now.figures.throughput_per_second}
-                        opens_nodes={false} {draws_cuts} fast={self.player.fast.clone()} send={self.ask.clone()} />
+                    <Viewport layout={run.layout.clone()} {cluster}>
+                        <Picture {cluster} layout={run.layout.clone()} {now} opens_nodes={false} {draws_cuts}
+                            fast={self.player.fast.clone()} send={self.ask.clone()} />
+                    </Viewport>
                     <p class="legend">
                         { meanings.join(" · ") }
                     </p>
@@ -184,7 +191,7 @@ impl LiveFigure {
             )
         };
         let action = |(number, action): (usize, &faultline_learn::figure::Action)| {
-            let words = action.fault.describe();
+            let words = run.label_of(&action.fault);
             let acts = run.faults.iter().any(|fault| fault.active && fault.label == words);
             let sign = Kind::named(action.fault.name()).map_or("bad", |kind| kind.face().icon);
             tile(sign, action.label.clone(), acts, self.send.reform(move |_| FigureMessage::Do(number)))

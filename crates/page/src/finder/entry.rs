@@ -99,6 +99,7 @@ pub fn pages(has_run: bool) -> Vec<Entry> {
         page(text!("gallery.first"), "/first"),
         page(text!("header.scenarios"), "/"),
         page(text!("header.build"), "/build"),
+        page(text!("header.practise"), "/practise"),
         page(text!("gallery.challenges"), "/challenges"),
         page(text!("header.learn"), "/learn"),
         page(text!("teach.link"), "/learn/for-teachers"),

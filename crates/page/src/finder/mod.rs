@@ -61,9 +61,9 @@ impl Component for Search {
         let Finder { has_run, has_service, .. } = *context.props();
         let shelves = [
             (Shelf::Service, has_service),
-            (Shelf::First, true),
-            (Shelf::ServiceMore, has_service),
-            (Shelf::More, true),
+            (Shelf::Nodes, true),
+            (Shelf::Traffic, true),
+            (Shelf::Operators, true),
         ];
         let kinds = shelves
             .into_iter()

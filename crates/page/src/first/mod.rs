@@ -4,7 +4,6 @@
 mod view;
 
 use crate::player::Player;
-use crate::shared::Shared;
 use crate::view::View;
 use crate::{gallery, route, site, theme};
 use faultline_learn::first_minute::{FirstMinute, told};
@@ -48,8 +47,6 @@ pub struct First {
     send: Callback<Act>,
     player: Player,
     data: Option<Rc<FirstMinute>>,
-    /// The run's layout, with the names that the data gives to nodes.
-    layout: Option<Shared<Layout>>,
     /// The step that is shown, from 1; 0 before anything broke.
     step: usize,
     /// It happens now.
@@ -78,7 +75,6 @@ impl Component for First {
         First {
             player,
             data: None,
-            layout: None,
             step: 0,
             is_watched: false,
             rewinds_from_ns: None,
@@ -121,10 +117,7 @@ impl Component for First {
 impl First {
     fn hear(&mut self, said: FromWorker) -> bool {
         match said {
-            FromWorker::Opened(layout) => {
-                self.layout = Some(Shared::new(without_labels((*layout).clone())));
-                self.player.opened(*layout);
-            }
+            FromWorker::Opened(layout) => self.player.opened(self.named(*layout)),
             FromWorker::Frame(frame) => {
                 self.player.show(*frame);
                 self.go_on();
@@ -137,6 +130,16 @@ impl First {
             _ => return false,
         }
         true
+    }
+
+    /// A layout whose nodes are called as the data says.
+    fn named(&self, mut layout: Layout) -> Layout {
+        for node in layout.clusters.iter_mut().flat_map(|cluster| &mut cluster.nodes) {
+            if let Some(name) = self.data.as_ref().and_then(|data| data.nodes.get(&node.name)) {
+                (node.title, node.caption) = (name.clone(), name.clone());
+            }
+        }
+        layout
     }
 
     /// Does what is due by the run's clock.
@@ -200,15 +203,6 @@ impl First {
             .as_ref()
             .map_or_else(String::new, |report| told(sentence, report).unwrap_or_else(|why| why))
     }
-}
-
-/// Names stand below the nodes here, and parts need none.
-fn without_labels(mut layout: Layout) -> Layout {
-    for cluster in &mut layout.clusters {
-        cluster.nodes.iter_mut().for_each(|node| node.label.clear());
-        cluster.parts.iter_mut().filter(|part| part.is_open).for_each(|part| part.name.clear());
-    }
-    layout
 }
 
 /// The texts, and the scenario that they are about.

@@ -1,16 +1,20 @@
 //! How the first minute looks: a sentence, the picture, why it came so, and one large button.
 
 use super::{Act, First};
-use crate::number;
-use crate::picture::{Arrangement, Picture};
+use crate::picture::{Picture, Viewport};
 use crate::playground::{Announcer, marked};
-use crate::run::Run;
+use crate::run::{ClusterNow, Run};
 use faultline_learn::first_minute::Step;
-use faultline_session::frame::{Figures, Line, NodeFrame, NodeLayout};
+use faultline_scenario::names::CONFIG;
+use faultline_session::frame::Line;
+use faultline_session::frame::{NodeFrame, NodeLayout};
 use faultline_texts::text;
 use std::collections::VecDeque;
 use std::rc::Rc;
 use yew::prelude::*;
+
+/// The lesson that explains what the first minute shows.
+const NEXT_LESSON: &str = "failover-and-lost-writes";
 
 impl First {
     pub(super) fn draw(&self) -> Html {
@@ -53,49 +57,36 @@ impl First {
                         <button {class} onclick={self.send.reform(|_: MouseEvent| Act::Press)}>{ words.clone() }</button>
                         <p class="tag">{ note.clone() }</p>
                     }
-                    if is_told && self.step == data.steps.len() { <a class="skip" href="#/learn">{ text!("first.learn") }</a> } else { { skip } }
+                    if is_told && self.step == data.steps.len() { <a class="button next" href={format!("#/learn/{NEXT_LESSON}")}>{ text!("first.learn") }</a> } else { { skip } }
                 </div>
                 if !is_told { <Announcer story={Rc::new(run.story.iter().filter(is_of_shown).cloned().collect::<VecDeque<Line>>())} /> }
             </main>
         }
     }
 
-    /// Nodes as they are, called as the data has it.
-    fn named(&self, layouts: &[NodeLayout], nodes: &[NodeFrame], figures: &Figures) -> Vec<NodeFrame> {
-        let names = self.data.as_ref().map(|data| &data.nodes);
-        let lag_s = figures.replication_lag_ms.unwrap_or(0.0) / 1_000.0;
-        let named = |(layout, node): (&NodeLayout, &NodeFrame)| {
-            let name = names.and_then(|names| names.get(&layout.name)).map_or("", String::as_str);
-            let state = match () {
-                () if layout.role == "client" => {
-                    text!("first.a-second", count = number::count(figures.throughput_per_second as u64))
-                }
-                () if !node.up => text!("first.no-power", name),
-                // Whoever is called first was it from the beginning.
-                () if node.primary && layout.ordinal > 0 => text!("first.took-over", name),
-                () if layout.role == "mysql" && !node.primary && lag_s >= 0.05 => {
-                    text!("first.behind", name, seconds = format_args!("{lag_s:.1}"))
-                }
-                () => name.to_string(),
-            };
-            NodeFrame { state, ..node.clone() }
-        };
-        layouts.iter().zip(nodes).map(named).collect()
-    }
-
     fn picture(&self, run: &Run, cluster: usize, step: Option<&Step>) -> Html {
-        let now = &run.clusters[cluster];
-        let Some(layout) = &self.layout else { return Html::default() };
         let nodes = &run.layout.clusters[cluster].nodes;
         let reasons = step.map_or(&[][..], |step| &step.why).iter().zip(1..);
         let place = |name: &String| nodes.iter().position(|node| node.name == *name);
         let numbers = reasons.filter_map(|(reason, number)| Some((place(&reason.at)? as u16, number)));
+        // Epochs and versions of the map are for later.
+        let plain = |(node, now): (&NodeLayout, &NodeFrame)| match () {
+            () if node.role == CONFIG => NodeFrame { state: String::new(), ..now.clone() },
+            () if now.primary => NodeFrame { state: now.state.split(',').take(1).collect(), ..now.clone() },
+            () => now.clone(),
+        };
+        let states = Rc::new(nodes.iter().zip(run.clusters[cluster].nodes.iter()).map(plain).collect());
+        let now = ClusterNow {
+            nodes: states,
+            numbers: Rc::new(numbers.collect()),
+            ..run.clusters[cluster].clone()
+        };
         html! {
             <div key={cluster} class={format!("minute-picture k{}", run.hues[cluster])}>
-                <Picture cluster={cluster as u8} layout={layout.clone()} nodes={Rc::new(self.named(nodes, &now.nodes, &now.figures))} cuts={now.cuts.clone()}
-                    partitions={now.partitions.clone()} selected={None::<u16>} doubted={Rc::<Vec<u16>>::default()} is_drawing={false}
-                    arrangement={Arrangement::Row} opens_nodes=false draws_cuts=false numbers={Rc::new(numbers.collect::<Vec<(u16, u8)>>())}
-                    fast={self.player.fast.clone()} send={Callback::noop()} />
+                <Viewport layout={run.layout.clone()} cluster={cluster as u8}>
+                    <Picture cluster={cluster as u8} layout={run.layout.clone()} {now} opens_nodes=false draws_cuts=false
+                        fast={self.player.fast.clone()} send={Callback::noop()} />
+                </Viewport>
             </div>
         }
     }

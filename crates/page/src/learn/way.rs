@@ -27,6 +27,7 @@ impl Learn {
                         { for stops.map(|(place, (entry, progress))| stop(place, entry, progress, next == Some(place))) }
                     </ol>
                 </div>
+                <section class="group"><h2>{ text!("learn.practise") }</h2>{ crate::practise::ways() }</section>
             </main>
         }
     }
@@ -48,6 +49,7 @@ impl Learn {
                         { if is_begun { text!("learn.go_on", lesson = next.title) } else { text!("learn.begin").to_string() } }
                     </a>
                 } else if !entries.is_empty() { <p>{ text!("learn.all_done") }</p> }
+                <p><a href="#/challenges">{ text!("learn.challenges") }</a></p>
                 <p><a href="#/learn/for-teachers">{ text!("teach.link") }</a></p>
                 <p><a href="#/learn/glossary">{ text!("learn.glossary") }</a></p>
                 if is_begun { { self.kept() } }

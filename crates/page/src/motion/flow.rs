@@ -2,7 +2,7 @@
 //!
 //! What is known of a link is the sample of messages under way that each frame
 //! brings. How many a second pass is how many are under way by how long each
-//! takes; it is smoothed over a fraction of a real second.
+//! takes; it is smoothed over a real second. Wires between parts have exact counts, and the slow layer draws them.
 
 use super::stage::{Ways, css};
 use crate::theme::Rgb;
@@ -12,10 +12,12 @@ use faultline_session::frame::{MessageFrame, MessageUse};
 use web_sys::CanvasRenderingContext2d;
 
 /// Real milliseconds over which traffic is smoothed.
-const SMOOTH_MS: f64 = 300.0;
+const SMOOTH_MS: f64 = 1_000.0;
 const WIDTH_MAX: f64 = 7.0;
 /// Bands drawn at most, widest first.
 const BANDS_MAX: usize = 64;
+/// Straight pieces of one band.
+const PIECES: u8 = 12;
 
 #[derive(Default)]
 pub struct Flows {
@@ -47,6 +49,8 @@ impl Flows {
             let life_ns = message.arrives_ns.saturating_sub(message.sent_ns).max(1_000) as f64;
             let nodes = (message.from, message.to);
             let flow = self.links.entry(pair(marks.0, marks.1), || Flow { nodes, per_second: 0.0 });
+            // A promoted replica has taken the mark of another node.
+            flow.nodes = nodes;
             flow.per_second += share * scale * 1e9 / life_ns;
         }
         self.links.retain(|flow| flow.per_second > 0.5);
@@ -59,24 +63,21 @@ impl Flows {
         let most = bands.first().map_or(1.0, |band| band.per_second);
         canvas.set_line_cap("butt");
         for band in &bands {
-            let Some(way) = ways.find(band.nodes.0, band.nodes.1) else { continue };
             let strength = (band.per_second / most).sqrt();
-            // What a cut stops gets no farther than the cut.
-            let end = ways.cuts.iter().filter_map(|cut| cut.meets(&way)).fold(1.0_f32, f32::min);
             canvas.begin_path();
-            canvas.move_to(f64::from(way.from.x), f64::from(way.from.y));
-            if end < 1.0 {
-                for step in 1..=8 {
-                    let point = way.at(end * step as f32 / 8.0);
+            for way in ways.beside_wires(band.nodes.0, band.nodes.1) {
+                // What a cut stops gets no farther than the cut.
+                let end = ways
+                    .cuts
+                    .iter()
+                    .filter(|cut| cut.parts(band.nodes))
+                    .filter_map(|cut| cut.meets(&way))
+                    .fold(1.0_f32, f32::min);
+                canvas.move_to(f64::from(way.at(0.0).x), f64::from(way.at(0.0).y));
+                for step in 1..=PIECES {
+                    let point = way.at(end * f32::from(step) / f32::from(PIECES));
                     canvas.line_to(f64::from(point.x), f64::from(point.y));
                 }
-            } else {
-                canvas.quadratic_curve_to(
-                    f64::from(way.control.x),
-                    f64::from(way.control.y),
-                    f64::from(way.to.x),
-                    f64::from(way.to.y),
-                );
             }
             canvas.set_line_width(1.2 + WIDTH_MAX * strength);
             canvas.set_stroke_style_str(&css(colour, fade * (0.12 + 0.33 * strength)));

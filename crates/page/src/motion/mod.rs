@@ -13,6 +13,7 @@ mod stage;
 mod stops;
 
 use crate::picture::{Cut, Scene};
+use crate::shared::Shared;
 use crate::theme::{self, Colours};
 use clock::Clock;
 use faultline_session::frame::Frame;
@@ -82,7 +83,7 @@ impl FastLayer {
     }
 
     /// A cluster's nodes stand there now.
-    pub fn set_scene(&self, cluster: u8, scene: Rc<Scene>, cuts: Rc<Vec<Cut>>) {
+    pub fn set_scene(&self, cluster: u8, scene: Shared<Scene>, cuts: Rc<Vec<Cut>>) {
         let mut inner = self.0.borrow_mut();
         inner.stage(cluster).set_scene(scene, cuts);
         inner.schedule();

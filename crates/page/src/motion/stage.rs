@@ -4,6 +4,7 @@ use super::dots::Dots;
 use super::flow::Flows;
 use super::stops::Stops;
 use crate::picture::{Curve, Cut, Scene};
+use crate::shared::Shared;
 use crate::theme::{Colours, Rgb};
 use faultline_engine::order::ascending;
 use faultline_engine::table::{Table, pair};
@@ -46,7 +47,7 @@ pub struct Stage {
 /// The curves that messages travel on, found once per scene.
 #[derive(Default)]
 pub struct Ways {
-    scene: Option<Rc<Scene>>,
+    scene: Option<Shared<Scene>>,
     pub cuts: Rc<Vec<Cut>>,
     found: Table<Option<Curve>>,
 }
@@ -55,7 +56,13 @@ impl Ways {
     /// From one node to another, a little to the right of the line between them.
     pub fn find(&mut self, from: u16, to: u16) -> Option<Curve> {
         let scene = self.scene.as_ref()?;
-        *self.found.entry(pair(from, to), || Some(scene.way(from, to)?.beside(2.5)))
+        self.found.entry(pair(from, to), || Some(scene.way(from, to)?.beside(2.5))).clone()
+    }
+
+    /// The stretches of that way on which the slow layer draws no wire.
+    pub fn beside_wires(&mut self, from: u16, to: u16) -> Vec<Curve> {
+        let stretches = self.scene.as_ref().and_then(|scene| scene.within_parts(from, to));
+        stretches.unwrap_or_else(|| self.find(from, to).into_iter().collect())
     }
 
     /// The marks that two nodes belong to.
@@ -76,7 +83,7 @@ impl Stage {
         self.is_stale = true;
     }
 
-    pub fn set_scene(&mut self, scene: Rc<Scene>, cuts: Rc<Vec<Cut>>) {
+    pub fn set_scene(&mut self, scene: Shared<Scene>, cuts: Rc<Vec<Cut>>) {
         self.ways = Ways { scene: Some(scene), cuts, found: Table::default() };
         self.is_stale = true;
     }

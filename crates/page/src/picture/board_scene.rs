@@ -1,113 +1,122 @@
 //! A design that somebody drew: a box for each part, from left to right as wires lead.
 //!
 //! A closed part is one mark for all of its nodes; an open one is a frame with a mark for each. Boxes stand where
-//! somebody put them, or where [`arrange`] finds a tidy place, and never on each other. In a narrow, high picture the board is
-//! turned: boxes stand below each other, at a size that can be read.
+//! somebody put them, or where [`arrange`] finds a tidy place, and never on each other. Each is as large as its name needs. In a
+//! narrow, high picture the board is turned: boxes stand below each other.
 
-use super::curve::{Curve, Point};
+use super::curve::Curve;
+use super::lettering::{NAME_SIZE, width_of, wrapped};
 use super::path_scene::{fill, insert};
 use super::ring_scene;
 use super::scene::{Line, Mark, Scene, Shape};
-use faultline_board::layout::{Pair, Placed, Wanted, arrange, is_turned, seen};
-use faultline_board::{BOARD, Kind};
-use faultline_session::frame::{ClusterLayout, LinkUse, NodeLayout, PartLayout};
+use faultline_board::Kind;
+use faultline_board::layout::{Pair, Placed, Wanted, arrange, is_turned, room_for, seen};
+use faultline_board::routes::routes;
+use faultline_session::frame::{ClusterLayout, NodeLayout, PartLayout};
+use faultline_session::titles::part_title;
 
-/// A closed part.
-const CLOSED: Pair = (118.0, 74.0);
-/// The same on a narrow screen, where there is more room across than down.
-const CLOSED_NARROW: Pair = (132.0, 58.0);
-/// Boxes are made no narrower than this share of their width, unless there is no room: names would be cut off.
-const ACROSS_MIN: f32 = 0.75;
-/// From one box of a row to the next, at least.
-const APART: f32 = 36.0;
-/// For the name of an open part.
-const TITLE: f32 = 26.0;
+/// A closed part with a short name, and the widest that a name makes it.
+const CLOSED: Pair = (144.0, 72.0);
+const WIDTH_MAX: f32 = 196.0;
+/// From the left edge of a box to its name, and from the name to the right edge.
+pub const NAME_MARGINS: Pair = (38.0, 8.0);
+/// From one line of a name to the next.
+pub const NAME_LINE: f32 = 16.0;
+/// Room for a wire and its label between two columns, and between two boxes of a column.
+const GAPS: Pair = (54.0, 30.0);
+/// For the name and the state of an open part.
+pub const TITLE: f32 = 30.0;
 /// For one node of an open part.
-const NODE: Pair = (72.0, 78.0);
-const RING: Pair = (250.0, 200.0);
+const NODE: Pair = (96.0, 98.0);
+const RING: Pair = (270.0, 220.0);
 /// From the frame of an open part to what stands in it.
 const INSET: f32 = 6.0;
+/// For the state beside the name of an open part.
+const STATE_WIDTH: f32 = 118.0;
 
-/// The box of a part.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub struct PartBox {
-    pub at: Point,
-    /// Half its width and height.
-    pub half: Pair,
-    /// The mark of a closed part.
-    pub mark: Option<u16>,
+/// Where the parts and wires of a design are.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct Plan {
+    /// In the order of the parts.
+    pub boxes: Vec<Placed>,
+    /// In the order of the wires.
+    pub wires: Vec<Wire>,
 }
 
-impl PartBox {
-    /// As a mark has it, for ways to and from a box.
-    fn rim(&self, to: Point) -> f32 {
-        let way = self.at.towards(to);
-        (self.half.0 / way.x.abs().max(0.01)).min(self.half.1 / way.y.abs().max(0.01))
-    }
+#[derive(Clone, PartialEq, Debug)]
+pub struct Wire {
+    /// The parts that its arrow leads from and to.
+    pub ends: (u8, u8),
+    pub curve: Curve,
 }
 
-/// Where the boxes of a cluster's parts stand in a picture of this size.
-pub fn boxes(cluster: &ClusterLayout, (width, height): Pair) -> Vec<Placed> {
-    let is_wide = !is_turned((width, height));
-    // A small picture has smaller boxes, or what was put apart would not fit beside each other.
-    let scale = chain_scale(cluster, (width, height))
-        .unwrap_or_else(|| ((width / BOARD.0).clamp(ACROSS_MIN, 1.0), 1.0f32.min(height / BOARD.1 * 1.2)));
-    let turned = |(x, y): Pair| (y, x);
-    let wanted = |part: &PartLayout| {
-        let (across, down) = size(cluster, part, is_wide);
-        let at = part.place.map(|place| seen(place, (width, height)));
-        if is_wide {
-            Wanted { size: (across * scale.0, down * scale.1), at }
-        } else {
-            Wanted { size: (down, across.min(width - 24.0)), at: at.map(turned) }
+impl Plan {
+    /// Of a cluster in a picture of this size.
+    pub fn new(cluster: &ClusterLayout, frame: Pair) -> Plan {
+        let turn = turning(frame);
+        let wanted = |part: &PartLayout| Wanted {
+            size: turn(size(cluster, part)),
+            at: part.place.map(|place| turn(seen(place, frame))),
+        };
+        let (wanted, ends) = (cluster.parts.iter().map(wanted).collect::<Vec<Wanted>>(), ways(cluster));
+        let placed = arrange(&wanted, &ends, turn(frame)).into_iter();
+        let boxes: Vec<Placed> =
+            placed.map(|one| Placed { at: turn(one.at), size: turn(one.size) }).collect();
+        let routes = routes(&boxes, &ends, frame, is_turned(frame)).into_iter();
+        Plan {
+            wires: routes
+                .zip(ends)
+                .map(|(route, ends)| Wire { ends, curve: Curve::through(route) })
+                .collect(),
+            boxes,
         }
-    };
-    let wanted: Vec<Wanted> = cluster.parts.iter().map(wanted).collect();
-    let wires: Vec<(u8, u8)> = cluster.wires.iter().map(|wire| way(cluster, *wire)).collect();
-    if is_wide {
-        return arrange(&wanted, &wires, (width, height));
     }
-    let placed = arrange(&wanted, &wires, (height, width)).into_iter();
-    placed.map(|one| Placed { at: turned(one.at), size: turned(one.size) }).collect()
 }
 
-/// How large boxes can be that stand in one row, because each calls the next; none if they do not, or if there is no room for that.
-fn chain_scale(cluster: &ClusterLayout, (width, height): Pair) -> Option<Pair> {
-    let calls_once =
-        |part: usize| cluster.wires.iter().filter(|(from, _)| usize::from(*from) == part).count() <= 1;
-    let is_called_once =
-        |part: usize| cluster.wires.iter().filter(|(_, to)| usize::from(*to) == part).count() <= 1;
-    let parts = cluster.parts.len();
-    let is_chain =
-        cluster.wires.len() + 1 == parts && (0..parts).all(|part| calls_once(part) && is_called_once(part));
-    let has_places = cluster.parts.iter().any(|part| part.place.is_some());
-    let sizes = || cluster.parts.iter().map(|part| size(cluster, part, true));
-    let across: f32 = sizes().map(|size| size.0 + APART).sum();
-    let highest = sizes().map(|size| size.1).fold(1.0, f32::max);
-    (is_chain && !has_places && across <= width).then(|| (1.0, 1.0f32.min((height - APART) / highest)))
+/// The size that a picture of this shape needs, so that no box has to be made smaller.
+pub fn room(cluster: &ClusterLayout, frame: Pair) -> Pair {
+    let turn = turning(frame);
+    let sizes: Vec<Pair> = cluster.parts.iter().map(|part| turn(size(cluster, part))).collect();
+    turn(room_for(&sizes, &ways(cluster), if is_turned(frame) { (GAPS.1 * 1.3, GAPS.1) } else { GAPS }))
 }
 
-/// Which way a wire leads from left to right: workers ask an event log for what others wrote there, and stand behind it.
-fn way(cluster: &ClusterLayout, (from, to): (u8, u8)) -> (u8, u8) {
+/// What makes a width of a height and back, if the board is turned in this frame.
+fn turning(frame: Pair) -> fn(Pair) -> Pair {
+    if is_turned(frame) { |(x, y)| (y, x) } else { |pair| pair }
+}
+
+/// Which way each wire leads: workers ask an event log for what others wrote there, and stand behind it.
+fn ways(cluster: &ClusterLayout) -> Vec<(u8, u8)> {
     let kind = |part: u8| cluster.parts.get(usize::from(part)).and_then(|part| Kind::of(&part.kind));
-    if (kind(from), kind(to)) == (Some(Kind::Workers), Some(Kind::EventLog)) {
-        (to, from)
-    } else {
-        (from, to)
-    }
+    let is_fetched = |from: u8, to: u8| (kind(from), kind(to)) == (Some(Kind::Workers), Some(Kind::EventLog));
+    cluster
+        .wires
+        .iter()
+        .map(|(from, to)| if is_fetched(*from, *to) { (*to, *from) } else { (*from, *to) })
+        .collect()
 }
 
-fn size(cluster: &ClusterLayout, part: &PartLayout, is_wide: bool) -> Pair {
+/// The lines of a closed part's name.
+pub fn name_lines(part: &PartLayout) -> Vec<String> {
+    wrapped(&part_title(part), WIDTH_MAX - NAME_MARGINS.0 - NAME_MARGINS.1, NAME_SIZE)
+}
+
+/// The size of a part's box where there is room.
+pub fn size(cluster: &ClusterLayout, part: &PartLayout) -> Pair {
+    let margins = NAME_MARGINS.0 + NAME_MARGINS.1;
     if !is_open(part) {
-        return if is_wide { CLOSED } else { CLOSED_NARROW };
+        let lines = name_lines(part);
+        let widest = lines.iter().map(|line| width_of(line, NAME_SIZE)).fold(0.0, f32::max);
+        return (CLOSED.0.max(widest + margins), CLOSED.1 + NAME_LINE * lines.len().saturating_sub(1) as f32);
     }
+    let least = width_of(&part_title(part), NAME_SIZE) + margins + STATE_WIDTH;
     if part.kind == "ring" {
-        return RING;
+        return (RING.0.max(least), RING.1);
     }
     let groups = groups(cluster, part);
     let rows = groups.iter().map(|nodes| rows(nodes.len())).max().unwrap_or(1);
     let columns: usize = groups.iter().map(|nodes| nodes.len().div_ceil(rows)).sum();
-    (columns.max(2) as f32 * NODE.0 + 2.0 * INSET, rows as f32 * NODE.1 + TITLE + 2.0 * INSET)
+    (least.max(columns as f32 * NODE.0 + 2.0 * INSET), rows as f32 * NODE.1 + TITLE + INSET)
 }
 
 /// Up to three nodes stand below each other; more stand in a square.
@@ -120,50 +129,42 @@ fn rows(nodes: usize) -> usize {
 }
 
 /// Without nodes there is nothing to see inside.
-fn is_open(part: &PartLayout) -> bool {
+pub fn is_open(part: &PartLayout) -> bool {
     part.is_open && !part.nodes.is_empty()
 }
 
 pub fn place(scene: &mut Scene, cluster: &ClusterLayout) {
-    let boxes = boxes(cluster, (scene.width, scene.height));
-    for (part, placed) in cluster.parts.iter().zip(boxes) {
-        let at = Point::new(placed.at.0, placed.at.1);
-        let half = (placed.size.0 / 2.0, placed.size.1 / 2.0);
-        let mut mark = None;
+    let plan = Plan::new(cluster, (scene.width, scene.height));
+    scene.part_of = vec![None; cluster.nodes.len()];
+    for (number, (part, placed)) in cluster.parts.iter().zip(&plan.boxes).enumerate() {
+        part.nodes.iter().for_each(|node| scene.part_of[usize::from(*node)] = Some(number as u8));
         if is_open(part) {
-            open(scene, cluster, part, placed);
+            open(scene, cluster, part, *placed);
         } else {
-            mark = Some(scene.marks.len() as u16);
-            scene.marks.push(closed(cluster, part, at, half));
+            scene.marks.push(closed(part, *placed));
         }
-        scene.boxes.push(PartBox { at, half, mark });
     }
+    scene.plan = plan;
 }
 
-fn closed(cluster: &ClusterLayout, part: &PartLayout, at: Point, half: Pair) -> Mark {
-    let first = part.nodes.first().and_then(|node| cluster.nodes.get(usize::from(*node)));
+fn closed(part: &PartLayout, Placed { at, size }: Placed) -> Mark {
     Mark {
         nodes: part.nodes.clone(),
-        at,
-        radius: half.1,
-        shape: Shape::Part { half_width: half.0 },
-        label: name(part),
-        zone: first.map_or(0, |node| node.zone),
+        at: at.into(),
+        radius: size.1 / 2.0,
+        shape: Shape::Part { half_width: size.0 / 2.0 },
+        label: String::new(),
+        zone: 0,
         words: None,
         is_label_beside: false,
         reach: 0.0,
     }
 }
 
-/// What people call a part: as somebody named it, else by its kind.
-pub fn name(part: &PartLayout) -> String {
-    Kind::of(&part.kind).map_or_else(|| part.name.clone(), |kind| kind.name_of(&part.key, &part.name))
-}
-
 /// The nodes of an open part, within its frame.
 fn open(scene: &mut Scene, cluster: &ClusterLayout, part: &PartLayout, Placed { at, size }: Placed) {
     let (left, top) = (at.0 - size.0 / 2.0 + INSET, at.1 - size.1 / 2.0 + TITLE);
-    let (across, down) = (size.0 - 2.0 * INSET, size.1 - TITLE - INSET);
+    let (across, down) = (size.0 - 2.0 * INSET, size.1 - TITLE - 2.0 * INSET);
     if part.kind == "ring" {
         // Two rings would share one track: then neither has one.
         let had_track = scene.track.is_some();
@@ -176,11 +177,20 @@ fn open(scene: &mut Scene, cluster: &ClusterLayout, part: &PartLayout, Placed { 
     let groups = groups(cluster, part);
     let all = part.nodes.len().max(1) as f32;
     let least = across / groups.len().max(1) as f32 * 0.5;
-    let mut x = left;
+    let (mut x, first) = (left, scene.marks.len());
     for nodes in &groups {
         let width = least + across * 0.5 * nodes.len() as f32 / all;
         fill(scene, cluster, nodes, [x, top, width, down]);
         x += width;
+    }
+    let has_shards = part.nodes.iter().any(|node| cluster.nodes[usize::from(*node)].shard > Some(0));
+    for mark in &mut scene.marks[first..] {
+        let Some(words) = &mut mark.words else { continue };
+        (words.has_caption, words.lines) = (true, 3);
+        // The range of its shard is all that its caption does not say.
+        if !has_shards || cluster.nodes[usize::from(mark.nodes[0])].shard.is_none() {
+            mark.label.clear();
+        }
     }
 }
 
@@ -188,7 +198,7 @@ fn open(scene: &mut Scene, cluster: &ClusterLayout, part: &PartLayout, Placed { 
 fn rank(node: &NodeLayout) -> (usize, &str) {
     const ORDER: [&str; 3] = ["query-proxy", "shard-proxy", "mysql"];
     let place = ORDER.iter().position(|role| *role == node.role).unwrap_or(ORDER.len());
-    (place * 2 + usize::from(node.role == "mysql" && node.ordinal > 0), &node.role)
+    (place * 2 + usize::from(node.role == "mysql" && !node.leads), &node.role)
 }
 
 /// Nodes that stand below each other: those of one role.
@@ -218,26 +228,13 @@ fn only(cluster: &ClusterLayout, part: &PartLayout) -> ClusterLayout {
     rest
 }
 
-/// Wires from box to box, and within open parts the links between nodes.
+/// The links between the nodes of open parts.
 pub fn draw_lines(scene: &mut Scene, cluster: &ClusterLayout) {
-    for (from, to) in &cluster.wires {
-        let ends = (scene.boxes.get(usize::from(*from)), scene.boxes.get(usize::from(*to)));
-        let (Some(from), Some(to)) = ends else { continue };
-        let curve = match (from.mark, to.mark) {
-            (Some(from), Some(to)) => scene.curve(from, to),
-            _ => Some(Curve::between(
-                (from.at, &|point| from.rim(point)),
-                (to.at, &|point| to.rim(point)),
-                0.0,
-            )),
-        };
-        scene.lines.extend(curve.map(|curve| Line { curve, use_for: LinkUse::Query, to_primary: None }));
-    }
     for part in cluster.parts.iter().filter(|part| is_open(part)) {
         let is_inside = |node: u16| part.nodes.contains(&node);
         for link in cluster.links.iter().filter(|link| is_inside(link.from) && is_inside(link.to)) {
             let curve = scene.way(link.from, link.to);
-            scene.lines.extend(curve.map(|curve| Line { curve, use_for: link.use_for, to_primary: None }));
+            scene.lines.extend(curve.map(|curve| Line { curve, use_for: link.use_for }));
         }
     }
 }

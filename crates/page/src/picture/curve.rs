@@ -1,10 +1,26 @@
 //! Points, and the curves that messages travel on.
 
+use faultline_board::layout::Pair;
+use faultline_board::routes;
+use std::rc::Rc;
+
 /// A point of a picture, in CSS pixels from its upper left corner.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Point {
     pub x: f32,
     pub y: f32,
+}
+
+impl From<Pair> for Point {
+    fn from((x, y): Pair) -> Point {
+        Point { x, y }
+    }
+}
+
+impl From<Point> for Pair {
+    fn from(point: Point) -> Pair {
+        (point.x, point.y)
+    }
 }
 
 impl Point {
@@ -34,15 +50,18 @@ impl Point {
     }
 }
 
-/// A quadratic Bézier curve.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Curve {
-    pub from: Point,
-    pub control: Point,
-    pub to: Point,
-}
+/// Straight pieces of a bent curve.
+const PIECES: u8 = 12;
+
+/// A line through some points, close enough to each other to look smooth.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Curve(Rc<[Pair]>);
 
 impl Curve {
+    pub fn through(points: impl IntoIterator<Item = Pair>) -> Curve {
+        Curve(points.into_iter().collect())
+    }
+
     /// From one thing to another, bent to the left by `bend` pixels in its middle. What each says of a point is how far it is to
     /// its rim that way.
     pub fn between(
@@ -51,42 +70,40 @@ impl Curve {
         bend: f32,
     ) -> Curve {
         let forward = a.towards(b);
-        let middle = a.between(b, 0.5);
         // The curve's middle lies halfway between the straight line and its control point.
-        let control = middle.plus(forward.y * bend * 2.0, -forward.x * bend * 2.0);
+        let control = a.between(b, 0.5).plus(forward.y * bend * 2.0, -forward.x * bend * 2.0);
         let (leave, enter) = (a.towards(control), b.towards(control));
         let (a_radius, b_radius) = (a_rim(control), b_rim(control));
-        Curve {
-            from: a.plus(leave.x * a_radius, leave.y * a_radius),
-            control,
-            to: b.plus(enter.x * b_radius, enter.y * b_radius),
-        }
+        let from = a.plus(leave.x * a_radius, leave.y * a_radius);
+        let to = b.plus(enter.x * b_radius, enter.y * b_radius);
+        let pieces = if bend == 0.0 { 1 } else { PIECES };
+        let point = |share: f32| from.between(control, share).between(control.between(to, share), share);
+        Curve::through((0..=pieces).map(|piece| point(f32::from(piece) / f32::from(pieces)).into()))
+    }
+
+    pub fn points(&self) -> &[Pair] {
+        &self.0
     }
 
     /// The point at a share of the way, 0 to 1.
     pub fn at(&self, share: f32) -> Point {
-        let first = self.from.between(self.control, share);
-        let second = self.control.between(self.to, share);
-        first.between(second, share)
+        routes::point_on(&self.0, share).into()
     }
 
     /// The same curve, `by` pixels to its right: who goes and who comes back do not meet.
     pub fn beside(&self, by: f32) -> Curve {
-        let forward = self.from.towards(self.to);
-        let (dx, dy) = (-forward.y * by, forward.x * by);
-        Curve { from: self.from.plus(dx, dy), control: self.control.plus(dx, dy), to: self.to.plus(dx, dy) }
+        let forward = self.at(0.0).towards(self.at(1.0));
+        Curve::through(self.0.iter().map(|(x, y)| (x - forward.y * by, y + forward.x * by)))
     }
 
     pub fn length(&self) -> f32 {
-        self.from.distance(self.control) * 0.5 + self.control.distance(self.to) * 0.5
+        routes::length(&self.0)
     }
 
     /// As the `d` of an SVG path.
     pub fn path(&self) -> String {
-        format!(
-            "M{:.1} {:.1}Q{:.1} {:.1} {:.1} {:.1}",
-            self.from.x, self.from.y, self.control.x, self.control.y, self.to.x, self.to.y
-        )
+        let points: Vec<String> = self.0.iter().map(|(x, y)| format!("{x:.1} {y:.1}")).collect();
+        format!("M{}", points.join("L"))
     }
 }
 

@@ -26,6 +26,8 @@ pub struct Cut {
     /// For a cut that is open one way: where an arrow can stand, and the direction that is open.
     pub open_way: Option<(Point, Point)>,
     posts: Vec<Post>,
+    /// Of each node.
+    groups: Vec<u8>,
 }
 
 /// Something that is on one side.
@@ -51,7 +53,8 @@ impl Cut {
         }
         // The largest group is what the others are cut off from.
         let largest = sizes.iter().max_by_key(|(_, size)| *size).map(|(group, _)| *group)?;
-        let mut cut = Cut { outline: String::new(), words_at: None, open_way: None, posts };
+        let mut cut =
+            Cut { outline: String::new(), words_at: None, open_way: None, posts, groups: groups.to_vec() };
         let mut line = Vec::new();
         for (group, _) in sizes.iter().filter(|(group, _)| *group != largest) {
             for outline in outlines(scene, |point| cut.depth(point, *group as u8)) {
@@ -61,6 +64,11 @@ impl Cut {
         }
         cut.find_room(scene, &line, one_way);
         Some(cut)
+    }
+
+    /// Whether two nodes are on different sides. The way between two on one side may cross the line, too.
+    pub fn parts(&self, (one, other): (u16, u16)) -> bool {
+        self.groups.get(usize::from(one)) != self.groups.get(usize::from(other))
     }
 
     /// On whose side a point lies.

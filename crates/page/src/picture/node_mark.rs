@@ -1,9 +1,11 @@
 //! One node in the picture, or all clients of one zone.
 
 use super::curve::sine_and_cosine;
+use super::ring_scene::share;
 use super::scene::{Mark, Shape};
+use super::signs::sign_of;
 use crate::view::View;
-use faultline_session::frame::{ArcKind, NodeFrame, NodeLayout};
+use faultline_session::frame::{ArcKind, Condition, NodeFrame, NodeLayout};
 use faultline_texts::text;
 use std::f32::consts::TAU;
 use web_sys::{KeyboardEvent, MouseEvent};
@@ -13,10 +15,19 @@ use yew::prelude::*;
 const LOAD_STEPS: f32 = 10.0;
 const QUEUE_STEPS: f32 = 8.0;
 const ARC_STEPS: f32 = 24.0;
+/// A smaller node has no room for its share of a ring.
+const OWNS_RADIUS_MIN: f32 = 17.0;
 
 /// What a mark looks like now.
 #[derive(Clone, PartialEq, Debug)]
 pub struct NodeView {
+    pub condition: Condition,
+    /// Whether the requests that fail now are put down to it.
+    pub is_cause: bool,
+    /// Of a ring's node: how much of the keys it owns, in percent.
+    pub owns: Option<u8>,
+    /// What it is called in its part, where that stands below it.
+    pub caption: String,
     pub is_up: bool,
     pub is_switched_off: bool,
     pub recovers: bool,
@@ -53,7 +64,15 @@ impl NodeView {
         let offset =
             of_mark().map(|node| node.clock_offset_ns).max_by_key(|offset| offset.abs()).unwrap_or(0);
         let state = first.map(|node| node.state.as_str()).unwrap_or_default();
+        let has_caption = mark.words.is_some_and(|words| words.has_caption);
+        let caption = layout.filter(|_| has_caption).map(|node| node.caption.clone()).unwrap_or_default();
         let mut view = NodeView {
+            condition: first.map(|node| node.condition).unwrap_or_default(),
+            is_cause: of_mark().any(|node| node.is_cause),
+            owns: layout
+                .filter(|node| node.role == "ring-node")
+                .map(|node| (share(node) * 100.0).round() as u8),
+            caption,
             is_up: of_mark().any(|node| node.up),
             is_switched_off: of_mark().any(|node| node.switched_off),
             recovers: of_mark().any(|node| node.recovers),
@@ -69,24 +88,24 @@ impl NodeView {
                 let steps = (share.clamp(0.0, 1.0) * ARC_STEPS).round() as u8;
                 (steps > 0).then_some((steps, kind))
             }),
-            words: mark.words.map(|place| lines(state, place.width, place.lines)).unwrap_or_default(),
+            words: mark
+                .words
+                .map(|place| lines(state, place.width, place.lines - usize::from(has_caption)))
+                .unwrap_or_default(),
             is_doubted: false,
             is_selected: false,
             description: String::new(),
         };
         let name = match mark.nodes.as_slice() {
-            [_] => layout.map(|node| node.name.clone()).unwrap_or_default(),
+            [_] => layout.map(|node| node.title.clone()).unwrap_or_default(),
             several => text!("picture.count", count = several.len()),
         };
-        view.description = view.describe(&name, layout, state, zone);
+        view.description = view.describe(&name, state, zone);
         view
     }
 
-    fn describe(&self, name: &str, layout: Option<&NodeLayout>, state: &str, zone: &str) -> String {
+    fn describe(&self, name: &str, state: &str, zone: &str) -> String {
         let mut parts = vec![name.to_string()];
-        if let Some(layout) = layout.filter(|layout| layout.role != "client") {
-            parts.push(layout.role.replace('-', " "));
-        }
         parts.push(text!("faults.zone", zone));
         if !self.is_up && state.is_empty() {
             parts.push(text!("picture.down").to_string());
@@ -102,6 +121,14 @@ impl NodeView {
         }
         if !state.is_empty() {
             parts.push(state.to_string());
+        }
+        parts.extend(self.owns.map(|percent| text!("picture.owns", percent)));
+        // The others are said above.
+        if self.is_up && !matches!(self.condition, Condition::Stalled) {
+            parts.extend(sign_of(self.condition).map(|sign| sign.words.to_string()));
+        }
+        if self.is_cause {
+            parts.push(text!("part.cause").to_string());
         }
         if self.is_in_conflict {
             parts.push(text!("picture.conflict").to_string());
@@ -171,6 +198,7 @@ impl View for NodeMark {
         let on_open = self.on_open.clone();
         let onclick = Callback::from(move |event: MouseEvent| {
             event.stop_propagation();
+            event.prevent_default();
             on_open.emit(());
         });
         let class = classes!(
@@ -181,6 +209,8 @@ impl View for NodeMark {
             view.is_primary.then_some("primary"),
             view.is_in_conflict.then_some("conflict"),
             view.is_selected.then_some("selected"),
+            view.is_cause.then_some("cause"),
+            (view.condition == Condition::Full).then_some("full"),
         );
         let tabindex = self.opens.then_some(if self.is_tab_stop { "0" } else { "-1" });
         let body = outline(mark.shape, radius);
@@ -199,16 +229,18 @@ impl View for NodeMark {
             mark.is_label_beside || letters * 5.0 > half_width * 2.0 + if is_small { 4.0 } else { 8.0 };
         let label =
             classes!("label", (is_small || is_long).then_some("small"), is_beside.then_some("beside"));
+        let owns = view.owns.filter(|_| radius >= OWNS_RADIUS_MIN);
         let label_y = match () {
             () if is_beside => -radius - 6.0,
             () if is_card => 13.0 - radius,
+            () if owns.is_some() => -1.0,
             () => 4.0,
         };
         html! {
             <g id={self.id.clone()} {class} role={if self.opens { "button" } else { "img" }} {tabindex}
                 aria-haspopup={self.opens.then_some("dialog")}
                 transform={format!("translate({:.1},{:.1})", mark.at.x, mark.at.y)}
-                {onclick} onkeydown={self.on_key.clone()}>
+                onclick={onclick.clone()} oncontextmenu={onclick} onkeydown={self.on_key.clone()}>
                 <title>{ view.description.clone() }</title>
                 <circle class="hit" r={(radius + 4.0).max(22.0).min(mark.reach).to_string()} />
                 if is_card {
@@ -228,6 +260,7 @@ impl View for NodeMark {
                 if view.is_in_conflict { <path class="hatch" clip-path={format!("url(#{clip})")} d={hatch(radius)} /> }
                 if mark.shape == Shape::Drum { <path class="lid" d={lid(radius)} /> }
                 <text class={label} y={label_y.to_string()}>{ mark.label.clone() }</text>
+                if let Some(percent) = owns { <text class="label owns" y="10">{ format!("{percent} %") }</text> }
                 if view.queue_steps > 0 { { gauge(view.queue_steps, half_width, radius) } }
                 if is_card || !is_small && mark.reach > radius * 1.22 { { zone_letter(&self.zone, corner) } }
                 if view.is_primary && mark.shape == Shape::Drum { { crown(radius) } }
@@ -364,14 +397,10 @@ fn zone_letter(zone: &AttrValue, (x, y): (f32, f32)) -> Html {
 fn badge(view: &NodeView, (x, y): (f32, f32), radius: f32) -> Html {
     let sign = if view.is_switched_off {
         html! { <path d="M0 -4.4V-0.4M-2.7 -2.7A3.8 3.8 0 1 0 2.7 -2.7" /> }
-    } else if !view.is_up {
-        html! { <path d="M-3.2 -3.2L3.2 3.2M3.2 -3.2L-3.2 3.2" /> }
-    } else if view.is_paused {
-        html! { <path d="M-2 -3.4V3.4M2 -3.4V3.4" /> }
-    } else if view.recovers {
-        html! { <path d="M3.2 -2.2A3.9 3.9 0 1 0 3.9 0.6M3.6 -4.8V-1.8H0.6" /> }
-    } else if view.is_slow {
+    } else if view.is_slow && view.condition == Condition::Stalled && !view.is_paused {
         html! { <path d="M-4.5 1q2.2 -5 4.5 -1t4.5 -1" /> }
+    } else if let Some(sign) = sign_of(if view.recovers { Condition::Recovering } else { view.condition }) {
+        return sign.badge((x, y), sign_scale(radius));
     } else if view.skew.is_some() {
         html! { <path d="M0 -3.6V0L2.6 2" /> }
     } else {
@@ -388,8 +417,10 @@ fn badge(view: &NodeView, (x, y): (f32, f32), radius: f32) -> Html {
 fn words(mark: &Mark, view: &NodeView) -> Html {
     let Some(place) = mark.words else { return Html::default() };
     let (x, y) = (place.offset.x, place.offset.y);
+    let has_caption = !view.caption.is_empty();
     let line = |(number, text): (usize, &String)| {
-        html! { <text class="words" text-anchor={place.anchor} x={x.to_string()} y={(y + 13.0 * number as f32).to_string()}>{ text.clone() }</text> }
+        let class = classes!("words", (has_caption && number == 0).then_some("caption"));
+        html! { <text {class} text-anchor={place.anchor} x={x.to_string()} y={(y + 12.0 * number as f32).to_string()}>{ text.clone() }</text> }
     };
-    view.words.iter().enumerate().map(line).collect()
+    has_caption.then_some(&view.caption).into_iter().chain(&view.words).enumerate().map(line).collect()
 }

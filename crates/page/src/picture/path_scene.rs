@@ -137,7 +137,13 @@ pub fn fill(scene: &mut Scene, cluster: &ClusterLayout, nodes: &[u16], [left, to
             shape,
             label: node.label.clone(),
             zone: node.zone,
-            words: has_words.then_some(Words { offset, anchor: "middle", width: across, lines: 2 }),
+            words: has_words.then_some(Words {
+                offset,
+                anchor: "middle",
+                width: across,
+                lines: 2,
+                has_caption: false,
+            }),
             is_label_beside: false,
             reach: 0.0,
         });

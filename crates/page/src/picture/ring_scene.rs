@@ -1,9 +1,9 @@
-//! A gossip ring: its nodes on a circle, its clients outside.
+//! A gossip ring: its nodes on a circle, each in the middle of an arc as long as its share of the keys; its clients outside.
 
 use super::curve::Point;
 use super::curve::sine_and_cosine;
 use super::scene::{Heading, Mark, Scene, Shape, Track, Words, place_clients};
-use faultline_session::frame::ClusterLayout;
+use faultline_session::frame::{ClusterLayout, NodeLayout};
 use faultline_texts::text;
 use std::f32::consts::TAU;
 
@@ -37,8 +37,14 @@ pub fn place(scene: &mut Scene, cluster: &ClusterLayout) {
     let gap = TAU * space / nodes.len().max(1) as f32;
     let node_radius = (gap * 0.34).clamp(RADIUS_MIN, RADIUS_MAX);
     scene.track = Some(Track { centre, radius: space });
-    for (place, index) in nodes.iter().enumerate() {
-        let angle = TAU * (place as f32 / nodes.len() as f32 - 0.25);
+    // Each node needs room, however little it owns.
+    let least = (node_radius * 2.5 / (TAU * space)).min(1.0 / nodes.len().max(1) as f32);
+    let rooms: Vec<f32> =
+        nodes.iter().map(|node| share(&cluster.nodes[usize::from(*node)]).max(least)).collect();
+    let (all, mut before) = (rooms.iter().sum::<f32>(), -rooms.first().copied().unwrap_or_default() / 2.0);
+    for (index, room) in nodes.iter().zip(&rooms) {
+        let angle = TAU * ((before + room / 2.0) / all - 0.25);
+        before += room;
         let (sine, cosine) = sine_and_cosine(angle);
         let node = &cluster.nodes[usize::from(*index)];
         scene.marks.push(Mark {
@@ -55,11 +61,22 @@ pub fn place(scene: &mut Scene, cluster: &ClusterLayout) {
     }
 }
 
+/// The share of the keys whose first replica a node is now, 0 to 1.
+pub fn share(node: &NodeLayout) -> f32 {
+    node.arcs.iter().map(|(_, length)| length).sum()
+}
+
 /// Words stand on the outer side of their node.
 fn outwards(sine: f32, cosine: f32, radius: f32) -> Words {
     if cosine.abs() < 0.3 {
         let dy = if sine > 0.0 { radius + 18.0 } else { -radius - 22.0 };
-        return Words { offset: Point::new(0.0, dy), anchor: "middle", width: 150.0, lines: 2 };
+        return Words {
+            offset: Point::new(0.0, dy),
+            anchor: "middle",
+            width: 150.0,
+            lines: 2,
+            has_caption: false,
+        };
     }
     let reach = radius + 12.0;
     Words {
@@ -67,5 +84,6 @@ fn outwards(sine: f32, cosine: f32, radius: f32) -> Words {
         anchor: if cosine > 0.0 { "start" } else { "end" },
         width: 50.0,
         lines: 2,
+        has_caption: false,
     }
 }

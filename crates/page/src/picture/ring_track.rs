@@ -1,7 +1,8 @@
-//! The ring that tokens stand on: who owns which part of the keys.
+//! The ring: who owns how much of the keys, and within it where the tokens of each owner lie.
 
 use super::curve::sine_and_cosine;
-use super::scene::{Scene, Track};
+use super::ring_scene::share;
+use super::scene::{Mark, Scene, Track};
 use faultline_session::frame::ClusterLayout;
 use std::f32::consts::TAU;
 use std::fmt::Write;
@@ -11,26 +12,37 @@ use yew::prelude::*;
 const SHADES: usize = 6;
 /// Arcs shorter than this, in pixels, are not drawn one by one.
 const ARC_LENGTH_MIN: f32 = 1.2;
+/// From one owner's arc to the next, in pixels.
+const APART: f32 = 5.0;
+/// From the track to the ring of tokens within it, in pixels.
+const TOKENS_INSET: f32 = 11.0;
 
-/// The track with each node's arcs in its shade; those of the selected node stand out.
+/// Each node's arc in its shade, with its share in the node; the tokens of the selected node stand out.
 pub fn ring_track(scene: &Scene, cluster: &ClusterLayout, selected: Option<u16>) -> Html {
     let Some(track) = scene.track else { return Html::default() };
-    let of_node = |(index, mark): (usize, &super::scene::Mark)| {
-        let node = mark.nodes.first().copied()?;
-        let arcs = &cluster.nodes.get(usize::from(node))?.arcs;
-        if arcs.is_empty() {
-            return None;
-        }
-        let class =
-            classes!("arcs", format!("shade-{}", index % SHADES), (selected == Some(node)).then_some("own"));
-        Some(html! { <path {class} d={arcs_path(track, arcs)} /> })
+    let inner = Track { radius: track.radius - TOKENS_INSET, ..track };
+    let owners = || {
+        scene
+            .marks
+            .iter()
+            .filter_map(|mark| Some((mark, cluster.nodes.get(usize::from(*mark.nodes.first()?))?)))
     };
-    html! {
-        <g class="track">
-            <circle cx={track.centre.x.to_string()} cy={track.centre.y.to_string()} r={track.radius.to_string()} />
-            { for scene.marks.iter().enumerate().filter_map(of_node) }
-        </g>
-    }
+    let middle =
+        |mark: &Mark| libm::atan2f(mark.at.y - track.centre.y, mark.at.x - track.centre.x) / TAU + 0.25;
+    let arcs = owners().filter(|(_, node)| !node.arcs.is_empty()).enumerate().map(|(place, (mark, node))| {
+        let length = share(node) - APART / (TAU * track.radius);
+        let class = classes!(
+            format!("shade-{}", place % SHADES),
+            (selected == mark.nodes.first().copied()).then_some("own")
+        );
+        html! {
+            <g {class}>
+                <path class="arcs" d={arcs_path(track, &[(middle(mark) - length / 2.0, length)])} />
+                <path class="tokens" d={arcs_path(inner, &node.arcs)} />
+            </g>
+        }
+    });
+    html! { <g class="track">{ for arcs }</g> }
 }
 
 fn arcs_path(track: Track, arcs: &[(f32, f32)]) -> String {

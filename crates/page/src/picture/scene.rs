@@ -3,9 +3,10 @@
 //! A scene is made for a size in CSS pixels, so that text keeps its size on
 //! every screen. The slow and the fast layer share it.
 
-use super::board_scene::{self, PartBox};
+use super::board_scene::{self, Plan};
 use super::curve::{Curve, Point};
-use super::{path_scene, ring_scene, row_scene, sql_scene};
+use super::{path_scene, ring_scene, sql_scene};
+use faultline_board::layout::Pair;
 use faultline_engine::table::Table;
 use faultline_session::frame::{ClusterLayout, LinkLayout, LinkUse, NodeLayout};
 
@@ -41,6 +42,8 @@ pub struct Words {
     /// Longest line, in pixels, and how many lines there is room for.
     pub width: f32,
     pub lines: usize,
+    /// Whether the first of them says what the node is called in its part.
+    pub has_caption: bool,
 }
 
 /// One node, or all clients of one zone.
@@ -96,8 +99,6 @@ impl Mark {
 pub struct Line {
     pub curve: Curve,
     pub use_for: LinkUse,
-    /// A node that is asked only as long as it is the primary.
-    pub to_primary: Option<u16>,
 }
 
 /// The name of a column.
@@ -124,8 +125,10 @@ pub struct Scene {
     pub lines: Vec<Line>,
     pub headings: Vec<Heading>,
     pub track: Option<Track>,
-    /// Of the parts of a design, in their order.
-    pub boxes: Vec<PartBox>,
+    /// The boxes and wires of a design that is drawn from parts.
+    pub plan: Plan,
+    /// The place of each node's part among those boxes.
+    pub(super) part_of: Vec<Option<u8>>,
     /// So many shards that lines which leave one would hide them.
     pub is_crowded: bool,
     /// The mark of each node.
@@ -140,24 +143,20 @@ pub enum Arrangement {
     Usual,
     /// From parts, whatever system it is.
     Board,
-    /// A few nodes in a row.
-    Row,
+}
+
+impl Arrangement {
+    /// Whether a cluster is drawn as boxes and wires.
+    pub fn has_boxes(self, cluster: &ClusterLayout) -> bool {
+        self == Arrangement::Board || cluster.kind == "design"
+    }
 }
 
 impl Scene {
     /// Places a cluster's nodes; on a board within its parts.
     pub fn new(cluster: &ClusterLayout, arrangement: Arrangement, width: f32, height: f32) -> Scene {
         let mut scene = Scene::empty(width, height);
-        if arrangement == Arrangement::Row {
-            row_scene::place(&mut scene, cluster);
-            scene.index(cluster.nodes.len());
-            scene.draw_lines(cluster);
-            if !cluster.nodes.iter().any(|node| node.role == "query-proxy") {
-                scene.draw_lines_of_people(cluster);
-            }
-            return scene;
-        }
-        if Scene::is_of_boxes(cluster, arrangement) {
+        if arrangement.has_boxes(cluster) {
             board_scene::place(&mut scene, cluster);
             scene.index(cluster.nodes.len());
             board_scene::draw_lines(&mut scene, cluster);
@@ -175,11 +174,6 @@ impl Scene {
         scene
     }
 
-    /// Whether it is drawn as boxes and wires.
-    fn is_of_boxes(cluster: &ClusterLayout, arrangement: Arrangement) -> bool {
-        arrangement == Arrangement::Board || arrangement != Arrangement::Row && cluster.kind == "design"
-    }
-
     pub fn empty(width: f32, height: f32) -> Scene {
         Scene {
             width,
@@ -188,7 +182,8 @@ impl Scene {
             lines: Vec::new(),
             headings: Vec::new(),
             track: None,
-            boxes: Vec::new(),
+            plan: Plan::default(),
+            part_of: Vec::new(),
             is_crowded: false,
             mark_of: Vec::new(),
         }
@@ -231,10 +226,44 @@ impl Scene {
             .min_by(|one, other| effort(one).total_cmp(&effort(other)))
     }
 
-    /// The way between two nodes.
+    /// The way between two nodes: on the wire between their parts, if there is one.
     pub fn way(&self, from: u16, to: u16) -> Option<Curve> {
+        if let Some(wire) = self.wire(from, to) {
+            let [leaves, arrives] = self.ends(from, to, &wire).map(|end| end.map(Pair::from));
+            return Some(Curve::through(
+                leaves.into_iter().chain(wire.points().iter().copied()).chain(arrives),
+            ));
+        }
         let (from, to) = (self.mark_of(from)?, self.mark_of(to)?);
         if from == to { None } else { self.curve(from, to) }
+    }
+
+    /// The stretches of that way within open parts; none if it takes no wire.
+    pub fn within_parts(&self, from: u16, to: u16) -> Option<Vec<Curve>> {
+        let wire = self.wire(from, to)?;
+        let ends = self.ends(from, to, &wire).into_iter().zip([wire.at(0.0), wire.at(1.0)]);
+        Some(ends.filter_map(|(node, port)| Some(Curve::through([port.into(), node?.into()]))).collect())
+    }
+
+    /// The route of the wire between the parts of two nodes, in this direction.
+    fn wire(&self, from: u16, to: u16) -> Option<Curve> {
+        let part = |node: u16| self.part_of.get(usize::from(node)).copied().flatten();
+        let ends = (part(from)?, part(to)?);
+        let wire = self.plan.wires.iter().find(|wire| wire.ends == ends || wire.ends == (ends.1, ends.0))?;
+        Some(if wire.ends == ends {
+            wire.curve.clone()
+        } else {
+            Curve::through(wire.curve.points().iter().rev().copied())
+        })
+    }
+
+    /// The points of two nodes' rims that face the ends of a wire; none for a node in a closed part.
+    fn ends(&self, from: u16, to: u16, wire: &Curve) -> [Option<Point>; 2] {
+        [(from, wire.at(0.0)), (to, wire.at(1.0))].map(|(node, port)| {
+            let mark = self.marks.get(usize::from(self.mark_of(node)?))?;
+            let (way, rim) = (mark.at.towards(port), mark.rim(port));
+            (!matches!(mark.shape, Shape::Part { .. })).then(|| mark.at.plus(way.x * rim, way.y * rim))
+        })
     }
 
     fn index(&mut self, node_count: usize) {
@@ -276,24 +305,8 @@ impl Scene {
             }
             drawn.push((ends, use_for));
             if let Some(curve) = self.curve(ends.0, ends.1) {
-                self.lines.push(Line { curve, use_for, to_primary: None });
+                self.lines.push(Line { curve, use_for });
             }
-        }
-    }
-
-    /// From people to every database that may be theirs: nothing stands between them.
-    fn draw_lines_of_people(&mut self, cluster: &ClusterLayout) {
-        let of_role = |role: &'static str| {
-            (0u16..).zip(&cluster.nodes).filter(move |(_, node)| node.role == role).map(|(index, _)| index)
-        };
-        let Some(people) = of_role("client").next() else { return };
-        for database in of_role("mysql") {
-            let curve = self.way(people, database);
-            self.lines.extend(curve.map(|curve| Line {
-                curve,
-                use_for: LinkUse::Query,
-                to_primary: Some(database),
-            }));
         }
     }
 

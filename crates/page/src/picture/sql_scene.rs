@@ -8,7 +8,6 @@
 
 use super::curve::Point;
 use super::scene::{Heading, Mark, Scene, Shape, Words, place_clients};
-use faultline_engine::order::places_by;
 use faultline_session::frame::{ClusterLayout, NodeLayout};
 use faultline_texts::text;
 
@@ -146,7 +145,7 @@ pub fn place(scene: &mut Scene, cluster: &ClusterLayout) {
     }
 }
 
-/// One shard in its cell: proxies, the first primary, replicas.
+/// One shard in its cell: proxies, whoever takes its writes, replicas.
 fn place_shard(
     scene: &mut Scene,
     cluster: &ClusterLayout,
@@ -169,9 +168,10 @@ fn place_shard(
         radius * 0.86,
         &Beside { step, room, zigzag },
     );
-    let Some((primary, replicas)) = shard.databases.split_first() else { return };
-    place_stack(scene, cluster, &[*primary], Point::new(x(1.0), y), radius, &Beside { step, room, zigzag });
-    place_stack(scene, cluster, replicas, Point::new(x(2.0), y), radius, &Beside { step, room, zigzag });
+    let leads = |node: &&u16| cluster.nodes[usize::from(**node)].leads;
+    let (primaries, replicas): (Vec<u16>, Vec<u16>) = shard.databases.iter().partition(leads);
+    place_stack(scene, cluster, &primaries, Point::new(x(1.0), y), radius, &Beside { step, room, zigzag });
+    place_stack(scene, cluster, &replicas, Point::new(x(2.0), y), radius, &Beside { step, room, zigzag });
 }
 
 /// What is round a stack of nodes: from its column to the next, its height, and how far it may zigzag.
@@ -204,7 +204,13 @@ fn place_stack(
         let dx = (place % 2) as f32 * zigzag - zigzag / 2.0;
         let at = middle.plus(dx, (place as f32 - (count - 1.0) / 2.0) * gap);
         let offset = Point::new(0.0, radius + 16.0);
-        let words = Words { offset, anchor: "middle", width: beside.step - 1.0, lines: lines.min(4) };
+        let words = Words {
+            offset,
+            anchor: "middle",
+            width: beside.step - 1.0,
+            lines: lines.min(4),
+            has_caption: false,
+        };
         scene.marks.push(Mark {
             nodes: vec![*node],
             at,
@@ -236,7 +242,7 @@ fn place_services(scene: &mut Scene, cluster: &ClusterLayout, services: &[u16], 
             shape: if role == "backup-store" { Shape::Drum } else { Shape::Hexagon },
             label: label.clone(),
             zone: *zone,
-            words: Some(Words { offset, anchor, width: apart - 46.0, lines: 2 }),
+            words: Some(Words { offset, anchor, width: apart - 46.0, lines: 2, has_caption: false }),
             is_label_beside: false,
             reach: 0.0,
         });
@@ -256,11 +262,6 @@ fn shards(cluster: &ClusterLayout) -> Vec<Shard> {
             "mysql" => shard.databases.push(index as u16),
             _ => {}
         }
-    }
-    for shard in &mut shards {
-        let ordinal = |at: usize| u64::from(cluster.nodes[usize::from(shard.databases[at])].ordinal);
-        let order = places_by(shard.databases.len(), ordinal);
-        shard.databases = order.iter().map(|at| shard.databases[*at as usize]).collect();
     }
     shards
 }

@@ -4,17 +4,20 @@ use super::curve::Point;
 use super::cut::Cut;
 use super::cut_mark::cut_mark;
 use super::node_mark::{NodeMark, NodeView};
-use super::part_mark::{PartMark, PartView, part_frame};
-use super::partition_strip::{PartitionView, partition_strip};
+use super::part_mark::PartMark;
+use super::partition_strip::partition_strip;
 use super::ring_track::ring_track;
-use super::scene::{Arrangement, Line, Mark, Scene, Shape};
+use super::scene::{Arrangement, Mark, Scene, Shape};
 use super::stroke::Stroke;
+use super::viewport::point_in;
+use super::wire_marks::WireMarks;
 use crate::app::{Message, NodeAddress, Popup};
 use crate::instance;
 use crate::motion::FastLayer;
+use crate::run::ClusterNow;
 use crate::shared::Shared;
-use crate::view::draw_keyed;
-use faultline_session::frame::{ClusterLayout, Layout, LinkUse, NodeFrame};
+use crate::view::{draw, draw_keyed};
+use faultline_session::frame::{ClusterLayout, Layout, LinkUse};
 use faultline_texts::text;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
@@ -35,14 +38,15 @@ pub struct CutView {
 pub struct Props {
     pub cluster: u8,
     pub layout: Shared<Layout>,
-    pub nodes: Rc<Vec<NodeFrame>>,
-    pub cuts: Rc<Vec<CutView>>,
-    pub partitions: Rc<Vec<PartitionView>>,
+    pub now: ClusterNow,
     /// The node that is inspected.
+    #[prop_or_default]
     pub selected: Option<u16>,
     /// Whom that node believes dead.
+    #[prop_or_default]
     pub doubted: Rc<Vec<u16>>,
     /// A touch draws a cut instead of scrolling the page.
+    #[prop_or_default]
     pub is_drawing: bool,
     /// Whether nodes can be opened, and cuts drawn; else it is there to be looked at.
     #[prop_or(true)]
@@ -51,12 +55,6 @@ pub struct Props {
     pub draws_cuts: bool,
     #[prop_or_default]
     pub arrangement: Arrangement,
-    /// What users ask for in a second; only a design that was drawn says it in the picture.
-    #[prop_or_default]
-    pub per_second: f64,
-    /// Nodes that a text beside the picture speaks of, with the numbers by which it does.
-    #[prop_or_default]
-    pub numbers: Rc<Vec<(u16, u8)>>,
     pub fast: FastLayer,
     pub send: Callback<Message>,
 }
@@ -79,7 +77,7 @@ pub struct Picture {
     canvas: NodeRef,
     /// In CSS pixels, as the browser reported it last: while a page is being changed, elements have other sizes for a moment.
     size: (i32, i32),
-    scene: Option<Rc<Scene>>,
+    scene: Option<Shared<Scene>>,
     cuts: Rc<Vec<Cut>>,
     stroke: Option<Stroke>,
     /// The mark that the tab key reaches.
@@ -127,7 +125,7 @@ impl Component for Picture {
         let props = context.props();
         if props.layout != old.layout || props.arrangement != old.arrangement {
             self.place(context);
-        } else if props.cuts != old.cuts {
+        } else if props.now.cuts != old.now.cuts {
             self.cut(props);
         }
         true
@@ -205,7 +203,7 @@ impl Picture {
         if !scene.marks.get(usize::from(self.tab_stop)).is_some_and(is_node) {
             self.tab_stop = scene.marks.iter().position(is_node).unwrap_or(0) as u16;
         }
-        self.scene = Some(Rc::new(scene));
+        self.scene = Some(Shared::new(scene));
         props.fast.set_canvas(props.cluster, canvas, width, height);
         self.cut(props);
         true
@@ -213,12 +211,12 @@ impl Picture {
 
     fn cut(&mut self, props: &Props) {
         let Some(scene) = &self.scene else { return };
-        let cuts = props.cuts.iter().filter_map(|cut| Cut::new(scene, &cut.groups, cut.one_way));
+        let cuts = props.now.cuts.iter().filter_map(|cut| Cut::new(scene, &cut.groups, cut.one_way));
         self.cuts = Rc::new(cuts.collect());
         props.fast.set_scene(props.cluster, scene.clone(), self.cuts.clone());
     }
 
-    fn slow_layer(&self, context: &Context<Self>, scene: &Scene, cluster: &ClusterLayout) -> Html {
+    fn slow_layer(&self, context: &Context<Self>, scene: &Shared<Scene>, cluster: &ClusterLayout) -> Html {
         let props = context.props();
         let link = context.link();
         let heading = |heading: &super::scene::Heading| {
@@ -234,12 +232,8 @@ impl Picture {
         };
         let node = |(index, mark): (usize, &super::scene::Mark)| {
             let index = index as u16;
-            if matches!(mark.shape, Shape::Part { .. }) {
-                let view = || part_view(props, scene, cluster, index);
-                return draw_keyed(index, PartMark { mark: mark.clone(), view: view() });
-            }
             let zone = props.layout.zones.get(usize::from(mark.zone)).map_or("", String::as_str);
-            let mut view = NodeView::new(mark, &cluster.nodes, &props.nodes, zone);
+            let mut view = NodeView::new(mark, &cluster.nodes, &props.now.nodes, zone);
             view.is_selected = props.selected.is_some_and(|node| mark.nodes.contains(&node));
             view.is_doubted = mark.nodes.iter().any(|node| props.doubted.contains(node));
             let node = NodeMark {
@@ -252,7 +246,8 @@ impl Picture {
                 on_open: link.callback(move |()| PictureMessage::Open { mark: index }),
                 on_key: link.callback(move |event| PictureMessage::Key { mark: index, event }),
             };
-            draw_keyed(index, node)
+            // By its node: one that is promoted is seen to move.
+            draw_keyed(mark.nodes.first().copied().unwrap_or(index), node)
         };
         let label = if props.opens_nodes {
             text!("picture.title-keys", cluster = cluster.name)
@@ -262,15 +257,18 @@ impl Picture {
         html! {
             <svg role="group" aria-label={label} width={scene.width.to_string()} height={scene.height.to_string()}>
                 { for scene.headings.iter().map(heading) }
-                { for open_parts(scene, cluster) }
-                { ring_track(scene, cluster, props.selected) }
-                <g class="links">{ for scene.lines.iter().filter(|line| is_in_use(line, &props.nodes)).map(|line| html! {
-                    <path class={link_class(line.use_for)} d={line.curve.path()} />
+                { draw(WireMarks {
+                    layout: props.layout.clone(), cluster: props.cluster, scene: scene.clone(), wires: props.now.wires.clone(), parts: props.now.parts.clone(),
+                }) }
+                <g>{ for cluster.parts.iter().zip(&scene.plan.boxes).map(|(part, place)| {
+                    draw_keyed(part.key.clone(), PartMark::new(cluster, part, *place, &props.now.parts))
                 }) }</g>
-                { for self.cuts.iter().zip(props.cuts.iter()).map(|(cut, view)| cut_mark(cut, &view.label)) }
-                { for scene.marks.iter().enumerate().map(node) }
-                { partition_strip(scene, cluster, &props.partitions) }
-                { for props.numbers.iter().filter_map(|(node, number)| numbered(scene, *node, *number)) }
+                { ring_track(scene, cluster, props.selected) }
+                <g class="links">{ for scene.lines.iter().map(|line| html! { <path class={link_class(line.use_for)} d={line.curve.path()} /> }) }</g>
+                { for self.cuts.iter().zip(props.now.cuts.iter()).map(|(cut, view)| cut_mark(cut, &view.label)) }
+                <g>{ for scene.marks.iter().enumerate().filter(|(_, mark)| is_node(mark)).map(node) }</g>
+                { partition_strip(scene, cluster, &props.now.partitions) }
+                { numbers(scene, &props.now.numbers) }
                 if let Some(stroke) = &self.stroke { <path class="stroke" d={stroke.path()} /> }
             </svg>
         }
@@ -322,11 +320,7 @@ impl Picture {
     }
 
     fn point(&self, event: &PointerEvent) -> Option<Point> {
-        let frame = self.frame.cast::<Element>()?.get_bounding_client_rect();
-        Some(Point::new(
-            event.client_x() as f32 - frame.left() as f32,
-            event.client_y() as f32 - frame.top() as f32,
-        ))
+        Some(point_in(&self.frame.cast::<Element>()?, event).into())
     }
 
     fn open(&mut self, props: &Props, mark: u16) {
@@ -339,7 +333,7 @@ impl Picture {
         let place = element(self.number, mark).map(|element| element.get_bounding_client_rect());
         let at = place.map_or((0.0, 0.0), |place| (place.right() - 10.0, place.top()));
         let address = NodeAddress { cluster: props.cluster, nodes };
-        props.send.emit(Message::OpenPopup(Popup::Node(address), Some(at)));
+        props.send.emit(Message::OpenPopup(Popup::Node(address, None), Some(at)));
     }
 
     fn hear_key(&mut self, props: &Props, mark: u16, event: &KeyboardEvent) -> bool {
@@ -369,35 +363,36 @@ impl Picture {
     }
 }
 
-/// Of the closed part that a mark stands for.
-fn part_view(props: &Props, scene: &Scene, cluster: &ClusterLayout, mark: u16) -> PartView {
-    let users = cluster.parts.iter().filter(|part| part.kind == "users").count();
-    let per_second = (users == 1).then_some(props.per_second);
-    let part = scene.boxes.iter().position(|place| place.mark == Some(mark));
-    let part = part.and_then(|number| cluster.parts.get(number));
-    part.map(|part| PartView::new(part, cluster, &props.nodes, per_second)).unwrap_or_default()
-}
-
 fn is_node(mark: &Mark) -> bool {
     !matches!(mark.shape, Shape::Part { .. })
 }
 
-fn open_parts(scene: &Scene, cluster: &ClusterLayout) -> impl Iterator<Item = Html> {
-    let open = cluster.parts.iter().zip(&scene.boxes).filter(|(_, place)| place.mark.is_none());
-    open.map(|(part, place)| part_frame(part, place))
-}
-
-/// A number at the lower left of a node.
-fn numbered(scene: &Scene, node: u16, number: u8) -> Option<Html> {
-    let mark = scene.marks.get(usize::from(scene.mark_of(node)?))?;
-    let mut at = mark.at.plus(-mark.half_width() - 7.0, mark.radius - 2.0);
-    // Whole, also beside the first node of a narrow picture.
-    at.x = at.x.max(12.0);
-    Some(html! {
-        <g class="number" transform={format!("translate({} {})", at.x, at.y)}>
-            <circle r="11" /><text y="4.5">{ number }</text>
-        </g>
-    })
+/// The numbers of sentences, each at the upper left of the mark that it is about. Those of a part stand in a row.
+/// Beside a node there is room for the last one only.
+fn numbers(scene: &Scene, numbers: &[(u16, u16)]) -> Html {
+    const RADIUS: f32 = 10.0;
+    let number = |(place, (node, number)): (usize, &(u16, u16))| {
+        let own = scene.mark_of(*node)?;
+        let before =
+            numbers[..place].iter().filter(|(other, _)| scene.mark_of(*other) == Some(own)).count() as f32;
+        let mark = scene.marks.get(usize::from(own))?;
+        let at = match mark.shape {
+            Shape::Part { half_width } => {
+                mark.at.plus(2.0 - half_width + before * (2.0 * RADIUS + 1.0), -mark.radius)
+            }
+            _ if numbers[place + 1..].iter().any(|(other, _)| scene.mark_of(*other) == Some(own)) => {
+                return None;
+            }
+            _ => mark.at.plus(-mark.half_width() - RADIUS + 1.0, mark.radius * 0.5),
+        };
+        let x = at.x.max(RADIUS);
+        Some(html! {
+            <g class="number" transform={format!("translate({x:.1} {:.1})", at.y.max(RADIUS))}>
+                <circle r={RADIUS.to_string()} /><text y="4">{ number }</text>
+            </g>
+        })
+    };
+    html! { <g aria-hidden="true">{ for numbers.iter().enumerate().filter_map(number) }</g> }
 }
 
 /// The nearest mark in a direction; what lies off to the side counts as farther.
@@ -428,10 +423,6 @@ fn short_zone(zone: &str) -> String {
         Some((name, number)) => name.chars().take(1).chain(number.chars().take(1)).collect(),
         None => zone.chars().take(2).collect(),
     }
-}
-
-fn is_in_use(line: &Line, nodes: &[NodeFrame]) -> bool {
-    line.to_primary.is_none_or(|node| nodes.get(usize::from(node)).is_some_and(|node| node.primary))
 }
 
 fn link_class(use_for: LinkUse) -> &'static str {

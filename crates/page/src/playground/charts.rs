@@ -1,11 +1,13 @@
-//! The series, on the timeline's axis.
+//! All series of a run, a chart for each.
 
 use super::term::term;
 use crate::app::Message;
+use crate::dialog::Dialog;
 use crate::number;
 use crate::run::Run;
 use crate::shared::Shared;
 use crate::theme::Colours;
+use crate::view::View;
 use faultline_report::chart::{self, Chart, ChartCluster, Look, Measure};
 use faultline_session::frame::SeriesPoint;
 use faultline_texts::text;
@@ -28,12 +30,12 @@ const NEXT_MS: u32 = 24;
 /// Everything that the charts show.
 #[derive(Clone)]
 pub struct ChartData {
-    series: Vec<Vec<SeriesPoint>>,
-    bucket_ns: u64,
-    end_ns: u64,
+    pub(super) series: Vec<Vec<SeriesPoint>>,
+    pub(super) bucket_ns: u64,
+    pub(super) end_ns: u64,
     bands_ns: Vec<(u64, u64)>,
     names: Rc<Vec<String>>,
-    hues: Rc<Vec<u8>>,
+    pub(super) hues: Rc<Vec<u8>>,
     colours: Rc<Colours>,
     /// The clusters that are left out, by number.
     hidden: Rc<Vec<u8>>,
@@ -71,6 +73,23 @@ impl ChartData {
             points,
         });
         clusters.collect()
+    }
+}
+
+/// The dialog that *All charts* opens.
+#[derive(PartialEq)]
+pub struct AllCharts {
+    pub data: Option<Shared<ChartData>>,
+    pub send: Callback<Message>,
+}
+
+impl View for AllCharts {
+    fn view(&self) -> Html {
+        html! {
+            <Dialog title={text!("time.all-charts")} class="all-charts" on_close={self.send.reform(|()| Message::ClosePopup)}>
+                if let Some(data) = &self.data { <Charts data={data.clone()} send={self.send.clone()} /> }
+            </Dialog>
+        }
     }
 }
 

@@ -1,21 +1,18 @@
-//! One cluster: its name, its figures, its picture.
+//! One design on the stage: its name, its picture, and the way to its menu.
 
-use super::figures::FigureRow;
-use super::term::term;
-use crate::app::Message;
+use crate::app::{Message, Popup};
 use crate::board::Boards;
+use crate::dialog;
+use crate::icon::icon;
 use crate::motion::FastLayer;
-use crate::picture::{Arrangement, Picture};
+use crate::picture::{Arrangement, Picture, Viewport};
 use crate::run::ClusterNow;
 use crate::shared::Shared;
-use crate::view::{View, draw};
-use faultline_session::frame::{ArcKind, ClusterLayout, Layout};
+use crate::view::View;
+use faultline_session::frame::Layout;
 use faultline_texts::text;
 use std::rc::Rc;
 use yew::prelude::*;
-
-/// Slow enough to follow single messages: one between zones takes about a third of a second.
-const SPEED_OF_MESSAGES: f64 = 0.002;
 
 #[derive(PartialEq)]
 pub struct ClusterPanel {
@@ -25,8 +22,12 @@ pub struct ClusterPanel {
     pub now: ClusterNow,
     pub selected: Option<u16>,
     pub doubted: Rc<Vec<u16>>,
+    /// Whether the tool that cuts the network is picked.
     pub is_drawing: bool,
-    pub shows_bands: bool,
+    /// Whether it is the one that a phone shows.
+    pub is_shown: bool,
+    /// How often *Fit* was pressed.
+    pub fits: u32,
     pub fast: FastLayer,
     pub boards: Boards,
     pub send: Callback<Message>,
@@ -38,42 +39,48 @@ impl View for ClusterPanel {
             return Html::default();
         };
         let cluster = self.cluster;
-        let right_size = self.send.reform(move |_| Message::RightSize(cluster));
-        let has_service = layout.nodes.iter().any(|node| node.role == "collector");
         let is_open = self.boards.has(cluster);
         // Another one is changed: this one leaves it the stage.
         let has_stepped_back = self.boards.open.is_some() && !is_open;
         let arrangement = if is_open { Arrangement::Board } else { Arrangement::Usual };
-        let is_drawn = is_open || layout.kind == "design";
-        let per_second = if is_drawn { self.now.figures.throughput_per_second } else { 0.0 };
+        let class = classes!(
+            "cluster",
+            format!("k{}", self.hue),
+            is_open.then_some("of-board"),
+            has_stepped_back.then_some("back"),
+            self.is_shown.then_some("shown"),
+        );
+        let menu = self.send.reform(move |event: MouseEvent| {
+            Message::OpenPopup(Popup::Design(cluster), dialog::below(&event))
+        });
+        let send = self.send.clone();
+        let oncontextmenu = move |event: MouseEvent| {
+            // Parts and nodes have menus of their own, and fields have the browser's.
+            if !event.default_prevented() && !crate::keys::is_within(&event, "input") {
+                event.prevent_default();
+                let at = (f64::from(event.client_x()), f64::from(event.client_y()));
+                send.emit(Message::OpenPopup(Popup::Design(cluster), Some(at)));
+            }
+        };
         html! {
-            <section class={classes!("cluster", format!("k{}", self.hue), has_service.then_some("of-service"),
-                is_drawn.then_some("drawn"), is_open.then_some("of-board"), has_stepped_back.then_some("back"))} aria-label={layout.name.clone()}>
+            <section {class} aria-label={layout.name.clone()} {oncontextmenu}>
                 <div class="cluster-head">
-                    if is_open { <div id={format!("board-head-{cluster}")} class="board-head"></div> }
-                    <h2>{ layout.name.clone() }</h2><p>{ layout.summary.clone() }</p>
+                    <h2>{ layout.name.clone() }</h2>
+                    <p class={classes!(arrangement.has_boxes(layout).then_some("hidden"))} title={layout.summary.clone()}>{ layout.summary.clone() }</p>
                     { self.ways(is_open, has_stepped_back) }
+                    <button class="plain to-design" aria-haspopup="dialog" aria-label={text!("cluster.menu", design = layout.name)}
+                        title={text!("cluster.menu", design = layout.name)} onclick={menu}>{ icon("more") }</button>
                 </div>
-                { draw(FigureRow {
-                    cluster: self.cluster, figures: self.now.figures.clone(), only: Rc::default(), opens_bill: true,
-                    send: self.send.clone(),
-                }) }
-                <div class="board">
-                    if !has_stepped_back {
-                        <Picture cluster={self.cluster} layout={self.layout.clone()} nodes={self.now.nodes.clone()}
-                            cuts={self.now.cuts.clone()} partitions={self.now.partitions.clone()} selected={self.selected} doubted={self.doubted.clone()}
-                            is_drawing={self.is_drawing} {arrangement} {per_second} fast={self.fast.clone()} send={self.send.clone()} />
-                    }
-                    if is_open { <div id={format!("board-{cluster}")} class="board-ground"></div> }
-                </div>
-                <p class="legend">
-                    { for marks(layout, &self.now, self.shows_bands).map(|mark| term(mark.words, mark.about, mark.term, &self.send)) }
-                    if self.shows_bands {
-                        <button class="plain inline" onclick={self.send.reform(|_| Message::SetSpeed(SPEED_OF_MESSAGES))}>{ text!("cluster.slow-down") }</button>
-                    }
-                    <button class="plain inline right-size" aria-label={text!("cluster.right-size-it", cluster = layout.name)} title={text!("cluster.right-size-about")}
-                        onclick={right_size}>{ text!("cluster.right-size") }</button>
-                </p>
+                if !has_stepped_back {
+                    <div class="board" id={format!("picture-{cluster}")}>
+                        <Viewport layout={self.layout.clone()} {cluster} {arrangement} fits={self.fits} is_dragged={!is_open && !self.is_drawing}>
+                            <Picture {cluster} layout={self.layout.clone()} now={self.now.clone()} selected={self.selected} doubted={self.doubted.clone()}
+                                is_drawing={self.is_drawing} draws_cuts={self.is_drawing} {arrangement} fast={self.fast.clone()} send={self.send.clone()} />
+                            if is_open { <div id={format!("board-{cluster}")} class="board-ground"></div> }
+                        </Viewport>
+                        if is_open { <div id={format!("board-words-{cluster}")} class="board-words"></div> }
+                    </div>
+                }
             </section>
         }
     }
@@ -91,8 +98,8 @@ impl ClusterPanel {
         let all = if beside.are_beside { beside } else { Boards::one(None, None) };
         html! {
             <>
-                if is_open && clusters.len() > 1 && !self.boards.are_beside {
-                    <button onclick={show(all)}>{ text!("cluster.side-by-side") }</button>
+                if is_open && !self.boards.are_beside && (clusters.len() > 1 || clusters[0].kind != "design") {
+                    <button onclick={show(all)}>{ if clusters.len() > 1 { text!("cluster.side-by-side") } else { text!("cluster.all-nodes") } }</button>
                 }
                 if has_stepped_back {
                     <button aria-label={text!("cluster.change-it", cluster = name)} onclick={show(Boards::one(Some(self.cluster), None))}>{ text!("cluster.change") }</button>
@@ -100,63 +107,4 @@ impl ClusterPanel {
             </>
         }
     }
-}
-
-/// A mark of a picture.
-pub struct MarkMeaning {
-    /// What it is called, and what it stands for, in a few words.
-    pub words: &'static str,
-    /// In a sentence or two.
-    pub about: &'static str,
-    /// The word of the glossary behind it.
-    term: &'static str,
-}
-
-/// What the marks mean that are to be seen in this picture now.
-pub fn marks(
-    layout: &ClusterLayout,
-    now: &ClusterNow,
-    shows_bands: bool,
-) -> impl Iterator<Item = MarkMeaning> {
-    let has = |role: &str| layout.nodes.iter().any(|node| node.role == role);
-    let has_arc = |kind: ArcKind| now.nodes.iter().any(|node| node.arc.is_some_and(|(_, its)| its == kind));
-    let mark = |is_there: bool, words, about, term| is_there.then_some(MarkMeaning { words, about, term });
-    let marks = [
-        mark(shows_bands, text!("cluster.mark-band"), text!("cluster.about-band"), ""),
-        mark(!shows_bands, text!("cluster.mark-messages"), text!("cluster.about-messages"), ""),
-        mark(true, text!("cluster.mark-fill"), text!("cluster.about-fill"), "utilisation"),
-        mark(
-            now.nodes.iter().any(|node| node.primary),
-            text!("cluster.mark-crown"),
-            text!("cluster.about-crown"),
-            "primary",
-        ),
-        mark(has("ring-node"), text!("cluster.mark-gossip"), text!("cluster.about-gossip"), "gossip"),
-        mark(has("config"), text!("cluster.mark-checks"), text!("cluster.about-checks"), "failure detector"),
-        mark(
-            has_arc(ArcKind::HealthCheck),
-            text!("cluster.mark-missed"),
-            text!("cluster.about-missed"),
-            "failover",
-        ),
-        mark(
-            has_arc(ArcKind::Suspicion),
-            text!("cluster.mark-suspicion"),
-            text!("cluster.about-suspicion"),
-            "failure detector",
-        ),
-        mark(
-            has_arc(ArcKind::Checkpoint),
-            text!("cluster.mark-checkpoint"),
-            text!("cluster.about-checkpoint"),
-            "checkpoint",
-        ),
-        mark(
-            !now.partitions.is_empty(),
-            text!("cluster.mark-partitions"),
-            text!("cluster.about-partitions"),
-            "event log",
-        ),
-    ];
-    marks.into_iter().flatten()
 }

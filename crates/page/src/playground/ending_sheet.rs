@@ -24,7 +24,7 @@ impl View for EndingSheet {
             html! {
                 <div class="paper-design">
                     <p><b>{ design.name.clone() }</b>{ " · " }{ design.summary.clone() }</p>
-                    { draw(FigureRow { cluster, figures: figures.clone(), only: Rc::default(), opens_bill: false, send: Callback::noop() }) }
+                    { draw(FigureRow { cluster, figures: figures.clone(), only: Rc::default(), question: None, send: Callback::noop() }) }
                 </div>
             }
         });

@@ -1,5 +1,6 @@
-//! The figures above a cluster, in the same order for each, so that the eye compares.
+//! The figures of a cluster with their proper names, in the same order for each, so that the eye compares.
 
+use super::questions::Question;
 use super::term::term;
 use crate::app::{Message, Popup};
 use crate::icon::icon;
@@ -27,13 +28,11 @@ struct Figure {
     /// More about it, for who points at it.
     details: String,
     tone: Tone,
-    /// Whether there is a bill behind it.
-    is_billed: bool,
 }
 
 /// Latencies from here on are worth watching, and bad.
-const LATENCY_MS_WATCH: f64 = 50.0;
-const LATENCY_MS_BAD: f64 = 250.0;
+pub(super) const LATENCY_MS_WATCH: f64 = 50.0;
+pub(super) const LATENCY_MS_BAD: f64 = 250.0;
 const LAG_MS_WATCH: f64 = 100.0;
 const LAG_MS_BAD: f64 = 1_000.0;
 /// Views in the log that no worker has counted.
@@ -51,8 +50,8 @@ pub struct FigureRow {
     pub figures: Rc<Figures>,
     /// The names of those that are shown; all without any.
     pub only: Rc<Vec<String>>,
-    /// Whether a click on the cost shows the bill, and one on a word what it means.
-    pub opens_bill: bool,
+    /// The question that they stand behind. Then the cost leads to the bill, and each word to what it means.
+    pub question: Option<Question>,
     pub send: Callback<Message>,
 }
 
@@ -60,8 +59,18 @@ impl View for FigureRow {
     fn view(&self) -> Html {
         let is_shown =
             |figure: &Figure| self.only.is_empty() || self.only.iter().any(|name| name == figure.name);
-        let figures = figures(&self.figures).into_iter().filter(is_shown);
-        html! { <dl class="figures">{ for figures.map(|figure| self.show(figure)) }</dl> }
+        let is_asked = |figure: &Figure| self.question.is_none_or(|question| question == question_of(figure));
+        let figures = figures(&self.figures).into_iter().filter(is_shown).filter(is_asked);
+        let cluster = self.cluster;
+        html! {
+            <>
+                <dl class="figures">{ for figures.map(|figure| self.show(figure)) }</dl>
+                if self.question == Some(Question::Cost) {
+                    <button aria-haspopup="dialog" onclick={self.send.reform(move |_| Message::OpenPopup(Popup::Bill(cluster), None))}>{ text!("cluster.bill") }</button>
+                    <button title={text!("cluster.right-size-about")} onclick={self.send.reform(move |_| Message::RightSize(cluster))}>{ text!("cluster.right-size") }</button>
+                }
+            </>
+        }
     }
 }
 
@@ -75,7 +84,7 @@ impl FigureRow {
         html! {
             <div class={class} title={figure.details.clone()}>
                 <dt>
-                    if self.opens_bill {
+                    if self.question.is_some() {
                         { term(figure.words, figure.details.clone(), figure.name, &self.send) }
                     } else {
                         { figure.words }
@@ -83,20 +92,20 @@ impl FigureRow {
                 </dt>
                 <dd>
                     if !words.is_empty() { <span class="hidden">{ words }</span> }
-                    if figure.is_billed && self.opens_bill {
-                        <button class="plain inline to-bill" aria-haspopup="dialog" onclick={self.open_bill()}>{ figure.value }</button>
-                    } else {
-                        { figure.value }
-                    }
+                    { figure.value }
                     { for sign.map(icon) }
                 </dd>
             </div>
         }
     }
+}
 
-    fn open_bill(&self) -> Callback<MouseEvent> {
-        let cluster = self.cluster;
-        self.send.reform(move |_| Message::OpenPopup(Popup::Bill(cluster), None))
+fn question_of(figure: &Figure) -> Question {
+    match figure.name {
+        "goodput" | "failed / unknown" | "rejected" | "views taken" => Question::Answers,
+        "read p99" | "write p99" | "readable p99" | "in the log" => Question::Fast,
+        "a month" => Question::Cost,
+        _ => Question::Right,
     }
 }
 
@@ -124,7 +133,6 @@ fn figures(figures: &Figures) -> Vec<Figure> {
         },
         Tone::Plain,
     );
-    let cost = Figure { is_billed: true, ..cost };
     match &figures.service {
         Some(service) => of_service(figures, service, failed, cost),
         None => of_database(figures, failed, cost),
@@ -250,7 +258,7 @@ fn of_service(figures: &Figures, service: &ServiceFigures, failed: Figure, cost:
 }
 
 fn figure(name: &'static str, words: &'static str, value: String, details: String, tone: Tone) -> Figure {
-    Figure { name, value, words, details, tone, is_billed: false }
+    Figure { name, value, words, details, tone }
 }
 
 fn none_is_right(name: &'static str, words: &'static str, count: u64, details: &str) -> Figure {

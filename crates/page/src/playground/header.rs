@@ -1,57 +1,59 @@
-//! Where we are, and the ways from here.
+//! The navigation, which is the same on every page.
 
 use crate::app::{Message, Popup};
-use crate::dialog;
 use crate::icon::{brand, icon};
-use crate::theme::Theme;
 use crate::view::View;
+use crate::{dialog, focus};
 use faultline_texts::text;
 use web_sys::MouseEvent;
 use yew::prelude::*;
 
+/// Where the keyboard goes first on a page: to the parts to add, to the picture, or to the content.
+const CONTENT: [&str; 4] = [".board-palette button", ".grip .hold", ".stage .node[tabindex='0']", "main"];
+
+/// The parts of the site.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Section {
+    Learn,
+    Scenarios,
+    Build,
+    Practise,
+}
+
 #[derive(PartialEq)]
 pub struct Header {
-    pub title: AttrValue,
-    pub question: AttrValue,
-    pub theme: Theme,
-    pub has_run: bool,
+    pub section: Section,
     pub send: Callback<Message>,
 }
 
 impl View for Header {
     fn view(&self) -> Html {
         let send = &self.send;
-        let traffic =
-            send.reform(|event: MouseEvent| Message::OpenPopup(Popup::Traffic, dialog::beside(&event)));
-        let files = send.reform(|event: MouseEvent| Message::OpenPopup(Popup::Files, dialog::beside(&event)));
-        let (switch_theme, theme) = match self.theme.other() {
-            Theme::Light => (text!("header.to-light"), text!("header.light")),
-            Theme::Dark => (text!("header.to-dark"), text!("header.dark")),
+        let menu = send.reform(|event: MouseEvent| Message::OpenPopup(Popup::Menu, dialog::below(&event)));
+        let way = |section: Section, href: &'static str, words: &'static str| {
+            html! { <a {href} aria-current={(section == self.section).then_some("true")}>{ words }</a> }
         };
-        // Where their words have no room, pointing at them tells.
+        // A link would change the address, which names the page.
+        let skip = |_: MouseEvent| {
+            CONTENT.into_iter().find_map(focus::go_to);
+        };
         html! {
             <header>
+                <button class="skip-link" onclick={skip}>{ text!("header.skip") }</button>
                 <a class="brand" href="#/" aria-label={text!("header.home")}>{ brand() }<span>{ "Faultline" }</span></a>
-                <div class="question">
-                    if self.has_run { <h1>{ self.title.clone() }</h1><p>{ self.question.clone() }</p> }
-                </div>
                 <nav aria-label={text!("header.ways")}>
-                    <button aria-haspopup="dialog" aria-label={text!("finder.title")} title={text!("finder.key")} onclick={send.reform(|_| Message::Find)}>{ icon("inspect") }</button>
-                    <a class="button to-scenarios" href="#/" title={text!("header.scenarios")}>{ icon("gallery") }<span>{ text!("header.scenarios") }</span></a>
-                    <a class="button" href="#/build" title={text!("header.build")}>{ icon("build") }<span>{ text!("header.build") }</span></a>
-                    <a class="button" href="#/interview" title={text!("header.interview")}>{ icon("interview") }<span>{ text!("header.interview") }</span></a>
-                    <a class="button" href="#/learn" title={text!("header.learn")}>{ icon("learn") }<span>{ text!("header.learn") }</span></a>
-                    <a class="button to-on-call" href="#/on-call" title={text!("on_call.title")}>{ icon("on_call") }<span>{ text!("on_call.title") }</span></a>
-                    <button class="to-open" title={text!("header.open-about")} onclick={send.reform(|_| Message::ChooseFiles)}>{ icon("file") }<span>{ text!("header.open") }</span></button>
-                    if self.has_run {
-                        <button class="for-traffic" aria-haspopup="dialog" title={text!("header.traffic")} onclick={traffic}>{ icon("traffic") }<span>{ text!("header.traffic") }</span></button>
-                        <button aria-haspopup="dialog" title={text!("header.save")} onclick={files}>{ icon("save") }<span>{ text!("header.save") }</span></button>
-                        <button title={text!("header.share")} onclick={send.reform(|_| Message::Share)}>{ icon("share") }<span>{ text!("header.share") }</span></button>
-                        <button class="for-keyboards" aria-label={text!("header.shortcuts")} title={text!("header.shortcuts-key")} aria-haspopup="dialog"
-                            onclick={send.reform(|_| Message::OpenPopup(Popup::Shortcuts, None))}>{ icon("keyboard") }</button>
-                    }
-                    <button aria-label={switch_theme} title={theme} onclick={send.reform(|_| Message::SwitchTheme)}>{ icon("theme") }</button>
+                    { way(Section::Learn, "#/learn", text!("header.learn")) }
+                    { way(Section::Scenarios, "#/", text!("header.scenarios")) }
+                    { way(Section::Build, "#/build", text!("header.build")) }
+                    { way(Section::Practise, "#/practise", text!("header.practise")) }
                 </nav>
+                <div class="header-tools">
+                    <button class="plain" aria-haspopup="dialog" aria-keyshortcuts="/" title={text!("finder.key")} onclick={send.reform(|_| Message::Find)}>
+                        { icon("inspect") }{ text!("header.search") }
+                    </button>
+                    <button onclick={send.reform(|_| Message::Share)}>{ text!("header.share") }</button>
+                    <button aria-haspopup="dialog" onclick={menu}>{ text!("header.menu") }</button>
+                </div>
             </header>
         }
     }

@@ -46,9 +46,9 @@ impl View for InspectorPanel {
         let is_alone = node.role == "worker" && !cluster.nodes.iter().any(|node| node.role == "collector");
         let card = if is_alone { "consumer" } else { &node.role };
         html! {
-            <section class="inspector" aria-label={text!("node.inspector", node = node.name)}>
+            <section class="inspector" aria-label={text!("node.inspector", node = node.title)}>
                 <div class="section-head">
-                    <h3><b>{ node.name.clone() }</b>{ text!("node.role", role = node.role.replace('-', " "), zone) }</h3>
+                    <h3><b>{ node.title.clone() }</b>{ text!("node.role", name = node.name, zone) }</h3>
                     <button class="plain close" aria-label={text!("node.close")} onclick={self.send.reform(|_| Message::Inspect(None))}>{ icon("close") }</button>
                 </div>
                 { facts }

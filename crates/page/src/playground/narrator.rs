@@ -1,11 +1,10 @@
-//! What happens, in sentences: to read ([`Narrator`], [`Story`]) and to be read out ([`Announcer`]).
+//! What happens, in sentences: to read ([`Story`]) and to be read out ([`Announcer`]).
 
 use crate::app::Message;
 use crate::number;
-use crate::view::View;
 use faultline_session::frame::{Evidence, Line, Severity};
 use faultline_session::question::Sight;
-use faultline_session::story::{Sentence, read};
+use faultline_session::story::{Sentence, read_once};
 use faultline_texts::text;
 use gloo::timers::callback::Timeout;
 use std::collections::VecDeque;
@@ -26,27 +25,6 @@ pub struct Props {
     /// Who hears that somebody wants to see why; nobody, where there is no room for it.
     #[prop_or_default]
     pub send: Option<Callback<Message>>,
-}
-
-/// The transcript under its heading.
-#[derive(PartialEq)]
-pub struct Narrator {
-    pub story: Rc<VecDeque<Line>>,
-    pub hues: Rc<Vec<u8>>,
-    pub names: Rc<Vec<String>>,
-    pub send: Callback<Message>,
-}
-
-impl View for Narrator {
-    fn view(&self) -> Html {
-        let (story, hues, names) = (self.story.clone(), self.hues.clone(), self.names.clone());
-        html! {
-            <section class="narrator" aria-label={text!("story.title")}>
-                <h3>{ text!("story.title") }</h3>
-                <Story {story} {hues} {names} send={self.send.clone()} />
-            </section>
-        }
-    }
 }
 
 /// The transcript: it follows what is new, unless somebody reads further up.
@@ -77,13 +55,14 @@ pub fn Story(props: &Props) -> Html {
             if props.story.is_empty() { <p class="hint">{ text!("story.nothing") }</p> }
             // Scrollable regions must be reachable by keyboard.
             <ol class="story" ref={list} tabindex="0" aria-label={text!("story.transcript")} {onscroll}>
-                { for read(props.story.iter()).iter().map(|sentence| show(sentence, props)) }
+                { for read_once(props.story.iter()).iter().zip(1..).map(|(sentence, number)| show(sentence, number, props)) }
             </ol>
         </>
     }
 }
 
-fn show(sentence: &Sentence, props: &Props) -> Html {
+/// The picture has its number at the node that it is about.
+fn show((sentence, others): &(Sentence, usize), number: u16, props: &Props) -> Html {
     let line = sentence.line;
     let (class, words) = match line.severity {
         Severity::Plain => ("", ""),
@@ -107,11 +86,13 @@ fn show(sentence: &Sentence, props: &Props) -> Html {
     });
     html! {
         <li key={line.number} class={class}>
-            <time>{ number::clock(line.at_ns) }</time>
+            <i>{ number }</i>
             <p>
                 if !words.is_empty() { <span class="hidden">{ words }</span> }
                 if is_of_some { { for sentence.clusters.iter().filter_map(name) } }
                 { marked(&line.text) }
+                if *others > 0 { { " " }{ text!("story.alike", count = *others) } }
+                { " " }<time>{ text!("story.at", time = number::seconds(line.at_ns)) }</time>
                 { why }
             </p>
         </li>

@@ -1,24 +1,27 @@
-//! What can be done to one node.
+//! What can be done to one node, or to a part.
 
 use crate::app::{Message, NodeAddress, Popup};
+use crate::board::Order;
 use crate::dialog::{Anchor, Dialog};
 use crate::icon::icon;
-use crate::picture::part_name;
+use crate::menu::{entry, list};
 use crate::shared::Shared;
 use crate::view::View;
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_session::command::Command;
 use faultline_session::frame::{ClusterLayout, FaultFrame, Layout, PartLayout};
 use faultline_session::protocol::ToWorker;
+use faultline_session::titles::part_title;
 use faultline_texts::text;
 use std::rc::Rc;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, Event, HtmlElement, HtmlSelectElement, KeyboardEvent};
+use web_sys::{Event, HtmlSelectElement};
 use yew::prelude::*;
 
 #[derive(PartialEq)]
 pub struct NodeMenu {
     pub address: NodeAddress,
+    /// The key of the part that was pressed on a board. It may have no nodes yet.
+    pub part: Option<String>,
     pub layout: Shared<Layout>,
     pub faults: Rc<Vec<FaultFrame>>,
     pub anchor: Anchor,
@@ -35,15 +38,20 @@ impl View for NodeMenu {
         let named = |node: &u16| cluster.nodes.get(usize::from(*node));
         let names: Vec<String> =
             address.nodes.iter().filter_map(named).map(|node| node.name.clone()).collect();
-        let Some(first) = address.nodes.first().and_then(named) else { return Html::default() };
+        let close = self.send.reform(|()| Message::ClosePopup);
+        let part = cluster.parts.iter().find(|part| Some(&part.key) == self.part.as_ref());
+        let Some(first) = address.nodes.first().and_then(named) else {
+            let title = part.map(part_title).unwrap_or_default();
+            return html! { <Dialog {title} class="menu" anchor={self.anchor} on_close={close}>{ for part.map(|part| self.edits(part)) }</Dialog> };
+        };
         let zone = self.layout.zones.get(usize::from(first.zone)).cloned().unwrap_or_default();
         let title = match names.as_slice() {
-            [only] => text!("node.title", node = only, role = first.role.replace('-', " "), zone),
+            [_] => text!("node.title", node = first.title, zone),
             several if first.role == "client" => text!("node.clients", count = several.len(), zone),
             several => {
                 let has_it =
                     |part: &&PartLayout| address.nodes.first().is_some_and(|node| part.nodes.contains(node));
-                let part = cluster.parts.iter().find(has_it).map(part_name).unwrap_or_default();
+                let part = cluster.parts.iter().find(has_it).map(part_title).unwrap_or_default();
                 text!("node.part", part, count = several.len())
             }
         };
@@ -81,10 +89,11 @@ impl View for NodeMenu {
             self.send.reform(move |_| Message::Inspect(Some(address.clone())))
         };
         html! {
-            <Dialog {title} class="menu" anchor={self.anchor} on_close={self.send.reform(|()| Message::ClosePopup)}>
+            <Dialog {title} class="menu" anchor={self.anchor} on_close={close}>
+                { for part.map(|part| self.edits(part)) }
                 { self.which(cluster) }
-                <div class="menu-list" onkeydown={Callback::from(|event: KeyboardEvent| move_focus(&event))}>
-                    <button autofocus=true onclick={inspect}>{ icon("inspect") }<span>{ text!("node.inspect") }</span></button>
+                { list(html! { <>
+                    <button onclick={inspect}>{ icon("inspect") }<span>{ text!("node.inspect") }</span></button>
                     { for self.faults.iter().filter(acts_on).map(lift) }
                     if first.role == "object-store" {
                         <p>{ text!("node.no-machine") }</p>
@@ -103,13 +112,33 @@ impl View for NodeMenu {
                         { begin("clock_skew", text!("node.clock-back"), FaultSpec::ClockSkew { nodes: all(), offset_ms: -5_000.0 }, for_ms) }
                     }
                     { begin("isolate", text!("node.isolate"), FaultSpec::Partition { groups: vec![all(), Selector::all()] }, for_ms) }
-                </div>
+                </> }) }
             </Dialog>
         }
     }
 }
 
 impl NodeMenu {
+    /// What changes the drawing. Copying and removing act on all parts that are selected with it.
+    fn edits(&self, part: &PartLayout) -> Html {
+        let cluster = self.address.cluster;
+        let order = |sign: &str, words: &'static str, order: Order| {
+            entry(&self.send, sign, words, move || Message::Order(cluster, order.clone()))
+        };
+        let opens = if part.is_open { text!("board.close-part") } else { text!("board.open-part") };
+        let entries = html! {
+            <>
+                { order("switches", text!("design.title"), Order::Settings(part.key.clone())) }
+                { order("rename", text!("board.rename"), Order::Rename(part.key.clone())) }
+                { order("duplication", text!("board.duplicate"), Order::Duplicate) }
+                { order("file", text!("board.copy"), Order::Copy) }
+                { order("gallery", opens, Order::Open(part.key.clone(), !part.is_open)) }
+                { order("close", text!("board.remove"), Order::Remove) }
+            </>
+        };
+        html! { <div class="part-edits">{ list(entries) }</div> }
+    }
+
     /// One node of a part, or all of them.
     fn which(&self, cluster: &ClusterLayout) -> Html {
         let nodes = &self.address.nodes;
@@ -118,14 +147,15 @@ impl NodeMenu {
         if part.nodes.len() < 2 || part.kind == "users" {
             return Html::default();
         }
-        let (address, anchor, all) = (self.address.clone(), self.anchor, part.nodes.clone());
+        let (address, anchor, all, key) =
+            (self.address.clone(), self.anchor, part.nodes.clone(), self.part.clone());
         let onchange = self.send.reform(move |event: Event| {
             let chosen = event.target_unchecked_into::<HtmlSelectElement>().value().parse();
             let nodes = chosen.map_or_else(|_| all.clone(), |node: u16| vec![node]);
-            Message::OpenPopup(Popup::Node(NodeAddress { nodes, ..address.clone() }), anchor)
+            Message::OpenPopup(Popup::Node(NodeAddress { nodes, ..address.clone() }, key.clone()), anchor)
         });
         let option = |node: &u16| {
-            let name = cluster.nodes.get(usize::from(*node)).map(|node| node.name.clone());
+            let name = cluster.nodes.get(usize::from(*node)).map(|node| node.title.clone());
             html! { <option value={node.to_string()} selected={*nodes == [*node]}>{ name }</option> }
         };
         html! {
@@ -137,25 +167,5 @@ impl NodeMenu {
                 </select>
             </label>
         }
-    }
-}
-
-/// Up and down go from one entry to the next, and round.
-fn move_focus(event: &KeyboardEvent) {
-    let step = match event.key().as_str() {
-        "ArrowDown" => 1,
-        "ArrowUp" => -1,
-        _ => return,
-    };
-    let focused = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-    let list = focused.as_ref().and_then(|element| element.closest(".menu-list").ok().flatten());
-    let Some(entries) = list.and_then(|list| list.query_selector_all("button").ok()) else { return };
-    let count = entries.length() as i32;
-    let entry =
-        |index: i32| entries.item(index as u32).and_then(|entry| entry.dyn_into::<HtmlElement>().ok());
-    let at = (0..count).find(|index| entry(*index).map(Element::from) == focused).unwrap_or(0);
-    event.prevent_default();
-    if let Some(next) = entry((at + step).rem_euclid(count.max(1))) {
-        let _ = next.focus();
     }
 }

@@ -23,6 +23,11 @@ impl View for Shortcuts {
             (text!("keys.tab"), text!("keys.next")),
             ("← ↑ → ↓", text!("keys.nodes")),
             (text!("keys.enter"), text!("keys.open")),
+            (text!("keys.undo-keys"), text!("keys.undo")),
+            (text!("keys.copy-keys"), text!("keys.copy")),
+            (text!("keys.part-keys"), text!("keys.part")),
+            ("+, −, 0", text!("keys.zoom")),
+            (text!("keys.pan-keys"), text!("keys.pan")),
             (text!("keys.home-end"), text!("keys.timeline")),
             (text!("keys.escape"), text!("keys.close")),
         ];

@@ -16,7 +16,7 @@ use web_sys::{Element, HtmlElement, KeyboardEvent, PointerEvent};
 use yew::prelude::*;
 
 /// Letters that the bar is about as long as.
-const LETTERS_IN_BAR: u64 = 150;
+const LETTERS_IN_BAR: u64 = 95;
 /// Rows of fault bands; more share the last.
 const BAND_ROWS: usize = 3;
 /// Marks closer than this share of the bar are one.
@@ -35,7 +35,11 @@ pub struct Props {
     pub story: Rc<VecDeque<Line>>,
     pub marks: Rc<Vec<MarkFrame>>,
     /// Whether moments can be looked at closer.
+    #[prop_or_default]
     pub can_look: bool,
+    /// A chart in the place of the plain bar.
+    #[prop_or_default]
+    pub chart: Option<Html>,
     pub send: Callback<Message>,
 }
 
@@ -139,22 +143,23 @@ pub fn Timeline(props: &Props) -> Html {
                 aria-valuemin="0" aria-valuemax={(props.moment.frontier_ns / 1_000_000).to_string()}
                 aria-valuenow={(props.moment.time_ns / 1_000_000).to_string()} aria-valuetext={text!("timeline.now", now, end)}
                 {onpointerdown} {onpointermove} onpointerup={let_go.clone()} onpointercancel={let_go} {onkeydown}>
-                <svg width="100%" height="18" aria-hidden="true">
-                    <rect class="room" x="0" y="3" width="100%" height="12" rx="6" />
-                    <rect class="run" x="0" y="3" width={percent(share(props.moment.frontier_ns))} height="12" rx="6" />
-                    <rect class="gone" x="0" y="3" width={percent(head)} height="12" rx="6" />
-                    if let Some((from, to)) = *selected {
-                        <rect class="selected" x={percent(from.min(to))} y="0" width={percent((to - from).abs())} height="18" />
+                { props.chart.clone() }
+                <svg class="track" width="100%" aria-hidden="true">
+                    if props.chart.is_none() {
+                        <rect class="room" x="0" y="3" width="100%" height="12" rx="6" />
+                        <rect class="run" x="0" y="3" width={percent(share(props.moment.frontier_ns))} height="12" rx="6" />
+                        <rect class="gone" x="0" y="3" width={percent(head)} height="12" rx="6" />
                     }
-                    <svg x={percent(head)} y="0" overflow="visible"><path class="head" d="M0 -2V20M-5 -4H5L0 3Z" /></svg>
+                    if let Some((from, to)) = *selected {
+                        <rect class="selected" x={percent(from.min(to))} y="0" width={percent((to - from).abs())} height="100%" />
+                    }
+                    <line class="head" x1={percent(head)} x2={percent(head)} y1="-2" y2="100%" />
+                    <svg x={percent(head)} y="0" overflow="visible"><path class="head" d="M-4 -4H4L0 2Z" /></svg>
                 </svg>
             </div>
             { draw(Marks { end_ns: props.end_ns, story: props.story.clone(), marks: props.marks.clone(), can_look: props.can_look, send: props.send.clone() }) }
             { draw(Branches { end_ns: props.end_ns, branches: props.branches.clone() }) }
             <div class="ticks" aria-hidden="true">{ ticks(props.end_ns) }</div>
-            if props.can_look {
-                { draw(Looks { marks: props.marks.clone(), last_fault_ns: last_begun(&props.faults), send: props.send.clone() }) }
-            }
         </div>
     }
 }
@@ -195,8 +200,9 @@ impl View for Bands {
                 Some(end) => text!("timeline.fault", fault = label, begin, end),
                 None => text!("timeline.fault-acts", fault = label, begin),
             };
-            // Words stand at the band's start; at the far right they end at its end.
-            let (x, anchor, dx) = if from > 0.8 { (to.max(from), "end", "-4") } else { (from, "start", "5") };
+            // Words stand at the band's start; where they would run off the bar, they end at its end.
+            let is_at_end = from + label.chars().count() as f64 / LETTERS_IN_BAR as f64 > 1.0 && from > 0.4;
+            let (x, anchor, dx) = if is_at_end { (to.max(from), "end", "-4") } else { (from, "start", "5") };
             html! {
                 <g key={fault.number} class={classes!("band", pattern(&fault.name), fault.active.then_some("active"))}>
                     <title>{ title }</title>
@@ -273,7 +279,7 @@ fn sight(mark: &MarkFrame) -> Sight {
 }
 
 /// When the last fault began that has begun.
-fn last_begun(faults: &[FaultFrame]) -> u64 {
+pub fn last_begun(faults: &[FaultFrame]) -> u64 {
     let has_begun = |fault: &&FaultFrame| {
         fault.active || fault.touched.iter().any(|touch| *touch != FaultTouch::default())
     };
@@ -281,13 +287,13 @@ fn last_begun(faults: &[FaultFrame]) -> u64 {
 }
 
 #[derive(PartialEq)]
-struct Looks {
-    marks: Rc<Vec<MarkFrame>>,
-    last_fault_ns: u64,
-    send: Callback<Message>,
+pub struct Looks {
+    pub marks: Rc<Vec<MarkFrame>>,
+    pub last_fault_ns: u64,
+    pub send: Callback<Message>,
 }
 
-/// The ways to what happened: to the first promise that was broken since the last fault, and to the last moments.
+/// The way to the first promise that was broken since the last fault.
 impl View for Looks {
     fn view(&self) -> Html {
         let broken = self.marks.iter().filter(|mark| mark.is_promised).count();
@@ -306,7 +312,6 @@ impl View for Looks {
                         { icon("warning") }{ words }
                     </button>
                 }
-                <button class="plain" onclick={self.send.reform(|_: MouseEvent| Message::LookCloser)}>{ icon("zoom-in") }{ text!("evidence.closer") }</button>
             </div>
         }
     }

@@ -1,8 +1,9 @@
 //! The run's clock and its controls.
 
 use crate::app::{Message, Popup};
-use crate::dialog;
+use crate::dialog::{self, Anchor, Dialog};
 use crate::icon::icon;
+use crate::menu::{entry, list};
 use crate::number;
 use crate::run::Moment;
 use crate::view::{View, draw};
@@ -11,84 +12,115 @@ use faultline_texts::text;
 use web_sys::{HtmlInputElement, InputEvent, MouseEvent};
 use yew::prelude::*;
 
+/// Slow enough to follow single messages: one between zones takes about a third of a second.
+const SPEED_OF_MESSAGES: f64 = 0.002;
+
+/// What stands before the timeline: play, the end, and the clock.
 #[derive(PartialEq)]
 pub struct Transport {
     pub moment: Moment,
-    pub asked_speed: f64,
     pub end_ns: u64,
-    pub seed: u64,
-    pub trace_hash: u64,
-    pub events: u64,
-    pub futures: usize,
-    /// Settings that the run has otherwise than its scenario.
-    pub changed: usize,
-    /// Whether a design can be changed now.
-    pub is_board_open: bool,
     pub send: Callback<Message>,
 }
 
 impl View for Transport {
     fn view(&self) -> Html {
         let Transport { moment, send, .. } = self;
-        let (play_icon, play_words) = match (moment.is_playing, moment.is_finished) {
-            (true, _) => ("pause", text!("transport.pause")),
-            (false, true) => ("restart", text!("transport.again")),
-            (false, false) => ("play", text!("transport.play")),
+        let (play_icon, play_words, label) = match (moment.is_playing, moment.is_finished) {
+            (true, _) => ("pause", text!("transport.pause"), None),
+            (false, true) => ("play", text!("transport.play"), Some(text!("transport.again"))),
+            (false, false) => ("play", text!("transport.play"), None),
         };
-        let restart = send.reform(|_| Message::Send(ToWorker::Restart { seed: None }));
         html! {
-            <section class="bar" aria-label={text!("transport.title")}>
+            <>
                 <div class="transport" role="group" aria-label={text!("transport.controls")}>
-                    <button class="plain" aria-label={text!("transport.restart")} title={text!("transport.restart")} onclick={restart}>{ icon("restart") }</button>
-                    <button class="plain" aria-label={text!("transport.back")} title={text!("transport.back-key")} onclick={send.reform(|_| Message::StepBack)}>{ icon("step-back") }</button>
-                    <button class="play" aria-label={play_words} title={text!("transport.play-key", play = play_words)}
-                        onclick={send.reform(|_| Message::PlayOrPause)}>{ icon(play_icon) }</button>
-                    <button class="plain" aria-label={text!("transport.step")} title={text!("transport.step-key")} onclick={send.reform(|_| Message::StepEvent)}>{ icon("step") }</button>
+                    <button class="play" aria-label={label} title={text!("transport.play-key", play = play_words)}
+                        onclick={send.reform(|_| Message::PlayOrPause)}>{ icon(play_icon) }<span>{ play_words }</span></button>
                     <button class="plain" aria-label={text!("transport.end")} title={text!("transport.end-about")} disabled={moment.is_finished}
                         onclick={send.reform(|_| Message::Send(ToWorker::RunToEnd))}>{ icon("end") }</button>
                 </div>
-                <div class="clock" aria-label={text!("transport.time")}>
-                    <b>{ number::clock(moment.time_ns) }</b><span>{ text!("transport.of", end = number::length(self.end_ns)) }</span>
-                </div>
-                { draw(Speed { asked: self.asked_speed, reached: reached(moment, self.asked_speed), send: send.clone() }) }
-                // The board says so itself.
-                if let Some((moment_ns, percent)) = far_to_go(moment).filter(|_| !self.is_board_open) {
-                    <span class="on-the-way">{ text!("transport.on-the-way", moment = number::seconds(moment_ns), percent) }</span>
-                }
-                <div class="chips-of-run">
-                    <button class="to-design" aria-pressed={self.is_board_open.to_string()} aria-keyshortcuts="d" title={text!("transport.design-about")}
-                        onclick={send.reform(|_| Message::SwitchBoard)}>
-                        { icon("switches") }{ text!("design.title") }
-                        if self.changed > 0 { <b>{ self.changed }<span class="hidden">{ text!("transport.changed") }</span></b> }
-                    </button>
-                    { chips(self) }
-                    <button class="plain to-present" aria-label={text!("transport.present")} title={text!("transport.present-key")}
-                        onclick={send.reform(|_| Message::Present(true))}>{ icon("present") }</button>
-                </div>
-            </section>
+                <p class="clock">
+                    <b>{ number::tenths(moment.time_ns, moment.is_playing && moment.speed >= 0.5) }</b>
+                    <span>{ text!("transport.of", end = number::length(self.end_ns)) }</span>
+                    if let Some((moment_ns, percent)) = far_to_go(moment) {
+                        <span class="on-the-way">{ text!("transport.on-the-way", moment = number::seconds(moment_ns), percent) }</span>
+                    }
+                </p>
+            </>
         }
     }
 }
 
-fn chips(transport: &Transport) -> Html {
-    let send = &transport.send;
-    let futures = send.reform(|event: MouseEvent| Message::OpenPopup(Popup::Futures, dialog::beside(&event)));
-    let hash = number::short_hash(transport.trace_hash);
-    html! {
-        <>
-            if transport.futures > 1 {
-                <button class="chip" aria-haspopup="dialog" onclick={futures}>
-                    { icon("branch") }{ text!("transport.futures", count = transport.futures) }
+/// What the speed opens: the finer controls of time, and what makes the run this one.
+#[derive(PartialEq)]
+pub struct Playback {
+    pub asked_speed: f64,
+    pub reached: Option<f64>,
+    pub seed: u64,
+    pub trace_hash: u64,
+    pub events: u64,
+    pub anchor: Anchor,
+    pub send: Callback<Message>,
+}
+
+impl View for Playback {
+    fn view(&self) -> Html {
+        let (send, hash) = (&self.send, number::short_hash(self.trace_hash));
+        // These leave the dialog open: people press them again and again.
+        let step = |sign: &str, words: &'static str, keys: &'static str, message: fn() -> Message| {
+            html! { <button title={keys} onclick={send.reform(move |_| message())}>{ icon(sign) }<span>{ words }</span></button> }
+        };
+        let entries = html! {
+            <>
+                { step("step-back", text!("transport.back"), text!("transport.back-key"), || Message::StepBack) }
+                { step("step", text!("transport.step"), text!("transport.step-key"), || Message::StepEvent) }
+                { entry(send, "zoom-in", text!("cluster.slow-down"), || Message::SetSpeed(SPEED_OF_MESSAGES)) }
+                { entry(send, "inspect", text!("evidence.closer"), || Message::LookCloser) }
+                { entry(send, "restart", text!("transport.start"), || Message::Send(ToWorker::Seek { time_ns: 0 })) }
+                { entry(send, "restart_node", text!("transport.restart"), || Message::Send(ToWorker::Restart { seed: None })) }
+                { entry(send, "dice", text!("transport.next-seed", seed = self.seed), || Message::NewSeed) }
+                { entry(send, "duplication", text!("transport.copy-trace", hash), || Message::CopyTrace) }
+            </>
+        };
+        html! {
+            <Dialog title={text!("transport.playback")} class="menu" anchor={self.anchor} on_close={send.reform(|()| Message::ClosePopup)}>
+                { draw(Speed { asked: self.asked_speed, reached: self.reached, send: send.clone() }) }
+                { list(entries) }
+                <p class="hint">{ text!("transport.seed-about") }{ " " }{ text!("transport.trace-about", events = number::count(self.events)) }</p>
+            </Dialog>
+        }
+    }
+}
+
+/// What stands behind the timeline.
+#[derive(PartialEq)]
+pub struct TimeTools {
+    pub asked_speed: f64,
+    pub reached: Option<f64>,
+    pub futures: usize,
+    pub send: Callback<Message>,
+}
+
+impl View for TimeTools {
+    fn view(&self) -> Html {
+        let opens = |popup: Popup| {
+            self.send
+                .reform(move |event: MouseEvent| Message::OpenPopup(popup.clone(), dialog::below(&event)))
+        };
+        html! {
+            <div class="time-tools">
+                if self.futures > 1 {
+                    <button aria-haspopup="dialog" onclick={opens(Popup::Futures)}>{ text!("transport.futures", count = self.futures) }</button>
+                }
+                <button class="to-playback" aria-haspopup="dialog" onclick={opens(Popup::Playback)}>
+                    { text!("transport.speed") }{ " " }{ number::speed(self.asked_speed) }
+                    if let Some(reached) = self.reached {
+                        <span class="reached" title={text!("transport.reaches-about")}>{ " " }{ text!("transport.reaches", speed = number::speed(reached)) }</span>
+                    }
                 </button>
-            }
-            <button class="chip" title={text!("transport.seed-about")} onclick={send.reform(|_| Message::NewSeed)}>
-                { icon("dice") }{ text!("transport.seed", seed = transport.seed) }<span class="hidden">{ text!("transport.next-seed") }</span>
-            </button>
-            <button class="chip" aria-label={text!("transport.copy-trace", hash)}
-                title={text!("transport.trace-about", events = number::count(transport.events))} onclick={send.reform(|_| Message::CopyTrace)}>
-                { text!("transport.trace") }<code data-trace={format!("{:016x}", transport.trace_hash)}>{ hash }</code>
-            </button>
-        </>
+                <button aria-haspopup="dialog" onclick={opens(Popup::Charts)}>{ text!("time.all-charts") }</button>
+            </div>
+        }
     }
 }
 

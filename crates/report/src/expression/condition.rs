@@ -152,6 +152,13 @@ impl Figure {
                 _ => words.push(word),
             }
         }
+        // How many times were taken is no time.
+        if words.last() == Some(&"count") {
+            unit = "";
+        }
+        if let ["latency", kind @ ("read" | "write"), "count"] = words[..] {
+            return (format!("successful {kind}s"), unit);
+        }
         if words.len() > 1 && words[0] == "latency" {
             words.swap(0, 1);
         }

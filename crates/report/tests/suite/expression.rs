@@ -8,7 +8,7 @@ fn report() -> Value {
     json!({
         "simulated_ms": 30000.0,
         "clusters": [
-            { "name": "Sharded SQL", "stale_reads": 0, "latency_ms": { "read": { "p99": null, "p50": 2.5 } } },
+            { "name": "Sharded SQL", "stale_reads": 0, "latency_ms": { "read": { "p99": null, "p50": 2.5, "count": 9 } } },
             { "name": "Gossip ring", "stale_reads": 347, "causes": [{ "cause": "timeout", "count": 12 }] },
         ],
         "checks": [{ "kept": true }],
@@ -125,6 +125,8 @@ fn a_condition_says_part_by_part_what_a_run_has_and_what_it_needs() {
     );
     assert_eq!((fast.what.as_str(), fast.unit), ("read latency p50 of Sharded SQL", "ms"));
     assert!(fast.holds);
+    let counted = conditions("[Sharded SQL].latency_ms.read.count > 5").remove(0);
+    assert_eq!((counted.what.as_str(), counted.unit), ("successful reads of Sharded SQL", ""));
     // One of two is enough: it is one condition, and not a comparison.
     let [either] = &conditions("[Gossip ring].stale_reads == 0 or simulated_ms > 1")[..] else { panic!() };
     assert_eq!((either.measured, &either.asked, either.holds), (None, &None, true));

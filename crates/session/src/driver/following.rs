@@ -52,7 +52,7 @@ impl Driver {
             (Some(scenario), Some(opening)) => self.open_lane(&scenario, opening)?,
             (Some(scenario), None) => {
                 self.session.as_mut()?.redraw(parse(&scenario).ok()?);
-                self.told.labelled.clear();
+                self.told = Told::default();
             }
             (None, _) => {}
         }

@@ -368,7 +368,7 @@ fn designs_have_names_of_their_own_and_there_is_always_one() {
 fn a_narrow_and_high_picture_shows_the_board_turned_and_parts_can_be_put_anywhere_on_it() {
     let (caller, called) = ((200.0, 260.0), (600.0, 300.0));
     let wide = (WIDE_FROM, 400.0);
-    let narrow = (WIDE_FROM - 1.0, 600.0);
+    let narrow = (WIDE_FROM - 1.0, WIDE_FROM);
     assert!(seen(caller, wide).0 < seen(called, wide).0, "callers stand to the left");
     assert!(seen(caller, narrow).1 < seen(called, narrow).1, "callers stand above");
     // Two designs beside each other on a laptop.

@@ -2,6 +2,7 @@
 
 mod board;
 mod caught;
+mod conditions;
 mod drawn_designs;
 mod drawn_sql;
 mod failure_detection;
@@ -19,4 +20,5 @@ mod small_ring;
 mod sql_safety;
 mod swarm;
 mod systems;
+mod undo;
 mod write_behind;

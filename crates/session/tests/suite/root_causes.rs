@@ -32,7 +32,8 @@ fn check(seed: u64) -> Result<bool, String> {
         _ => "is cut off",
     };
     let cause = first_cause(&session).unwrap_or("no cause is named");
-    let sentence = cause.split_inclusive(". ").next().unwrap_or(cause);
+    // A short fault may be over by the time that requests give up.
+    let sentence = cause.split_inclusive(". ").next().unwrap_or(cause).replace(" was ", " is ");
     // Callers can get round a node that is away, and suffer only when it returns.
     let is_return = ["is dead", "is gone"].contains(&words) && sentence.contains("has just come back");
     match sentence.contains(&format!("**{node}**")) && (sentence.contains(words) || is_return) {
@@ -137,21 +138,21 @@ fn each_cause_gets_the_advice_that_fits_it() {
     for (session, cause, advice) in [
         (
             shop(&usual, &two, &plain, crash("db-mysql-1-1")),
-            "**db-mysql-1-1** is dead. Requests wait for it at **app",
+            "**db-mysql-1-1** was dead, and its process had to start again. Requests wait for it at **app",
             "a copy, and a configuration service",
         ),
         (
             shop(&usual, &two, &json!({"replicas": 1, "config_nodes": 1}), crash("db-mysql-1-1")),
-            "**db-mysql-1-1** is dead",
+            "**db-mysql-1-1** was dead",
             "check more often",
         ),
         (
             shop(&usual, &two, &waits, crash("db-mysql-1-2")),
-            "**db-mysql-1-2** is dead. Requests wait for it at **db-mysql-1-1**",
+            "**db-mysql-1-2** was dead, and its process had to start again. Requests wait for it at **db-mysql-1-1**",
             "Add a second copy",
         ),
-        (shop(&usual, &two, &plain, crash("app-service-2")), "**app-service-2** is dead", "health checks"),
-        (shop(&usual, &plain, &plain, crash("app-service-1")), "**app-service-1** is dead", "a second one"),
+        (shop(&usual, &two, &plain, crash("app-service-2")), "**app-service-2** was dead", "health checks"),
+        (shop(&usual, &plain, &plain, crash("app-service-1")), "**app-service-1** was dead", "a second one"),
         (
             shop(&usual, &json!({"service": heavy}), &plain, None),
             "**app-service-1** has more work",
@@ -172,5 +173,41 @@ fn each_cause_gets_the_advice_that_fits_it() {
         let ending = ending_of(&session);
         assert!(ending.designs[0].sentence.contains(cause), "{cause}: {}", ending.designs[0].sentence);
         assert!(ending.next.contains(advice), "{cause}: {}", ending.next);
+    }
+}
+
+#[test]
+fn a_machine_that_is_back_is_not_called_dead() {
+    let crash = json!({"crash": {"nodes": {"parts": ["app"]}}});
+    let session = run(scenario(&json!({
+        "version": 1, "name": "short", "title": "Short", "duration_ms": 8_000, "workload": {"rate_per_s": 200},
+        "clusters": [{"design": {
+            "parts": {"people": {"users": {}}, "app": {"service": {}}, "db": {"database": {}}},
+            "wires": [["people", "app"], ["app", "db"]],
+        }}],
+        "faults": [{"at_ms": 2_000, "for_ms": 500, "do": crash}],
+    })));
+    assert!(first_cause(&session).unwrap().contains("was dead, and its process had to start again"));
+}
+
+#[test]
+fn advice_names_no_setting_that_the_caller_lacks_or_has_already() {
+    let next = |balancer: Value, database: Value, node: &str| {
+        let parts = json!({"people": {"users": {}}, "lb": {"load_balancer": balancer}, "app": {"service": {"nodes": 2}}, "db": {"database": database}});
+        let session = run(scenario(&json!({
+            "version": 1, "name": "advice", "title": "Advice", "duration_ms": 12_000, "workload": {"rate_per_s": 200},
+            "clusters": [{"design": {"parts": parts, "wires": [["people", "lb"], ["lb", "app"], ["app", "db"]]}}],
+            "faults": [{"at_ms": 2_000, "do": {"crash": {"nodes": {"nodes": [node]}}}}],
+        })));
+        ending_of(&session).next
+    };
+    let waits =
+        json!({"replicas": 1, "config_nodes": 1, "replication": {"semi_synchronous": {"replicas": 1}}});
+    for (said, words) in [
+        (next(json!({"nodes": 2}), json!({}), "lb-load-balancer-1"), "Users went on asking"),
+        (next(json!({"health_check": {}}), json!({}), "app-service-1"), "Let it check more often"),
+        (next(json!({}), waits, "db-mysql-1-1"), "no replica to confirm"),
+    ] {
+        assert!(said.contains(words), "{said}");
     }
 }

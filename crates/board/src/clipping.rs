@@ -1,0 +1,89 @@
+//! Copying parts, and pasting them into the same design or another.
+
+use super::drawing::{Drawing, Place, ends, inner, list};
+use super::kind::Kind;
+use faultline_texts::text;
+use serde_json::{Value, json};
+
+/// From a part to its pasted copy, across and down.
+const OFFSET: Place = (40.0, 110.0);
+
+/// Some parts with their settings and places, and the wires between them.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Clipping {
+    parts: Vec<(String, Kind, Value, Option<Place>)>,
+    wires: Vec<Value>,
+}
+
+impl Clipping {
+    pub fn is_empty(&self) -> bool {
+        self.parts.is_empty()
+    }
+}
+
+impl Drawing {
+    pub fn copy(&self, keys: &[String]) -> Clipping {
+        let parts = keys.iter().filter_map(|key| self.part(key));
+        let is_copied = |key: &str| keys.iter().any(|copied| copied == key);
+        let is_between =
+            |wire: &&Value| ends(wire).is_some_and(|(from, to)| is_copied(from) && is_copied(to));
+        Clipping {
+            parts: parts
+                .map(|part| (part.key.to_string(), part.kind, part.section_of_copy(), self.place(part.key)))
+                .collect(),
+            wires: self.design()["wires"]
+                .as_array()
+                .into_iter()
+                .flatten()
+                .filter(is_between)
+                .cloned()
+                .collect(),
+        }
+    }
+
+    /// Returns the keys of the new parts. The error says why they cannot be added; nothing has changed then.
+    pub fn paste(&mut self, clipping: &Clipping) -> Result<Vec<String>, String> {
+        let mut pasted = self.clone();
+        let mut keys = Vec::new();
+        for (old_key, kind, section, place) in &clipping.parts {
+            if kind.is_counting() && self.counts_views() {
+                return Err(text!("board.one-counting-service").to_string());
+            }
+            let key = pasted.put(*kind, section.clone())?;
+            pasted.name_apart(&key);
+            if let Some((x, y)) = *place {
+                let is_taken = self.place(old_key) == *place;
+                pasted.move_to(&key, if is_taken { (x + OFFSET.0, y + OFFSET.1) } else { (x, y) });
+            }
+            keys.push(key);
+        }
+        let new_key = |old: &str| {
+            clipping.parts.iter().position(|(key, ..)| key == old).map(|place| keys[place].as_str())
+        };
+        for wire in &clipping.wires {
+            let Some((from, to)) = ends(wire).and_then(|(from, to)| new_key(from).zip(new_key(to))) else {
+                continue;
+            };
+            let mut wire = wire.clone();
+            if wire.is_object() {
+                (wire["from"], wire["to"]) = (from.into(), to.into());
+            } else {
+                wire = json!([from, to]);
+            }
+            list(inner(pasted.design_mut(), "wires")).push(wire);
+        }
+        *self = pasted;
+        Ok(keys)
+    }
+
+    /// Numbers the name of a part if another one has it: the story has to tell them apart.
+    pub(super) fn name_apart(&mut self, key: &str) {
+        let is_taken =
+            |name: &String| self.parts().iter().any(|part| part.key != key && self.name(part.key) == *name);
+        let name = self.name(key);
+        if is_taken(&name) {
+            let free = (2..).map(|number| format!("{name} {number}")).find(|name| !is_taken(name));
+            self.rename(key, &free.unwrap_or_default());
+        }
+    }
+}

@@ -1,0 +1,104 @@
+//! Why a drawing cannot run, in the words of the board, and the edits that let it run.
+//!
+//! The simulator refuses a scenario in the words of its file. [`in_words`] puts the labels of settings and the names of parts in
+//! their place. [`fixes`] tries the edits that one press can make, and keeps those that help.
+
+use super::drawing::Drawing;
+use super::kind::Kind;
+use faultline_scenario::parse::from_tree;
+use serde_json::Value;
+
+/// Fixes that are offered at once.
+const FIXES_MAX: usize = 2;
+/// Parts that are tried beside one that cannot run, the most usual first.
+const TRIED: [Kind; 4] = [Kind::Database, Kind::Service, Kind::Workers, Kind::EventLog];
+/// Behind these, a word such as `cache` is an ordinary word, and no key of a part.
+const ARTICLES: [&str; 8] = ["a", "an", "the", "one", "no", "each", "event", "its"];
+
+/// The same sentence without the syntax of files. `label` gives what the page calls a setting, if it has one of that path.
+pub fn in_words(problem: &str, drawing: &Drawing, mut label: impl FnMut(&str) -> Option<String>) -> String {
+    // An example in JSON is for whoever writes a file.
+    let problem = problem.split(": {").next().unwrap_or(problem);
+    // So is an aside that names fields for which the page has no setting.
+    let aside = problem
+        .split(" (")
+        .skip(1)
+        .filter_map(|rest| rest.split(')').next())
+        .find(|aside| aside.contains('`'));
+    let aside = aside.filter(|aside| aside.split('`').skip(1).step_by(2).all(|path| label(path).is_none()));
+    let problem =
+        aside.map_or_else(|| problem.to_string(), |aside| problem.replace(&format!(" ({aside})"), ""));
+    let piece = |(number, piece): (usize, &str)| {
+        if number % 2 == 0 {
+            return with_names(piece, drawing);
+        }
+        let unknown = || piece.rsplit('.').next().unwrap_or(piece).replace('_', " ");
+        format!("“{}”", label(piece).unwrap_or_else(unknown))
+    };
+    problem.split('`').enumerate().map(piece).collect()
+}
+
+fn with_names(text: &str, drawing: &Drawing) -> String {
+    let mut before = "";
+    let words = text.split(' ').map(|word| {
+        let bare = word.trim_end_matches([',', ';', ':', '.']);
+        let is_key =
+            drawing.kind(bare).is_some() && !ARTICLES.contains(&std::mem::replace(&mut before, word));
+        before = word;
+        if is_key { drawing.name(bare) + &word[bare.len()..] } else { word.replace('_', " ") }
+    });
+    words.collect::<Vec<String>>().join(" ")
+}
+
+/// An edit that one press makes.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Fix {
+    Wire {
+        from: String,
+        to: String,
+    },
+    /// A new part, joined to one that is there.
+    Add {
+        kind: Kind,
+        beside: String,
+    },
+    Remove(String),
+}
+
+impl Fix {
+    /// The error says why it cannot be made; the drawing may have changed then.
+    fn make(&self, drawing: &mut Drawing) -> Result<(), String> {
+        match self {
+            Fix::Wire { from, to } => drawing.wire(from, to),
+            Fix::Add { kind, beside } => drawing.add(*kind, Some(beside), None)?.unwired.map_or(Ok(()), Err),
+            Fix::Remove(key) => {
+                drawing.remove(key);
+                Ok(())
+            }
+        }
+    }
+}
+
+/// Edits at the part that keeps a scenario from running: those after which it runs, or else those after which another part is in
+/// the way. Taking the part away comes last.
+pub fn fixes(scenario: &Value, cluster: usize, key: &str) -> Vec<Fix> {
+    let drawing = Drawing::new(scenario["clusters"][cluster]["design"].clone());
+    let others = drawing.parts().into_iter().map(|part| part.key).filter(|other| *other != key);
+    let wire = |from: &str, to: &str| Fix::Wire { from: from.to_string(), to: to.to_string() };
+    let wires = others.flat_map(|other| [wire(key, other), wire(other, key)]);
+    let added = TRIED.map(|kind| Fix::Add { kind, beside: key.to_string() });
+    let blamed = format!("clusters[{cluster}].design.parts.{key}");
+    let rank = |fix: Fix| {
+        let (mut changed, mut scenario) = (drawing.clone(), scenario.clone());
+        fix.make(&mut changed).ok()?;
+        *scenario.pointer_mut(&format!("/clusters/{cluster}/design"))? = changed.design().clone();
+        let Err(error) = from_tree(&scenario, None) else { return Some((0, fix)) };
+        let rest = error.field().and_then(|field| field.strip_prefix(&blamed));
+        rest.is_none_or(|rest| !rest.is_empty() && !rest.starts_with('.')).then_some((1, fix))
+    };
+    let mut helping: Vec<(u8, Fix)> = wires.chain(added).filter_map(rank).collect();
+    let best = helping.iter().map(|(rank, _)| *rank).min();
+    helping.retain(|(rank, _)| Some(*rank) == best);
+    let removal = drawing.kind(key).map(|_| Fix::Remove(key.to_string()));
+    helping.into_iter().map(|(_, fix)| fix).chain(removal).take(FIXES_MAX).collect()
+}

@@ -1,0 +1,47 @@
+//! A drawing that cannot run is told in the words of the board, with edits that help.
+
+use faultline_board::refusal::{Fix, fixes, in_words};
+use faultline_board::{Drawing, Kind};
+use serde_json::{Value, json};
+
+fn scenario(parts: &Value, wires: &Value) -> Value {
+    json!({"version": 1, "name": "board", "title": "Board", "duration_ms": 1_000, "workload": {"rate_per_s": 10},
+        "clusters": [{"design": {"parts": parts, "wires": wires}}]})
+}
+
+#[test]
+fn a_message_has_labels_and_names_in_the_place_of_the_syntax_of_files() {
+    let drawing = Drawing::new(json!({"parts": {"db": {"ring": {"name": "Posts"}}, "cache": {"cache": {}}}}));
+    let problem = "calls db, which has a cache; choose last_write_wins for its `versions`, or name `workload.data`: {\"a\": {}}";
+    let said =
+        in_words(problem, &drawing, |path| (path == "versions").then(|| "Two writes at once".to_string()));
+    assert_eq!(
+        said,
+        "calls Posts, which has a cache; choose last write wins for its “Two writes at once”, or name “data”"
+    );
+}
+
+#[test]
+fn a_wire_to_what_is_there_goes_before_a_new_part() {
+    let apart = scenario(&json!({"users": {"users": {}}, "db": {"database": {}}}), &json!([]));
+    assert_eq!(fixes(&apart, 0, "users")[0], Fix::Wire { from: "users".into(), to: "db".into() });
+    let alone = scenario(&json!({"users": {"users": {}}}), &json!([]));
+    assert_eq!(fixes(&alone, 0, "users")[0], Fix::Add { kind: Kind::Database, beside: "users".into() });
+}
+
+#[test]
+fn a_step_towards_a_design_that_runs_is_offered_where_one_press_is_not_enough() {
+    let parts = json!({"users": {"users": {}}, "lb": {"load_balancer": {}}});
+    let offered = fixes(&scenario(&parts, &json!([["users", "lb"]])), 0, "lb");
+    assert_eq!(offered, [Fix::Add { kind: Kind::Service, beside: "lb".into() }, Fix::Remove("lb".into())]);
+}
+
+#[test]
+fn an_aside_about_fields_of_files_is_left_out() {
+    let problem = "give them different data (`workload.data`, and `data` on wires), or wait (`timeout_ms`)";
+    let label = |path: &str| (path == "timeout_ms").then(|| "Time-out".to_string());
+    assert_eq!(
+        in_words(problem, &Drawing::default(), label),
+        "give them different data, or wait (“Time-out”)"
+    );
+}

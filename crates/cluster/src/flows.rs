@@ -1,0 +1,60 @@
+//! What the parts of a design have sent each other lately.
+
+use super::run::ClusterRun;
+use faultline_engine::{SimDuration, SimTime, Tally};
+use std::rc::Rc;
+
+/// The counters are read this often. A rate spans two such intervals.
+const INTERVAL: SimDuration = SimDuration::from_ms(500);
+
+/// The counters of all links at one moment, summed for each sending and each receiving part.
+#[derive(Clone, Default)]
+struct Reading {
+    at: SimTime,
+    tallies: Rc<Vec<Tally>>,
+}
+
+/// The last three readings, the newest one last.
+#[derive(Clone, Default)]
+pub(super) struct Flows([Reading; 3]);
+
+/// What one part sends another in a second.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct Flow {
+    /// Requests, and events of a log.
+    pub requests: f32,
+    /// Answers that say that a request has failed.
+    pub failures: f32,
+}
+
+impl ClusterRun {
+    pub(super) fn measure_flows(&mut self) {
+        let now = self.world.now();
+        if now.since(self.flows.0[2].at) < INTERVAL {
+            return;
+        }
+        let parts = self.blueprint().design.parts.len();
+        let mut tallies = vec![Tally::default(); parts * parts];
+        for (from, to, tally) in self.world.network().tallies() {
+            let sum = &mut tallies[self.part_of(from) * parts + self.part_of(to)];
+            *sum = sum.plus(tally);
+        }
+        self.flows.0.rotate_left(1);
+        self.flows.0[2] = Reading { at: now, tallies: Rc::new(tallies) };
+    }
+
+    /// Whether a request of these users has failed within the last `span`.
+    pub fn has_failed_within(&self, users: usize, span: SimDuration) -> bool {
+        self.watcher.failed_at[users].is_some_and(|at| self.world.now().since(at) <= span)
+    }
+
+    /// The average over the last second, between two parts by their places in the design.
+    pub fn flow(&self, from: usize, to: usize) -> Flow {
+        let [oldest, _, newest] = &self.flows.0;
+        let place = from * self.blueprint().design.parts.len() + to;
+        let read = |reading: &Reading| reading.tallies.get(place).copied().unwrap_or_default();
+        let sent = read(newest).since(read(oldest));
+        let seconds = (newest.at.since(oldest.at).as_ms_f64() / 1e3).max(1e-9) as f32;
+        Flow { requests: sent.requests as f32 / seconds, failures: sent.failures as f32 / seconds }
+    }
+}

@@ -1,0 +1,42 @@
+//! The keys of the whole page. Pictures and boards hear their own.
+
+use super::{App, Page, Popup};
+use crate::keys::{is_taken, is_within};
+use faultline_session::protocol::ToWorker;
+use web_sys::KeyboardEvent;
+
+impl App {
+    pub(super) fn hear_key(&mut self, event: &KeyboardEvent) -> bool {
+        let (has_modifier, key) = (event.ctrl_key() || event.meta_key(), event.key().to_lowercase());
+        if let (Some(sought), false, true) = (&self.sought, has_modifier, key.chars().count() == 1) {
+            sought.borrow_mut().push_str(&event.key());
+        }
+        if event.default_prevented() || event.alt_key() || self.popup.is_some() || self.panel.is_some() {
+            return false;
+        }
+        let arrows_are_taken = event.shift_key() || is_within(event, "[role=slider], [type=range], .node");
+        let act: fn(&mut App) -> bool = match (has_modifier, key.as_str()) {
+            (true, "k") => App::find,
+            _ if is_taken(event) => return false,
+            (false, "/") => App::find,
+            _ if self.page != Page::Playground => return false,
+            (true, "z") if !event.shift_key() => |app| app.tell(ToWorker::Undo),
+            (true, "z" | "y") => |app| app.tell(ToWorker::Redo),
+            (false, " ") if !is_within(event, "button, a, summary, input, [role=button]") => {
+                App::play_or_pause
+            }
+            (false, "arrowleft") if !arrows_are_taken => App::step_back,
+            (false, "arrowright") if !arrows_are_taken => App::step_event,
+            (false, "d") => App::switch_settings,
+            (false, "p") => |app| app.present(!app.is_presented),
+            (false, "?") => |app| app.open_popup(Popup::Shortcuts, None),
+            (false, "escape") if self.is_drawing => App::stop_drawing,
+            (false, "escape") if self.is_presented => |app| app.present(false),
+            (false, "escape") if self.inspected.is_some() => |app| app.inspect(None),
+            _ => return false,
+        };
+        // Or a letter would land in the search, which has the focus by then.
+        event.prevent_default();
+        act(self)
+    }
+}

@@ -1,0 +1,127 @@
+//! The one thing that may be open above the page.
+
+use super::{App, Page, Popup};
+use crate::board::Designs;
+use crate::breaking::BreakPanel;
+use crate::clipboard::ByHand;
+use crate::dialog::Anchor;
+use crate::evidence::EvidencePanel;
+use crate::faults::{AllFaults, FaultForm};
+use crate::later::later;
+use crate::playground::{
+    AllCharts, BillPanel, DesignMenu, Explained, FileMenu, Futures, Legend, MainMenu, NodeMenu, Playback,
+    RecordedReport, Shortcuts, TrafficForm, reached,
+};
+use crate::run::{ClusterNow, Run};
+use faultline_session::frame::ClusterLayout;
+use yew::prelude::*;
+
+impl App {
+    pub(super) fn popup(&self) -> Html {
+        let Some((popup, anchor)) = &self.popup else { return Html::default() };
+        let (run, anchor, send) =
+            (self.player.run.as_ref().filter(|_| self.page == Page::Playground), *anchor, self.send.clone());
+        match (popup, run) {
+            (Popup::Menu, _) => {
+                later!(panels, MainMenu { has_run: run.is_some(), theme: self.theme, anchor, send })
+            }
+            (Popup::Shortcuts, _) => later!(panels, Shortcuts { send }),
+            (Popup::ByHand(what, text), _) => {
+                later!(panels, ByHand { what: *what, text: text.clone(), send })
+            }
+            (Popup::Designs, _) => {
+                later!(board, Designs { running: run.map(|_| self.running.clone()), send })
+            }
+            (_, Some(run)) => self.popup_of_run(run, popup, anchor),
+            (_, None) => Html::default(),
+        }
+    }
+
+    fn popup_of_run(&self, run: &Run, popup: &Popup, anchor: Anchor) -> Html {
+        let send = self.send.clone();
+        let layout = run.layout.clone();
+        let has_service = run.clusters.iter().any(|cluster| !cluster.partitions.is_empty());
+        match popup {
+            Popup::Menu | Popup::Shortcuts | Popup::ByHand(..) | Popup::Designs => Html::default(),
+            Popup::Faults => later!(panels, AllFaults { has_service, send }),
+            Popup::Charts => later!(panels, AllCharts { data: self.player.charts.clone(), send }),
+            Popup::Playback => {
+                let (asked_speed, seed, trace_hash, events) =
+                    (self.player.speed(), layout.seed, run.trace_hash, run.events);
+                later!(
+                    panels,
+                    Playback {
+                        asked_speed,
+                        reached: reached(&run.moment, asked_speed),
+                        seed,
+                        trace_hash,
+                        events,
+                        anchor,
+                        send
+                    }
+                )
+            }
+            &Popup::Design(cluster) => later!(
+                panels,
+                DesignMenu { layout, cluster, is_board: self.boards.has(cluster), anchor, send }
+            ),
+            &Popup::Legend(cluster) => {
+                let now = run.clusters.get(usize::from(cluster)).cloned().unwrap_or_default();
+                later!(
+                    panels,
+                    Legend { layout, cluster, now, shows_bands: self.player.fast.shows_bands(cluster), send }
+                )
+            }
+            Popup::Fault(kind) => {
+                let nodes = |(cluster, now): (&ClusterLayout, &ClusterNow)| -> Vec<String> {
+                    let nodes = cluster.nodes.iter().zip(now.nodes.iter()).filter(|(_, now)| now.primary);
+                    nodes.map(|(node, _)| node.name.clone()).collect()
+                };
+                let primaries = layout.clusters.iter().zip(&run.clusters).flat_map(nodes).collect();
+                later!(
+                    panels,
+                    FaultForm { kind: *kind, layout, primaries, anchor, for_ms: self.for_ms, send }
+                )
+            }
+            Popup::Node(address, part) => {
+                let (address, faults, for_ms) = (address.clone(), run.faults.clone(), self.for_ms);
+                later!(panels, NodeMenu { address, part: part.clone(), layout, faults, anchor, for_ms, send })
+            }
+            Popup::Futures => later!(panels, Futures { branches: run.branches.clone(), anchor, send }),
+            Popup::Bill(cluster) => {
+                let name =
+                    layout.clusters.get(usize::from(*cluster)).map_or(String::new(), |one| one.name.clone());
+                let bill = run.bill.clone().filter(|bill| bill.cluster == *cluster);
+                later!(panels, BillPanel { name, hues: run.hues.clone(), bill, send })
+            }
+            Popup::Evidence(sight) => later!(
+                panels,
+                EvidencePanel {
+                    sight: *sight,
+                    marks: run.marks.clone(),
+                    end_ns: run.layout.end_ns,
+                    clusters: layout.clusters.iter().map(|cluster| cluster.name.clone()).collect(),
+                    told: self.told.clone(),
+                    send,
+                }
+            ),
+            Popup::Explained { title, here, term } => {
+                let (title, here, term) = (title.clone(), here.clone(), term.clone());
+                later!(finder, Explained { title, here, term, anchor, send })
+            }
+            Popup::Breaking => {
+                let cluster = self.boards.open.unwrap_or(0);
+                later!(breaking, BreakPanel { running: self.running.clone(), layout, cluster, send })
+            }
+            Popup::Traffic => later!(panels, TrafficForm { key_parts: self.key_parts, anchor, send }),
+            Popup::Files => later!(panels, FileMenu { counts_views: has_service, anchor, send }),
+            Popup::Recorded { taken, skipped, first_skipped, notes } => {
+                let (first_skipped, notes) = (first_skipped.clone(), notes.clone());
+                later!(
+                    panels,
+                    RecordedReport { taken: *taken, skipped: *skipped, first_skipped, notes, send }
+                )
+            }
+        }
+    }
+}

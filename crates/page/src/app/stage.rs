@@ -1,0 +1,170 @@
+//! The page of a run: four questions, the pictures, the rail beside them, and time.
+
+use super::{App, Message};
+use crate::board::BoardEditors;
+use crate::challenge::ChallengePanel;
+use crate::faults::{FaultList, Palette};
+use crate::icon::icon;
+use crate::later::later;
+use crate::playground::{
+    Announcer, ClusterPanel, EndingPanel, InspectorPanel, Looks, Questions, Story, TimeChart, TimeTools,
+    Timeline, ToTry, ToldNow, Tools, Transport, last_begun, reached,
+};
+use crate::route::Route;
+use crate::run::Run;
+use crate::view::{draw, draw_keyed};
+use faultline_texts::text;
+use std::rc::Rc;
+use yew::prelude::*;
+
+impl App {
+    pub(super) fn playground(&self, run: &Run) -> Html {
+        let (chosen, is_open) = self.question;
+        html! {
+            <>
+                { draw(Questions {
+                    layout: run.layout.clone(), hues: run.hues.clone(), figures: run.clusters.iter().map(|cluster| cluster.figures.clone()).collect(),
+                    before_change: self.before_change.0.clone(), chosen, is_open, shown: self.shown, send: self.send.clone(),
+                }) }
+                { self.stage(run) }
+                if self.is_presented {
+                    <section class="told-now" aria-label={text!("story.title")}>
+                        { later!(panels, ToldNow { story: run.story.clone(), hues: run.hues.clone(), names: self.player.names.clone() }) }
+                        <button aria-label={text!("transport.present-end")} title={text!("transport.present-end")}
+                            onclick={self.send.reform(|_| Message::Present(false))}>{ icon("close") }</button>
+                    </section>
+                }
+                { self.rail(run) }
+                { self.time(run) }
+            </>
+        }
+    }
+
+    fn stage(&self, run: &Run) -> Html {
+        let arrangement = match run.clusters.len() {
+            2.. if self.boards.open.is_some() && !self.boards.are_beside => "one-in-front".to_string(),
+            clusters => format!("clusters-{clusters}"),
+        };
+        // Drawings are wide, so two of them stand above each other.
+        let are_wide = run.layout.clusters.iter().all(|cluster| cluster.kind == "design");
+        let class = classes!(
+            "stage",
+            arrangement,
+            are_wide.then_some("of-drawings"),
+            self.shows_palette.then_some("with-palette"),
+            self.is_drawing.then_some("cutting"),
+        );
+        html! {
+            <main {class}>
+                if self.boards.are_there {
+                    { later!(board, BoardEditors {
+                        layout: run.layout.clone(), figures: run.clusters.iter().map(|cluster| cluster.figures.clone()).collect(),
+                        parts: run.clusters.iter().map(|cluster| cluster.parts.clone()).collect(),
+                        hues: run.hues.clone(), progress: run.moment.progress(), running: self.running.clone(),
+                        interventions: self.interventions, faults_begun: self.faults_begun, boards: self.boards.clone(), shows_palette: self.shows_palette,
+                        order: self.order.clone(), send: self.send.clone(),
+                    }) }
+                }
+                // In a list of their own: one more cluster must not make the boards' editor anew.
+                <div class="pictures">{ for (0..run.clusters.len()).map(|index| self.cluster(run, index)) }</div>
+                { draw(Tools {
+                    shows_palette: self.shows_palette, shows_settings: self.boards.sought.is_some(), changed: self.changed,
+                    is_own: matches!(Route::current(), Route::Build | Route::Link(_)), can_undo: self.history.can_undo, can_redo: self.history.can_redo, send: self.send.clone(),
+                }) }
+                if self.is_drawing {
+                    <p class="drawing-hint" role="status">
+                        { text!("app.draw-a-line") }
+                        <button onclick={self.send.reform(|_| Message::StopDrawing)}>{ text!("app.draw-nothing") }</button>
+                    </p>
+                }
+            </main>
+        }
+    }
+
+    fn cluster(&self, run: &Run, index: usize) -> Html {
+        let now = &run.clusters[index];
+        let cluster = index as u8;
+        let inspected = self.inspected.as_ref().filter(|address| address.cluster == cluster);
+        let selected = inspected.and_then(|address| address.nodes.first()).copied();
+        let doubted =
+            selected.and_then(|node| now.nodes.get(usize::from(node))).map(|node| node.believes_dead.clone());
+        let panel = ClusterPanel {
+            cluster,
+            layout: run.layout.clone(),
+            hue: run.hues[index],
+            now: now.clone(),
+            selected,
+            doubted: Rc::new(doubted.unwrap_or_default()),
+            is_drawing: self.is_drawing,
+            is_shown: cluster == self.shown,
+            fits: self.fits,
+            fast: self.player.fast.clone(),
+            boards: self.boards.clone(),
+            send: self.send.clone(),
+        };
+        draw_keyed(index, panel)
+    }
+
+    fn rail(&self, run: &Run) -> Html {
+        let replays = self.replayed().map(|(file, _)| text!("traffic.replays", file));
+        let question = replays.unwrap_or_else(|| run.titled(None, &run.layout.question));
+        let things: Vec<String> =
+            run.layout.things_to_try.iter().map(|thing| run.titled(None, thing)).collect();
+        html! {
+            <aside class="rail" aria-label={text!("app.rail")}>
+                <div id="board-side"></div>
+                if let Some(name) = &self.challenge {
+                    { later!(board, ChallengePanel { name: name.clone(), running: self.running.clone(), send: self.send.clone() }) }
+                } else if self.is_interviewed {
+                    { self.interview() }
+                } else if !question.is_empty() && !run.moment.is_finished {
+                    <p class="about">{ question }</p>
+                }
+                if run.moment.is_finished {
+                    { later!(panels, EndingPanel {
+                        story: run.story.clone(), faults: run.faults.clone(), charts: self.player.charts.clone(), trace_hash: run.trace_hash,
+                        layout: run.layout.clone(), hues: run.hues.clone(),
+                        figures: run.clusters.iter().map(|cluster| cluster.figures.clone()).collect(),
+                    }) }
+                }
+                { draw(Palette { is_over: run.moment.is_finished, send: self.send.clone() }) }
+                { draw(FaultList {
+                    opens_ledger: true,
+                    faults: run.faults.clone(), names: self.player.names.clone(),
+                    now_s: run.moment.time_ns / 1_000_000_000, send: self.send.clone(),
+                }) }
+                if let Some(address) = &self.inspected {
+                    { later!(panels, InspectorPanel {
+                        address: address.clone(), layout: run.layout.clone(), inspector: run.inspector.clone(),
+                        send: self.send.clone(),
+                    }) }
+                }
+                <section class="narrator" aria-label={text!("story.title")}>
+                    <h3>{ text!("story.title") }</h3>
+                    <Story story={run.story.clone()} hues={run.hues.clone()} names={self.player.names.clone()} send={self.send.clone()} />
+                    { draw(Looks { marks: run.marks.clone(), last_fault_ns: last_begun(&run.faults), send: self.send.clone() }) }
+                </section>
+                if !run.moment.is_finished { <ToTry {things} /> }
+                <Announcer story={run.story.clone()} />
+            </aside>
+        }
+    }
+
+    fn time(&self, run: &Run) -> Html {
+        let (asked_speed, send) = (self.player.speed(), &self.send);
+        let chart = self
+            .player
+            .charts
+            .clone()
+            .map(|data| draw(TimeChart { question: self.question.0, data }))
+            .unwrap_or_default();
+        html! {
+            <section class="time" aria-label={text!("transport.title")} data-trace={format!("{:016x}", run.trace_hash)}>
+                { draw(Transport { moment: run.moment, end_ns: run.layout.end_ns, send: send.clone() }) }
+                <Timeline moment={run.moment} end_ns={run.layout.end_ns} faults={run.faults.clone()} branches={run.branches.clone()}
+                    story={run.story.clone()} marks={run.marks.clone()} can_look=true chart={Some(chart)} send={send.clone()} />
+                { draw(TimeTools { asked_speed, reached: reached(&run.moment, asked_speed), futures: run.branches.len(), send: send.clone() }) }
+            </section>
+        }
+    }
+}

@@ -1,0 +1,84 @@
+//! A field on the board, where the words stand that it changes.
+
+use faultline_board::layout::Pair;
+use gloo::timers::callback::Timeout;
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+/// After so long without a key, somebody has paused.
+const PAUSE_MS: u32 = 600;
+
+/// What somebody types on the board.
+#[derive(Clone, PartialEq, Debug)]
+pub enum Typing {
+    /// Of a part, by its key.
+    Name(String),
+    /// By its number.
+    Note(usize),
+}
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    /// Its upper left corner and its width, in the picture's pixels.
+    pub at: Pair,
+    pub width: f32,
+    pub label: AttrValue,
+    /// What it begins with, all of it marked.
+    pub text: AttrValue,
+    pub chars_max: usize,
+    /// The id of what gets the focus when a key ends the typing.
+    pub back_to: AttrValue,
+    /// Hears the words in each pause. Without it, Escape puts back what the field began with.
+    #[prop_or_default]
+    pub paused: Option<Callback<String>>,
+    /// Hears them after Enter, Escape or a press elsewhere.
+    pub done: Callback<String>,
+}
+
+#[component]
+pub fn InPlace(props: &Props) -> Html {
+    let (field, pause) = (use_node_ref(), use_mut_ref(|| None::<Timeout>));
+    let first = use_memo((), |()| props.text.clone());
+    {
+        let (field, first, (left, top), width) = (field.clone(), first.clone(), props.at, props.width);
+        use_effect_with((), move |()| {
+            if let Some(field) = field.cast::<HtmlInputElement>() {
+                for (name, pixels) in [("left", left), ("top", top), ("width", width)] {
+                    let _ = field.style().set_property(name, &format!("{pixels:.0}px"));
+                }
+                field.set_value(&first);
+                let _ = field.focus();
+                field.select();
+            }
+        });
+    }
+    let oninput = {
+        let (pause, paused) = (pause.clone(), props.paused.clone().unwrap_or_default());
+        move |event: InputEvent| {
+            let (typed, paused) = (event.target_unchecked_into::<HtmlInputElement>().value(), paused.clone());
+            pause.replace(
+                (!typed.trim().is_empty()).then(|| Timeout::new(PAUSE_MS, move || paused.emit(typed))),
+            );
+        }
+    };
+    let (back_to, is_kept) = (props.back_to.clone(), props.paused.is_some());
+    let onkeydown = move |event: KeyboardEvent| {
+        let field = event.target_unchecked_into::<HtmlInputElement>();
+        match event.key().as_str() {
+            "Escape" if is_kept => {}
+            "Escape" => field.set_value(&first),
+            "Enter" if !event.is_composing() => {}
+            _ => return,
+        }
+        event.prevent_default();
+        crate::focus::go_to(&format!("[id='{back_to}']")).or_else(|| field.blur().ok());
+    };
+    let onblur = props.done.reform(move |event: FocusEvent| {
+        pause.take();
+        event.target_unchecked_into::<HtmlInputElement>().value()
+    });
+    html! {
+        <input ref={field} class="board-in-place" aria-label={props.label.clone()} maxlength={props.chars_max.to_string()} autocomplete="off"
+            {oninput} {onkeydown} {onblur} />
+    }
+}

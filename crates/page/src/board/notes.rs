@@ -1,0 +1,92 @@
+//! Notes on the board: they are typed where they stand, and dragged like parts.
+
+use super::BoardEditor;
+use super::act::Act;
+use super::hand::Held;
+use super::in_place::{InPlace, Typing};
+use super::layer::Layer;
+use super::state::Editor;
+use crate::picture::lettering::wrapped;
+use faultline_board::layout::{Pair, place_seen, seen};
+use faultline_board::{NOTE_CHARS_MAX, Note};
+use faultline_texts::text;
+use yew::prelude::*;
+
+/// The widest line of a note, its letters and from one line to the next, in pixels.
+const WIDTH: f32 = 260.0;
+const LETTERS: f32 = 13.0;
+const LINE: f32 = 17.0;
+/// So much of a note stays on the board wherever it is dragged.
+const SEEN: Pair = (60.0, 20.0);
+
+impl Editor {
+    /// Puts a note at a place of the picture, or below those that were put at its upper left.
+    pub(super) fn add_note(&mut self, props: &BoardEditor, at: Option<Pair>) {
+        let (number, size) = (self.drawing(props).notes().len(), self.size(props.cluster));
+        let at = within(at.unwrap_or((20.0, 56.0 + 28.0 * number as f32)), size);
+        self.draw(props, "", |drawing| {
+            drawing.add_note(Note { at: place_seen(at, size), text: text!("board.new-note").to_string() })?;
+            Ok(String::new())
+        });
+        self.typing = (self.drawing(props).notes().len() > number).then_some(Typing::Note(number));
+    }
+
+    pub(super) fn change_note(&mut self, props: &BoardEditor, number: usize, change: impl FnOnce(&mut Note)) {
+        self.draw(props, "", |drawing| {
+            drawing.change_note(number, change);
+            Ok(String::new())
+        });
+    }
+
+    pub(super) fn move_note(&mut self, props: &BoardEditor, number: usize, (across, down): Pair) {
+        let size = self.size(props.cluster);
+        self.change_note(props, number, |note| {
+            let (x, y) = seen(note.at, size);
+            note.at = place_seen(within((x + across, y + down), size), size);
+        });
+    }
+}
+
+fn within((x, y): Pair, (width, height): Pair) -> Pair {
+    (x.min(width - SEEN.0).max(8.0), y.min(height - 6.0).max(SEEN.1))
+}
+
+impl Layer<'_> {
+    fn note_id(&self, number: usize) -> String {
+        format!("note-{}-{number}", self.props.cluster)
+    }
+
+    pub(super) fn note(&self, (number, note): (usize, &Note)) -> Html {
+        let (x, y) = seen(note.at, self.ground.size);
+        let (across, down) =
+            self.hand().filter(|hand| hand.held == Held::Note(number)).map_or((0.0, 0.0), |hand| hand.way());
+        let lines = wrapped(&note.text, WIDTH.min(self.ground.size.0 - x).max(SEEN.0), LETTERS);
+        let widest =
+            lines.iter().map(|line| crate::picture::lettering::width_of(line, LETTERS)).fold(24.0, f32::max);
+        let line = |(row, line): (usize, &String)| html! { <text y={(LINE * row as f32).to_string()}>{ line.clone() }</text> };
+        let is_typed = self.typing() == Some(&Typing::Note(number));
+        html! {
+            <g id={self.note_id(number)} class={classes!("board-note", is_typed.then_some("typed"))} transform={format!("translate({:.1},{:.1})", x + across, y + down)}
+                tabindex="0" role="button" aria-label={text!("board.note-says", words = note.text)}
+                onclick={self.act.reform(move |_| Act::Type(Some(Typing::Note(number))))}
+                onpointerdown={self.act.reform(move |event| Act::Press(Held::Note(number), event))}
+                onkeydown={self.act.reform(move |event| Act::Key(Some(Held::Note(number)), event))}>
+                <rect x="-6" y={(-LINE).to_string()} width={(widest + 12.0).to_string()} height={(LINE * lines.len() as f32 + 9.0).to_string()} rx="5" />
+                { for lines.iter().enumerate().map(line) }
+            </g>
+        }
+    }
+
+    /// A note is often the last thing that is typed, so it is taken over in each pause, too.
+    pub(super) fn note_field(&self, number: usize, note: &Note) -> Html {
+        let (x, y) = seen(note.at, self.ground.size);
+        let paused = self.act.reform(move |text| Act::ChangeNote(number, text));
+        // A note in which nothing was typed is not wanted.
+        let done =
+            paused.reform(|text: String| if text == text!("board.new-note") { String::new() } else { text });
+        html! {
+            <InPlace key={number} at={((x - 7.0).min(self.ground.size.0 - WIDTH).max(0.0), y - LINE - 2.0)} width={WIDTH} label={text!("board.note", number = (number + 1))}
+                text={note.text.clone()} chars_max={NOTE_CHARS_MAX} back_to={self.note_id(number)} done={self.when_typed(done)} {paused} />
+        }
+    }
+}

@@ -1,0 +1,126 @@
+//! Why a drawing cannot run: said with the names on the board, beside the edits that help.
+
+use super::compared::{Said, Tone};
+use super::inspector::few;
+use super::run::has_users;
+use super::selection::Selected;
+use super::state::{Editor, designs};
+use super::{BoardEditor, BoardEditors};
+use crate::design::{Change, Switch};
+use faultline_board::refusal::{Fix, fixes, in_words};
+use faultline_board::{Drawing, Kind};
+use faultline_scenario::document::parse_tree;
+use faultline_texts::text;
+
+impl Editor {
+    pub(super) fn say_refusal(&mut self, all: &BoardEditors) {
+        // Prices are changed elsewhere, and refused there.
+        let Some((field, problem)) = all.running.refusal.as_ref().filter(|_| all.boards.open.is_some())
+        else {
+            return;
+        };
+        let (cluster, key) = part_of(field).unwrap_or((self.touched, ""));
+        let drawing = self.drawing(&all.one(cluster));
+        let mut named = None;
+        let problem = in_words(problem, &drawing, |path| {
+            let switch = self.setting_called(path, cluster, key)?;
+            named = named.or(Some(switch.place));
+            Some(switch.text("label").to_string())
+        });
+        self.before = None;
+        self.set(all, Change::Refused { field: field.clone(), problem: problem.clone() });
+        let blamed = self.design.refusal.as_ref().and_then(|refusal| self.design.switch_at(refusal.place?));
+        let (part, place) = (drawing.name(key), blamed.as_ref().map(|switch| switch.place));
+        let has_figures = designs(&self.design.running).get(usize::from(cluster)).is_some_and(has_users);
+        let earlier = self.said.take().filter(|said| said.tone == Tone::Refused);
+        let words = match (blamed, earlier) {
+            (Some(switch), _) if key.is_empty() => {
+                text!("board.shared-setting-refused", setting = switch.text("label"), problem)
+            }
+            (Some(switch), _) => {
+                text!("board.setting-refused", setting = switch.text("label"), part, problem)
+            }
+            // Why a new part has no wire says more than that it reaches nothing.
+            (None, Some(earlier)) => earlier.words,
+            _ if key.is_empty() && field.contains(".steps[") => text!("board.steps-refused", problem),
+            _ if key.is_empty() => text!("board.cannot-run", problem),
+            _ if has_figures => text!("board.part-refused", part, problem),
+            _ => format!("{part} {problem}."),
+        };
+        let fixes = if place.is_none() && !key.is_empty() {
+            fixes(&self.design.draft, usize::from(cluster), key)
+        } else {
+            Vec::new()
+        };
+        self.said = Some(Said {
+            tone: Tone::Stuck,
+            fixes,
+            setting: named.filter(|named| Some(*named) != place),
+            ..Said::refusal(cluster, key, words)
+        });
+        let Some(place) = place else { return };
+        let users = drawing
+            .parts()
+            .into_iter()
+            .find(|part| part.kind == Kind::Users)
+            .filter(|_| few("users").contains(field));
+        // Its row is at the users too, unless the settings of the scenario are in sight.
+        match users.filter(|_| all.boards.sought.is_none() || self.selected != Selected::Nothing) {
+            Some(users) => {
+                self.selected = Selected::part(users.key.to_string());
+                crate::design::focus(self.design.element_id(place));
+            }
+            None => self.lead_to(all, place),
+        }
+    }
+
+    /// The setting that a refusal means by a path: one of the part that it blames, else of any part of the design or of the scenario.
+    fn setting_called(&self, path: &str, cluster: u8, key: &str) -> Option<Switch<'_>> {
+        let mut scopes: Vec<_> = self
+            .design
+            .scopes
+            .iter()
+            .filter(|scope| scope.part.is_none() || scope.number == usize::from(cluster))
+            .collect();
+        scopes.sort_by_key(|scope| scope.part.as_deref() != Some(key));
+        let prefixes = scopes.into_iter().map(|scope| scope.prefix()).chain(["workload.".to_string()]);
+        prefixes.into_iter().find_map(|prefix| self.design.any_switch_of(&format!("{prefix}{path}")))
+    }
+
+    pub(super) fn fix(&mut self, props: &BoardEditor, fix: Fix) {
+        match fix {
+            Fix::Wire { from, to } => self.wire(props, &from, &to),
+            Fix::Add { kind, beside } => self.add(props, kind, Some(beside), None),
+            Fix::Remove(key) => {
+                self.selected = Selected::part(key);
+                self.remove_selected(props);
+            }
+        }
+    }
+}
+
+/// An error about a scenario (JSON) with the name of the part and of the setting in the place of its field, where it has one.
+pub fn in_board_words(error: &str, scenario: &str) -> String {
+    let Some((field, problem, (cluster, key))) =
+        error.split_once(": ").and_then(|(field, problem)| Some((field, problem, part_of(field)?)))
+    else {
+        return error.to_string();
+    };
+    let drawing = Drawing::new(
+        parse_tree(scenario).unwrap_or_default()["clusters"][usize::from(cluster)]["design"].clone(),
+    );
+    let (part, problem) = (drawing.name(key), in_words(problem, &drawing, |_| None));
+    // Behind `clusters[0].design.parts.db.database` stands the path of a setting.
+    match field.splitn(6, '.').nth(5).map(|path| path.replace(['_', '.'], " ")) {
+        Some(setting) => text!("board.setting-refused", setting, part, problem),
+        None if key.is_empty() => text!("board.cannot-run", problem),
+        None => format!("{part} {problem}."),
+    }
+}
+
+/// The cluster and the part that a field belongs to: `clusters[0].design.parts.db.database.replicas`.
+fn part_of(field: &str) -> Option<(u8, &str)> {
+    let (number, rest) = field.strip_prefix("clusters[")?.split_once(']')?;
+    let key = rest.strip_prefix(".design.parts.").and_then(|rest| rest.split('.').next());
+    Some((number.parse().ok()?, key.unwrap_or_default()))
+}

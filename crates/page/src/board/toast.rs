@@ -1,0 +1,61 @@
+//! The words above a board: what the last change did, or why it cannot run, with the buttons that follow from that.
+
+use super::BoardEditor;
+use super::act::Act;
+use super::compared::{Said, Tone};
+use super::state::Editor;
+use crate::app::Message;
+use crate::icon::icon;
+use crate::number;
+use crate::playground::marked;
+use faultline_board::refusal::Fix;
+use faultline_session::protocol::ToWorker;
+use faultline_texts::text;
+use yew::prelude::*;
+
+impl Editor {
+    pub(super) fn words(&self, props: &BoardEditor) -> Html {
+        let is_empty = self.cluster(props).is_some_and(|cluster| cluster.parts.is_empty());
+        html! {
+            <>
+                if is_empty { { self.start(&self.on(props.cluster)) } }
+                { for self.said.iter().filter(|said| said.cluster == props.cluster).map(|said| self.toast(props, said)) }
+                if let Some((moment_ns, percent)) = props.progress.filter(|_| props.cluster == self.touched) {
+                    <label class="board-progress">
+                        { text!("board.runs-up-to", moment = number::seconds(moment_ns), percent) }
+                        <progress max="100" value={percent.to_string()}></progress>
+                    </label>
+                }
+            </>
+        }
+    }
+
+    fn toast(&self, props: &BoardEditor, said: &Said) -> Html {
+        let (act, drawing) = (self.on(props.cluster), self.drawing(props));
+        let fix = |fix: &Fix| {
+            let words = match fix {
+                Fix::Wire { from, to } => {
+                    text!("board.fix-wire", from = drawing.name(from), to = drawing.name(to))
+                }
+                Fix::Add { kind, .. } => text!("board.fix-add", part = kind.title()),
+                Fix::Remove(key) => text!("board.design-remove", design = drawing.name(key)),
+            };
+            let fix = fix.clone();
+            html! { <button onclick={act.reform(move |_| Act::Fix(fix.clone()))}>{ words }</button> }
+        };
+        let setting = said.setting.and_then(|place| self.design.switch_at(place)).map(|switch| {
+            let place = switch.place;
+            html! { <button onclick={act.reform(move |_| Act::LeadTo(place))}>{ text!("board.fix-setting", setting = switch.text("label")) }</button> }
+        });
+        let can_go_back = self.is_edit_last && matches!(said.tone, Tone::Changed | Tone::Stuck);
+        html! {
+            <div class={classes!("board-toast", said.is_refusal().then_some("refusal"))}>
+                <p role={if said.is_refusal() { "alert" } else { "status" }}>{ marked(&said.words) }</p>
+                { for setting }
+                { for said.fixes.iter().map(fix) }
+                if can_go_back { <button class="plain" onclick={props.send.reform(|_| Message::Send(ToWorker::Undo))}>{ text!("board.take-back") }</button> }
+                <button class="plain dismiss" aria-label={text!("app.dismiss")} onclick={act.reform(|_| Act::Dismiss)}>{ icon("close") }</button>
+            </div>
+        }
+    }
+}

@@ -1,0 +1,36 @@
+//! How much room words take in a picture. SVG neither wraps nor tells before it draws, so this is estimated for a wide font.
+
+/// Font sizes of a part's name and of what stands on a wire, in pixels.
+pub const NAME_SIZE: f32 = 13.5;
+pub const LABEL_SIZE: f32 = 11.0;
+
+pub fn width_of(text: &str, size: f32) -> f32 {
+    let ems = |letter: char| match letter {
+        'i' | 'j' | 'l' | 'I' | ' ' | '.' | ',' | ':' | '\'' | '!' => 0.36,
+        'f' | 't' | 'r' | '-' | '/' | '(' | ')' => 0.48,
+        'm' | 'w' | 'M' | 'W' | '%' | '@' => 1.05,
+        // The scripts of East Asia, and emoji.
+        '\u{2E80}'.. => 1.1,
+        _ if letter.is_uppercase() => 0.79,
+        _ => 0.69,
+    };
+    text.chars().map(ems).sum::<f32>() * size
+}
+
+/// A text in lines of at most this width. A word that is longer is broken.
+pub fn wrapped(text: &str, width: f32, size: f32) -> Vec<String> {
+    let mut lines = vec![String::new()];
+    for word in text.split_inclusive([' ', '-']) {
+        let pieces: Vec<&str> =
+            if width_of(word, size) > width { word.split_inclusive(|_| true).collect() } else { vec![word] };
+        for piece in pieces {
+            match lines.last_mut() {
+                Some(line) if width_of(line, size) + width_of(piece.trim_end(), size) <= width => {
+                    line.push_str(piece)
+                }
+                _ => lines.push(piece.to_string()),
+            }
+        }
+    }
+    lines.iter().map(|line| line.trim().to_string()).filter(|line| !line.is_empty()).collect()
+}

@@ -1,0 +1,69 @@
+//! What can be done to a design as a whole.
+
+use crate::app::{Message, Popup};
+use crate::board::{Order, save_drawing};
+use crate::dialog::{Anchor, Dialog};
+use crate::menu::{entry, list};
+use crate::name_field::{NameField, name_field};
+use crate::shared::Shared;
+use crate::view::View;
+use faultline_session::frame::Layout;
+use faultline_texts::text;
+use yew::prelude::*;
+
+#[derive(PartialEq)]
+pub struct DesignMenu {
+    pub layout: Shared<Layout>,
+    pub cluster: u8,
+    /// Whether it is shown as parts that can be changed.
+    pub is_board: bool,
+    pub anchor: Anchor,
+    pub send: Callback<Message>,
+}
+
+impl View for DesignMenu {
+    fn view(&self) -> Html {
+        let (send, cluster) = (&self.send, self.cluster);
+        let Some(name) = self.layout.clusters.get(usize::from(cluster)).map(|cluster| &cluster.name) else {
+            return Html::default();
+        };
+        let order = |sign: &str, words: String, order: Order| {
+            entry(send, sign, words, move || Message::Order(cluster, order.clone()))
+        };
+        let save = |sign: &str, words: &'static str, format: &'static str| {
+            entry(send, sign, words, move || {
+                save_drawing(format, cluster);
+                Message::DismissNotice
+            })
+        };
+        let field = NameField {
+            class: "board-title",
+            label: text!("board.design-name").to_string(),
+            hint: "",
+            text: name.clone(),
+            done: send.reform(move |name| Message::Order(cluster, Order::RenameDesign(name))),
+        };
+        let entries = html! {
+            <>
+                if self.is_board {
+                    { order("tidy", text!("board.tidy").to_string(), Order::Tidy) }
+                    { order("note", text!("board.add-note").to_string(), Order::AddNote) }
+                    { order("gallery", text!("board.select-all").to_string(), Order::SelectAll) }
+                    { order("file", text!("board.paste").to_string(), Order::Paste) }
+                }
+                { order("duplication", text!("board.design-duplicate").to_string(), Order::DuplicateDesign) }
+                if self.layout.clusters.len() > 1 { { order("close", text!("board.design-remove", design = name), Order::RemoveDesign) } }
+                { save("save", text!("board.save-svg"), "svg") }
+                { save("picture", text!("board.save-png"), "png") }
+                { entry(send, "traffic", text!("cluster.right-size"), move || Message::RightSize(cluster)) }
+                { entry(send, "predict", text!("cluster.legend"), move || Message::OpenPopup(Popup::Legend(cluster), None)) }
+            </>
+        };
+        html! {
+            <Dialog title={name.clone()} class="menu" anchor={self.anchor} on_close={send.reform(|()| Message::ClosePopup)}>
+                if self.is_board { { name_field(format!("design-{cluster}"), field) } }
+                { list(entries) }
+            </Dialog>
+        }
+    }
+}

@@ -1,0 +1,104 @@
+//! What the marks of a picture mean.
+
+use super::term::term;
+use crate::app::Message;
+use crate::dialog::Dialog;
+use crate::picture::signs::{TROUBLES, sign_of};
+use crate::run::ClusterNow;
+use crate::shared::Shared;
+use crate::view::View;
+use faultline_session::frame::{ArcKind, ClusterLayout, Layout};
+use faultline_texts::text;
+use yew::prelude::*;
+
+#[derive(PartialEq)]
+pub struct Legend {
+    pub layout: Shared<Layout>,
+    pub cluster: u8,
+    pub now: ClusterNow,
+    pub shows_bands: bool,
+    pub send: Callback<Message>,
+}
+
+impl View for Legend {
+    fn view(&self) -> Html {
+        let Some(cluster) = self.layout.clusters.get(usize::from(self.cluster)) else {
+            return Html::default();
+        };
+        let mark = |mark: MarkMeaning| html! { <li><b>{ term(mark.words, mark.about, mark.term, &self.send) }</b><p>{ mark.about }</p></li> };
+        let troubles = TROUBLES.into_iter().filter_map(sign_of).map(|sign| {
+            html! { <li><svg viewBox="-10 -10 20 20" width="22" height="22" aria-hidden="true">{ sign.badge((0.0, 0.0), 1.0) }</svg>{ sign.words }</li> }
+        });
+        html! {
+            <Dialog title={text!("cluster.legend")} class="legend-dialog" on_close={self.send.reform(|()| Message::ClosePopup)}>
+                <ul class="troubles">{ for troubles }</ul>
+                <p class="hint">{ text!("cluster.legend-about") }</p>
+                <ul class="meanings">{ for marks(cluster, &self.now, self.shows_bands).map(mark) }</ul>
+            </Dialog>
+        }
+    }
+}
+
+/// A mark of a picture.
+pub struct MarkMeaning {
+    /// What it is called, and what it stands for, in a few words.
+    pub words: &'static str,
+    /// In a sentence or two.
+    pub about: &'static str,
+    /// The word of the glossary behind it.
+    term: &'static str,
+}
+
+/// What the marks mean that are to be seen in this picture now.
+pub fn marks(
+    layout: &ClusterLayout,
+    now: &ClusterNow,
+    shows_bands: bool,
+) -> impl Iterator<Item = MarkMeaning> {
+    let has = |role: &str| layout.nodes.iter().any(|node| node.role == role);
+    let has_arc = |kind: ArcKind| now.nodes.iter().any(|node| node.arc.is_some_and(|(_, its)| its == kind));
+    let mark = |is_there: bool, words, about, term| is_there.then_some(MarkMeaning { words, about, term });
+    let marks = [
+        mark(shows_bands, text!("cluster.mark-band"), text!("cluster.about-band"), ""),
+        mark(!shows_bands, text!("cluster.mark-messages"), text!("cluster.about-messages"), ""),
+        mark(
+            layout.kind != "design" || layout.parts.iter().any(|part| part.is_open),
+            text!("cluster.mark-fill"),
+            text!("cluster.about-fill"),
+            "utilisation",
+        ),
+        mark(
+            now.nodes.iter().any(|node| node.primary),
+            text!("cluster.mark-crown"),
+            text!("cluster.about-crown"),
+            "primary",
+        ),
+        mark(has("ring-node"), text!("cluster.mark-gossip"), text!("cluster.about-gossip"), "gossip"),
+        mark(has("config"), text!("cluster.mark-checks"), text!("cluster.about-checks"), "failure detector"),
+        mark(
+            has_arc(ArcKind::HealthCheck),
+            text!("cluster.mark-missed"),
+            text!("cluster.about-missed"),
+            "failover",
+        ),
+        mark(
+            has_arc(ArcKind::Suspicion),
+            text!("cluster.mark-suspicion"),
+            text!("cluster.about-suspicion"),
+            "failure detector",
+        ),
+        mark(
+            has_arc(ArcKind::Checkpoint),
+            text!("cluster.mark-checkpoint"),
+            text!("cluster.about-checkpoint"),
+            "checkpoint",
+        ),
+        mark(
+            !now.partitions.is_empty(),
+            text!("cluster.mark-partitions"),
+            text!("cluster.about-partitions"),
+            "event log",
+        ),
+    ];
+    marks.into_iter().flatten()
+}

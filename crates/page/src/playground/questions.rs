@@ -1,0 +1,224 @@
+//! The four questions above the picture, with a plain answer for each design.
+
+use super::figures::{FigureRow, LATENCY_MS_BAD, LATENCY_MS_WATCH};
+use crate::app::Message;
+use crate::icon::icon;
+use crate::number;
+use crate::shared::Shared;
+use crate::view::{View, draw};
+use faultline_session::answers::percent;
+use faultline_session::conditions::rounded;
+use faultline_session::frame::{Answers, Figures, Layout};
+use faultline_texts::text;
+use std::rc::Rc;
+use yew::prelude::*;
+
+/// Below these shares of answers a design is worth watching, and bad.
+const ANSWERED_WATCH: f64 = 0.999;
+const ANSWERED_BAD: f64 = 0.99;
+/// A latency that is within this factor of the former one is the same by chance.
+const SAME_LATENCY: f64 = 1.5;
+/// A cost that is within this share of the former one is the same: what is paid by use differs from run to run.
+const SAME_COST: f64 = 0.02;
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum Question {
+    #[default]
+    Answers,
+    Right,
+    Fast,
+    Cost,
+}
+
+impl Question {
+    const ALL: [Question; 4] = [Question::Answers, Question::Right, Question::Fast, Question::Cost];
+
+    pub fn words(self) -> &'static str {
+        match self {
+            Question::Answers => text!("question.answers"),
+            Question::Right => text!("question.right"),
+            Question::Fast => text!("question.fast"),
+            Question::Cost => text!("question.cost"),
+        }
+    }
+}
+
+/// A plain answer.
+struct Reply {
+    value: String,
+    /// What the value means, or what else belongs to it.
+    note: String,
+    /// What it was before, if that was something else.
+    was: Option<String>,
+    /// `good`, `watch`, `bad` or nothing.
+    tone: &'static str,
+}
+
+fn reply(question: Question, figures: &Figures, before: Option<Answers>) -> Reply {
+    let now = figures.answers;
+    let grade = |is_watched: bool, is_bad: bool| {
+        if is_bad {
+            "bad"
+        } else if is_watched {
+            "watch"
+        } else {
+            ""
+        }
+    };
+    match question {
+        Question::Answers => Reply {
+            value: now.answered.map_or("–".to_string(), percent),
+            note: match figures.unanswered() {
+                0 => text!("question.answers-about").to_string(),
+                failed => text!("question.failed", count = number::count(failed)),
+            },
+            was: before
+                .and_then(|before| before.answered)
+                .map(percent)
+                .filter(|was| Some(was) != now.answered.map(percent).as_ref()),
+            tone: now.answered.map_or("", |share| grade(share < ANSWERED_WATCH, share < ANSWERED_BAD)),
+        },
+        Question::Right => {
+            let twice = figures.service.map_or(0, |service| service.views_counted_twice);
+            let wrong = match (twice, now.stale_reads) {
+                (0, 0) => None,
+                (0, old) => Some(text!("question.old", count = number::count(old))),
+                (twice, _) => Some(text!("question.twice", count = number::count(twice))),
+            };
+            let right = if figures.service.is_some() {
+                text!("question.none-twice")
+            } else {
+                text!("question.none-old")
+            };
+            // The worst stands first.
+            let (value, note, tone) = match (now.lost, wrong) {
+                (0, None) => (text!("question.nothing-lost").to_string(), right.to_string(), "good"),
+                (0, Some(wrong)) => (wrong, text!("question.none-lost").to_string(), grade(true, twice > 0)),
+                (lost, wrong) => (
+                    text!("question.lost", count = number::count(lost)),
+                    wrong.unwrap_or_else(|| right.to_string()),
+                    "bad",
+                ),
+            };
+            let was = before
+                .filter(|before| before.lost != now.lost)
+                .map(|before| text!("question.lost", count = number::count(before.lost)));
+            Reply { value, note, was, tone }
+        }
+        Question::Fast => {
+            let differs = |ms: &f64| now.p99_ms.is_none_or(|now| now.max(*ms) > SAME_LATENCY * now.min(*ms));
+            Reply {
+                value: number::milliseconds(now.p99_ms.unwrap_or(f64::NAN)),
+                note: text!("question.fast-about").to_string(),
+                was: before.and_then(|before| before.p99_ms).filter(differs).map(number::milliseconds),
+                tone: now.p99_ms.map_or("", |ms| grade(ms >= LATENCY_MS_WATCH, ms >= LATENCY_MS_BAD)),
+            }
+        }
+        Question::Cost => {
+            let differs = |usd: &f64| *usd > 0.0 && (usd - now.usd_per_month).abs() > SAME_COST * usd;
+            Reply {
+                value: number::dollars(now.usd_per_month),
+                note: text!("cluster.month").to_string(),
+                was: before.map(|before| before.usd_per_month).filter(differs).map(number::dollars),
+                tone: "",
+            }
+        }
+    }
+}
+
+#[derive(PartialEq)]
+pub struct Questions {
+    pub layout: Shared<Layout>,
+    pub hues: Rc<Vec<u8>>,
+    pub figures: Vec<Rc<Figures>>,
+    /// By design: the answers before the last change of the drawing, for as long as they are worth comparing with.
+    pub before_change: Rc<Vec<Answers>>,
+    /// The question whose chart is in the timeline, and whether its figures are open.
+    pub chosen: Question,
+    pub is_open: bool,
+    /// The design whose picture a phone shows.
+    pub shown: u8,
+    pub send: Callback<Message>,
+}
+
+impl View for Questions {
+    fn view(&self) -> Html {
+        let is_alone = self.figures.len() == 1;
+        html! {
+            <section class={classes!("questions", (!is_alone).then_some("of-several"))} aria-label={text!("question.all")}>
+                <div class="subject">
+                    <h1 title={self.layout.title.clone()}>{ self.layout.title.clone() }</h1>
+                    { for self.designs().map(|(number, name, hue)| html! { <p class={classes!("design-name", hue)} title={name.to_string()} key={number}>{ name }</p> }) }
+                    if let [figures] = &self.figures[..] {
+                        <p class="note">{ text!("question.load", rate = rounded(figures.throughput_per_second as f32)) }</p>
+                    }
+                </div>
+                { for Question::ALL.map(|question| self.question(question)) }
+                if self.is_open { { self.figure_rows() } }
+                if !is_alone { { self.tabs() } }
+            </section>
+        }
+    }
+}
+
+impl Questions {
+    /// Number, name and the class of the colour of each design.
+    fn designs(&self) -> impl Iterator<Item = (u8, &str, String)> {
+        let designs = (0..).zip(&self.layout.clusters).zip(self.hues.iter());
+        designs.map(|((number, cluster), hue)| (number, cluster.name.as_str(), format!("k{hue}")))
+    }
+
+    fn question(&self, question: Question) -> Html {
+        let one = |((number, name, hue), figures): ((u8, &str, String), &Rc<Figures>)| {
+            let before = self.before_change.get(usize::from(number)).copied().or(figures.before_fault);
+            let Reply { value, note, was, tone } = reply(question, figures, before);
+            html! {
+                <span class={classes!("reply", tone, hue)}>
+                    if self.figures.len() > 1 { <span class="hidden">{ format!("{name}: ") }</span> }
+                    <b>{ value }if tone == "bad" { { icon("warning") }<span class="hidden">{ text!("question.bad") }</span> }</b>
+                    { " " }
+                    <span class="note">
+                        <span>{ note }</span>
+                        if let Some(was) = was { <span class="was">{ text!("question.was", was) }</span> }
+                    </span>
+                    { " " }
+                </span>
+            }
+        };
+        let is_chosen = question == self.chosen;
+        html! {
+            <button class={classes!("asks", is_chosen.then_some("chosen"))} title={text!("question.span")} aria-expanded={(is_chosen && self.is_open).to_string()}
+                onclick={self.send.reform(move |_| Message::Ask(question))}>
+                <span class="note">{ question.words() }{ " " }</span>
+                { for self.designs().zip(&self.figures).map(one) }
+            </button>
+        }
+    }
+
+    fn figure_rows(&self) -> Html {
+        let row = |((cluster, name, hue), figures): ((u8, &str, String), &Rc<Figures>)| {
+            let figures = FigureRow {
+                cluster,
+                figures: figures.clone(),
+                only: Rc::default(),
+                question: Some(self.chosen),
+                send: self.send.clone(),
+            };
+            html! {
+                <div role="group" aria-label={text!("question.figures", design = name)}>
+                    <p class={classes!("design-name", hue)}>{ name }</p>{ draw(figures) }
+                </div>
+            }
+        };
+        html! { <div class="figure-rows">{ for self.designs().zip(&self.figures).map(row) }</div> }
+    }
+
+    /// A phone has room for one picture.
+    fn tabs(&self) -> Html {
+        let tab = |(number, name, hue): (u8, &str, String)| {
+            let onclick = self.send.reform(move |_| Message::ShowDesign(number));
+            html! { <button class={classes!("design-name", hue)} aria-pressed={(number == self.shown).to_string()} {onclick}>{ name }</button> }
+        };
+        html! { <div class="design-tabs" role="group" aria-label={text!("question.pictures")}>{ for self.designs().map(tab) }</div> }
+    }
+}

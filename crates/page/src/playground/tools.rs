@@ -1,0 +1,48 @@
+//! The tools at the foot of the picture.
+
+use crate::app::{Message, Popup};
+use crate::icon::icon;
+use crate::view::View;
+use faultline_session::protocol::ToWorker;
+use faultline_texts::text;
+use yew::prelude::*;
+
+#[derive(PartialEq)]
+pub struct Tools {
+    pub shows_palette: bool,
+    pub shows_settings: bool,
+    /// Settings that the run has otherwise than its scenario.
+    pub changed: usize,
+    /// Whether this is somebody's own board, or one that they have changed or were sent.
+    pub is_own: bool,
+    pub can_undo: bool,
+    pub can_redo: bool,
+    pub send: Callback<Message>,
+}
+
+impl View for Tools {
+    fn view(&self) -> Html {
+        let press = |message: fn() -> Message| self.send.reform(move |_: MouseEvent| message());
+        html! {
+            <div class="tools" role="group" aria-label={text!("board.tools")}>
+                <button class="primary" aria-expanded={self.shows_palette.to_string()} onclick={press(|| Message::SwitchPalette)}>
+                    { icon(if self.shows_palette { "close" } else { "add" }) }{ text!("board.add") }
+                </button>
+                <button class="to-settings" aria-expanded={self.shows_settings.to_string()} aria-keyshortcuts="d" title={text!("transport.design-about")}
+                    onclick={press(|| Message::SwitchSettings)}>
+                    { text!("design.title") }
+                    if self.changed > 0 { <b>{ self.changed }<span class="hidden">{ text!("transport.changed") }</span></b> }
+                </button>
+                if self.is_own {
+                    <button class="to-designs" aria-haspopup="dialog" onclick={press(|| Message::OpenPopup(Popup::Designs, None))}>{ text!("designs.title") }</button>
+                }
+                <span class="gap"></span>
+                if self.can_undo || self.can_redo {
+                    <button disabled={!self.can_undo} onclick={press(|| Message::Send(ToWorker::Undo))}>{ text!("board.undo") }</button>
+                }
+                if self.can_redo { <button onclick={press(|| Message::Send(ToWorker::Redo))}>{ text!("board.redo") }</button> }
+                <button title={text!("board.fit-about")} onclick={press(|| Message::Fit)}>{ text!("board.fit") }</button>
+            </div>
+        }
+    }
+}

@@ -1,0 +1,35 @@
+//! The ways to practise: challenges, on call, and the interview.
+
+use crate::icon::icon;
+use crate::view::View;
+use faultline_texts::text;
+use yew::prelude::*;
+
+/// The page `#/practise`.
+#[derive(PartialEq)]
+pub struct PractisePage {}
+
+impl View for PractisePage {
+    fn view(&self) -> Html {
+        html! {
+            <main class="gallery">
+                <div class="gallery-head"><h1>{ text!("header.practise") }</h1><p>{ text!("practise.about") }</p></div>
+                { ways() }
+            </main>
+        }
+    }
+}
+
+/// A card for each. *Learn* shows them too.
+pub fn ways() -> Html {
+    let card = |sign: &str, href: &'static str, title: &'static str, about: &'static str| {
+        html! { <li class="card">{ icon(sign) }<h2><a {href}>{ title }</a></h2><p>{ about }</p></li> }
+    };
+    html! {
+        <ul class="cards ways-to-practise">
+            { card("task", "#/challenges", text!("gallery.challenges"), text!("practise.challenges")) }
+            { card("on_call", "#/on-call", text!("on_call.title"), text!("practise.on-call")) }
+            { card("interview", "#/interview", text!("header.interview"), text!("practise.interview")) }
+        </ul>
+    }
+}

@@ -1,0 +1,255 @@
+//! How each node, part and wire is doing, for the picture.
+//!
+//! The cause of failures is the one that the story tells (`crates/cluster/src/blame.rs`), so the two cannot disagree. Trouble that
+//! costs no request is shown too, as less grave.
+
+use super::answers::{RATE_SPAN, last_second, percent};
+use super::frame::{Condition, PartFrame, WireFrame};
+use faultline_cluster::role::Role;
+use faultline_cluster::root_cause::{RootCause, Trouble};
+use faultline_cluster::run::ClusterRun;
+use faultline_engine::NodeId;
+use faultline_measure::load::FULL;
+use faultline_measure::written::whole;
+use faultline_scenario::kind::Kind;
+use faultline_texts::text;
+
+/// Fewer requests than this are no queue, nor are fewer than arrive in this many seconds.
+const QUEUE_MIN: f32 = 10.0;
+const QUEUE_SECONDS_MIN: f32 = 0.1;
+/// A part refuses if it fails this share of its requests by itself.
+const REFUSED_MIN: f32 = 0.01;
+
+/// One cluster, with what all of its conditions depend on.
+pub(super) struct Conditions<'a> {
+    run: &'a ClusterRun,
+    cause: Option<&'a RootCause>,
+    /// The share of the last second's requests that failed.
+    failed: f64,
+    /// By node.
+    nodes: Vec<Condition>,
+}
+
+impl<'a> Conditions<'a> {
+    pub fn of(run: &'a ClusterRun) -> Conditions<'a> {
+        let (counts, _) = last_second(run);
+        let failed = counts.failures() as f64 / (counts.ok + counts.errors()).max(1) as f64;
+        let cause = run.cause_within(RATE_SPAN.max(run.bucket()));
+        let mut conditions = Conditions { run, cause, failed, nodes: Vec::new() };
+        conditions.nodes = run.world().node_ids().map(|node| conditions.judge(node)).collect();
+        conditions
+    }
+
+    pub fn node(&self, node: NodeId) -> Condition {
+        self.nodes[node.index()]
+    }
+
+    pub fn is_cause(&self, node: NodeId) -> bool {
+        self.cause.is_some_and(|cause| cause.node == node)
+    }
+
+    fn judge(&self, node: NodeId) -> Condition {
+        let (run, body) = (self.run, self.run.world().body(node));
+        let own = self.cause.filter(|cause| cause.node == node).map(|cause| cause.trouble);
+        let is_slowed = body.slow_factor() > 1.0 || body.disk_slow_factor() > 1.0;
+        match (run.outage_of(node), own) {
+            _ if run.world().process(node).as_client().is_some() => Condition::Calm,
+            (Some(Trouble::Starting), _) => Condition::Recovering,
+            (Some(Trouble::Paused), _) => Condition::Stalled,
+            (Some(_), _) => Condition::Down,
+            _ if run.is_cut_off(node) => Condition::CutOff,
+            _ if is_slowed => Condition::Stalled,
+            (_, Some(Trouble::BadLink { .. })) => Condition::CutOff,
+            (_, Some(Trouble::LeavesOut { .. })) => Condition::Refusing,
+            (
+                _,
+                Some(
+                    Trouble::Full
+                    | Trouble::RetryStorm
+                    | Trouble::NoRoom
+                    | Trouble::HotRow
+                    | Trouble::TableLock,
+                ),
+            ) => Condition::Full,
+            // Its fault is over, and requests still fail from it.
+            (_, Some(_)) => Condition::Recovering,
+            _ if f64::from(run.loads()[node.index()]) >= FULL => Condition::Full,
+            _ if self.cause.is_some_and(|cause| cause.overloads == Some(node)) => Condition::Full,
+            _ if self.cause.is_some_and(|cause| cause.through.contains(&node)) => Condition::Waiting,
+            _ => Condition::Calm,
+        }
+    }
+
+    pub fn parts(&self) -> Vec<PartFrame> {
+        let waiting = self.waiting();
+        waiting.iter().enumerate().map(|(part, waiting)| self.part(part, *waiting)).collect()
+    }
+
+    pub fn wires(&self) -> Vec<WireFrame> {
+        let (run, design) = (self.run, &self.run.blueprint().design);
+        let ends_at = |part: usize| self.cause.is_some_and(|cause| run.part_of(cause.node) == part);
+        let is_overloaded = |part: usize| {
+            self.cause.and_then(|cause| cause.overloads).is_some_and(|node| run.part_of(node) == part)
+        };
+        let wires = design.wires.iter().map(|wire| WireFrame {
+            from: design.parts[wire.from].key.clone(),
+            to: design.parts[wire.to].key.clone(),
+            // The events of a log travel against the wire of the workers that ask for them.
+            per_second: run.flow(wire.from, wire.to).requests + run.flow(wire.to, wire.from).requests,
+            is_troubled: ends_at(wire.to) || is_overloaded(wire.to),
+        });
+        wires.collect()
+    }
+
+    fn nodes_of(&self, part: usize) -> impl Iterator<Item = NodeId> + Clone + '_ {
+        (0..self.nodes.len() as u16).map(NodeId).filter(move |node| self.run.part_of(*node) == part)
+    }
+
+    /// The other parts, by their places.
+    fn others(&self, part: usize) -> impl Iterator<Item = usize> {
+        (0..self.run.blueprint().design.parts.len()).filter(move |other| *other != part)
+    }
+
+    fn arriving(&self, part: usize) -> f32 {
+        self.others(part).map(|other| self.run.flow(other, part).requests).sum()
+    }
+
+    /// By part, what has piled up for it: the requests that others wait for, less those that it has passed on, or its backlog.
+    fn waiting(&self) -> Vec<u32> {
+        let run = self.run;
+        let mut held = vec![0_i64; run.blueprint().design.parts.len()];
+        for node in run.world().node_ids().filter(|node| !run.world().body(*node).is_down()) {
+            for awaited in run.world().process(node).awaited(node) {
+                // A node that is full has not come to read the answers of one that is well.
+                let is_own_delay =
+                    self.node(node) == Condition::Full && self.node(awaited) == Condition::Calm;
+                if run.part_of(awaited) != run.part_of(node) && !is_own_delay {
+                    held[run.part_of(awaited)] += 1;
+                    held[run.part_of(node)] -= 1;
+                }
+            }
+        }
+        let logs = run.logs_now();
+        let piled_up = |(part, held): (usize, i64)| {
+            // Workers take events in batches, so up to a second of them is on its way.
+            let (waiting, seconds) = match logs.iter().find(|(log, _)| *log == part) {
+                Some((_, log)) => (log.written.saturating_sub(log.done) as f32, 1.0),
+                None if self.is(part, Kind::EventLog) => (run.log_lag() as f32, 1.0),
+                None => (held as f32, QUEUE_SECONDS_MIN),
+            };
+            if waiting >= QUEUE_MIN.max(self.arriving(part) * seconds) { waiting as u32 } else { 0 }
+        };
+        held.into_iter().enumerate().map(piled_up).collect()
+    }
+
+    fn is(&self, part: usize, kind: Kind) -> bool {
+        self.run.blueprint().design.parts[part].content.kind() == kind
+    }
+
+    fn part(&self, part: usize, waiting: u32) -> PartFrame {
+        let run = self.run;
+        let load = self.nodes_of(part).map(|node| run.loads()[node.index()]).fold(0.0, f32::max);
+        let cause = self.cause.filter(|cause| run.part_of(cause.node) == part);
+        let (condition, words) = match cause {
+            _ if self.is(part, Kind::Users) => self.of_users(part),
+            Some(cause) => self.of_nodes(part, self.node(cause.node)),
+            None => self.of_others(part, load, waiting),
+        };
+        let is_overloaded =
+            self.cause.and_then(|cause| cause.overloads).is_some_and(|node| run.part_of(node) == part);
+        let is_all_away = self.nodes_of(part).all(|node| run.outage_of(node).is_some());
+        let is_grave = match condition {
+            Condition::Calm | Condition::Waiting => false,
+            Condition::Failing | Condition::Refusing => self.failed > 0.0,
+            _ => cause.is_some() || is_overloaded || is_all_away,
+        };
+        let key = run.blueprint().design.parts[part].key.clone();
+        PartFrame { key, condition, is_grave, is_cause: cause.is_some(), words, load, waiting }
+    }
+
+    fn of_users(&self, part: usize) -> (Condition, String) {
+        if self.failed > 0.0 && self.run.has_failed_within(part, RATE_SPAN + self.run.bucket()) {
+            // The share is that of all users together.
+            let is_alone = !self.others(part).any(|other| self.is(other, Kind::Users));
+            let share = if is_alone { percent(self.failed) } else { text!("part.requests").to_string() };
+            return (Condition::Failing, text!("part.fail", share));
+        }
+        let sent: f32 = self.others(part).map(|other| self.run.flow(part, other).requests).sum();
+        (Condition::Calm, text!("part.send", rate = rounded(sent)))
+    }
+
+    /// Of a part that is not the cause: what was done to it goes first, then what comes of others' trouble.
+    fn of_others(&self, part: usize, load: f32, waiting: u32) -> (Condition, String) {
+        use Condition::{CutOff, Down, Full, Recovering, Stalled, Waiting};
+        let has = |condition: &Condition| self.nodes_of(part).any(|node| self.node(node) == *condition);
+        if let Some(condition) = [Down, CutOff, Stalled, Recovering, Full].into_iter().find(has) {
+            return self.of_nodes(part, condition);
+        }
+        let sent: f32 = self.others(part).map(|other| self.run.flow(part, other).failures).sum();
+        let received: f32 = self.others(part).map(|other| self.run.flow(other, part).failures).sum();
+        let refused = sent - received;
+        if refused >= (REFUSED_MIN * self.arriving(part)).max(1.0) {
+            return (Condition::Refusing, text!("part.refuses", rate = rounded(refused)));
+        }
+        if has(&Waiting) || sent > 0.0 && self.cause.is_some() {
+            return (Waiting, text!("part.waits").to_string());
+        }
+        if self.is(part, Kind::EventLog) && waiting > 0 {
+            return (Waiting, text!("part.backlog").to_string());
+        }
+        (
+            Condition::Calm,
+            self.hits(part).unwrap_or_else(|| text!("part.busy", percent = (load * 20.0).round() * 5.0)),
+        )
+    }
+
+    /// Of a part that has nodes in this condition.
+    fn of_nodes(&self, part: usize, condition: Condition) -> (Condition, String) {
+        let nodes = self.nodes_of(part).count();
+        let some = self.nodes_of(part).filter(|node| self.node(*node) == condition).count();
+        let is_paused = self.nodes_of(part).any(|node| self.run.world().body(node).is_paused());
+        let trouble =
+            self.cause.filter(|cause| self.run.part_of(cause.node) == part).map(|cause| cause.trouble);
+        let counted = |state: &str| {
+            if some == nodes { state.to_string() } else { text!("part.some", some, nodes, state) }
+        };
+        let words = match (condition, trouble) {
+            (Condition::Down, _) => counted(text!("part.down")),
+            (Condition::CutOff, Some(Trouble::BadLink { .. })) => text!("part.bad-link").to_string(),
+            (Condition::CutOff, _) => counted(text!("part.cut-off")),
+            (Condition::Stalled, _) if is_paused => counted(text!("part.paused")),
+            (Condition::Stalled, _) => counted(text!("part.slow")),
+            (Condition::Recovering, Some(Trouble::Cold)) => text!("part.cold").to_string(),
+            (Condition::Recovering, _) => text!("part.recovers").to_string(),
+            (Condition::Refusing, _) => text!("part.no-backend").to_string(),
+            (_, Some(Trouble::NoRoom)) => text!("part.full.room").to_string(),
+            (_, Some(Trouble::HotRow)) => text!("part.full.row").to_string(),
+            (_, Some(Trouble::TableLock)) => text!("part.full.table").to_string(),
+            (_, Some(Trouble::RetryStorm)) => text!("part.full.retries").to_string(),
+            _ => text!("part.full.cores").to_string(),
+        };
+        (condition, words)
+    }
+
+    /// How much of what it was asked a cache has answered since its start; none for other parts.
+    fn hits(&self, part: usize) -> Option<String> {
+        let (hits, misses) =
+            self.nodes_of(part).fold((0, 0), |(hits, misses), node| match self.run.world().process(node) {
+                Role::Cache(cache) => (hits + cache.rows().hits, misses + cache.rows().misses),
+                _ => (hits, misses),
+            });
+        (hits + misses > 0).then(|| {
+            text!("said.state.answers", share = (100 * hits + (hits + misses) / 2) / (hits + misses))
+        })
+    }
+}
+
+/// A rate to two digits, which are enough to read and change seldom.
+pub fn rounded(rate: f32) -> String {
+    let rate = (rate + 0.5) as u64;
+    let mut unit = 1;
+    while rate / unit >= 100 {
+        unit *= 10;
+    }
+    whole((rate + unit / 2) / unit * unit)
+}

@@ -1,0 +1,106 @@
+//! One history for edits and commands.
+//!
+//! A run is a pure function of scenario, seed and commands, so a state of the history is the share link of its run. The driver keeps
+//! the history because it hears edits, commands and *Undo* in the order in which they were made. The page only stores it.
+
+use super::{Driver, Errand, leads_to};
+use crate::Session;
+use crate::link::ShareLink;
+use crate::protocol::{FromWorker, Resumption, Steps};
+use crate::redraw::runs_alike;
+use faultline_board::History;
+use faultline_scenario::Scenario;
+
+/// The link of a run from its start; none if no link can hold it.
+fn link_of(session: &Session, scenario: Scenario) -> Option<String> {
+    let commands = session.commands().to_vec();
+    ShareLink { scenario, seed: session.seed(), commands, trace_hash: None, at: None }.encode().ok()
+}
+
+impl Driver {
+    fn link(&self) -> Option<String> {
+        let session = self.session.as_ref()?;
+        link_of(session, session.scenario().clone())
+    }
+
+    /// Makes a step of whatever has changed since the last one.
+    pub(super) fn record_step(&mut self) -> Option<FromWorker> {
+        let now = self.steps.as_ref().and_then(|_| self.link())?;
+        let steps = self.steps.as_mut().filter(|steps| steps.now != now)?;
+        steps.history.keep(std::mem::replace(&mut steps.now, now));
+        Some(FromWorker::Steps(steps.clone()))
+    }
+
+    /// Goes back or forth by one step.
+    pub(super) fn travel(
+        &mut self,
+        step: fn(&mut History, String) -> Option<String>,
+    ) -> Result<Vec<FromWorker>, String> {
+        let Some(mut steps) = self.steps.clone() else { return Ok(Vec::new()) };
+        let Some(link) = step(&mut steps.history, steps.now) else { return Ok(Vec::new()) };
+        let answers = self.restore(ShareLink::decode(&link).map_err(|error| error.to_string())?)?;
+        Ok(self.go_on_with(steps.history, answers))
+    }
+
+    pub(super) fn resume(
+        &mut self,
+        earlier: Option<Steps>,
+        how: Resumption,
+    ) -> Result<Vec<FromWorker>, String> {
+        let Some((session, now)) = self.session.as_ref().zip(self.link()) else { return Ok(Vec::new()) };
+        // What another version has stored may not open.
+        let earlier = earlier.and_then(|steps| Some((ShareLink::decode(&steps.now).ok()?, steps)));
+        let (mut history, mut answers) = (History::default(), Vec::new());
+        match (earlier, how) {
+            (Some((run, steps)), _) if run.encode().is_ok_and(|link| link == now) => history = steps.history,
+            (Some((run, steps)), Resumption::Board) if run.scenario == *session.scenario() => {
+                (history, answers) = (steps.history, self.restore(run)?);
+            }
+            (Some((_, steps)), Resumption::Next) => {
+                history = steps.history;
+                history.keep(steps.now);
+            }
+            // Whoever was sent a draft can go back to what runs. On one's own board, that one step would drop many.
+            (_, Resumption::IfSame) if session.scenario().draft.is_some() => {
+                let has_nodes = session.clusters().iter().any(|run| run.world().node_count() > 0);
+                link_of(session, session.scenario().without_draft())
+                    .filter(|_| has_nodes)
+                    .into_iter()
+                    .for_each(|link| history.keep(link));
+            }
+            _ => {}
+        }
+        Ok(self.go_on_with(history, answers))
+    }
+
+    fn go_on_with(&mut self, history: History, mut answers: Vec<FromWorker>) -> Vec<FromWorker> {
+        self.steps = self.link().map(|now| Steps { now, history });
+        answers.extend(self.steps.clone().map(FromWorker::Steps));
+        answers
+    }
+
+    /// Puts another state in the place of the run, at the same moment.
+    fn restore(&mut self, run: ShareLink) -> Result<Vec<FromWorker>, String> {
+        let Some(old) = &self.session else { return Ok(Vec::new()) };
+        let (play, moment) = (self.playing, leads_to(self.errand, old));
+        let mut answers = if run.seed == old.seed()
+            && run.commands == old.commands()
+            && runs_alike(&run.scenario, old.scenario())
+        {
+            self.redrawn(run.scenario)
+        } else {
+            let session = Session::open(run.scenario, Some(run.seed), run.commands, self.recording.clone());
+            let session = session.map_err(|error| error.to_string())?;
+            let moment = moment.min(session.end());
+            let answers = self.open(session, play);
+            self.errand = Some(Errand::Seek(moment));
+            answers
+        };
+        for answer in &mut answers {
+            if let FromWorker::Scenario { kept, .. } = answer {
+                kept.is_restored = true;
+            }
+        }
+        Ok(answers)
+    }
+}

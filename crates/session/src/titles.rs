@@ -1,0 +1,126 @@
+//! What people call nodes: `Posts, copy 2`, where files and the command line say `db-mysql-1-2`.
+//!
+//! The simulator tells everything by the names that faults are written with. The page puts titles in their place, in whatever it
+//! shows: the story, the labels of faults, what a scenario suggests.
+
+use super::frame::{ClusterLayout, Layout, NodeLayout, PartLayout};
+use faultline_board::Kind;
+use faultline_scenario::names;
+use faultline_texts::text;
+use std::collections::BTreeMap;
+
+/// What people call a part: as somebody named it, else by its kind.
+pub fn part_title(part: &PartLayout) -> String {
+    Kind::of(&part.kind).map_or_else(|| part.name.clone(), |kind| kind.name_of(&part.key, &part.name))
+}
+
+/// Gives every node of a cluster its title, by the parts that it is drawn with now. `given` are the names and titles of single nodes.
+pub(super) fn entitle(cluster: &mut ClusterLayout, given: &[(&str, &str)]) {
+    for part in &cluster.parts {
+        // The store of a finished cluster bears the name of the whole.
+        let is_whole = cluster.kind != "design" && part.name == cluster.name;
+        let name = Kind::of(&part.kind)
+            .filter(|_| is_whole)
+            .map_or_else(|| part_title(part), |kind| kind.title().to_string());
+        let nodes: Vec<&NodeLayout> =
+            part.nodes.iter().map(|node| &cluster.nodes[usize::from(*node)]).collect();
+        let captions: Vec<String> = nodes.iter().map(|node| caption(node, &nodes)).collect();
+        for (node, caption) in part.nodes.iter().zip(captions) {
+            let node = &mut cluster.nodes[usize::from(*node)];
+            (node.title, node.caption) = match given.iter().find(|(name, _)| *name == node.name) {
+                Some((_, title)) => (title.to_string(), title.to_string()),
+                None if caption.is_empty() => (name.clone(), caption),
+                None => (format!("{name}, {caption}"), caption),
+            };
+        }
+    }
+}
+
+/// A number stands in a title only where it tells nodes apart.
+fn caption(node: &NodeLayout, all: &[&NodeLayout]) -> String {
+    let is_alone =
+        all.iter().filter(|other| other.role == node.role && other.shard == node.shard).count() == 1;
+    let number = if is_alone { String::new() } else { format!(" {}", node.ordinal + 1) };
+    let has_shards = all.iter().any(|other| other.shard.is_some_and(|shard| shard > 0));
+    let shard =
+        node.shard.filter(|_| has_shards).map(|shard| text!("title.shard", number = u16::from(shard) + 1));
+    let post = match node.role.as_str() {
+        names::QUERY_PROXY => Some(text!("title.query-proxy")),
+        names::SHARD_PROXY => Some(text!("title.shard-proxy")),
+        names::CONFIG => Some(text!("title.config")),
+        names::BACKUP_STORE => Some(text!("title.backups")),
+        _ if is_alone => None,
+        names::MYSQL => Some(text!("title.copy")),
+        names::CLIENT => Some(text!("title.client")),
+        names::BROKER => Some(text!("title.broker")),
+        _ => Some(text!("title.node")),
+    };
+    let pieces = [shard, post.map(|post| format!("{post}{number}"))];
+    pieces.into_iter().flatten().collect::<Vec<_>>().join(", ")
+}
+
+/// The titles of nodes, by their names.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Titles(BTreeMap<String, String>);
+
+impl Titles {
+    /// Of all clusters of a run. Where several have a node of one name, `preferred` decides, and else the first.
+    pub fn of(layout: &Layout, preferred: Option<u8>) -> Titles {
+        let preferred = preferred.and_then(|cluster| layout.clusters.get(usize::from(cluster)));
+        let nodes = layout.clusters.iter().rev().chain(preferred).flat_map(|cluster| &cluster.nodes);
+        Titles(nodes.map(|node| (node.name.clone(), node.title.clone())).collect())
+    }
+
+    /// The same with the nodes that a remedy may add to the parts of one drawn design.
+    pub fn with_added(layout: &Layout, cluster: u8) -> Titles {
+        const ADDED_MAX: u16 = 4;
+        let Titles(mut titles) = Titles::of(layout, Some(cluster));
+        let Some(cluster) = layout.clusters.get(usize::from(cluster)) else { return Titles(titles) };
+        for (part, node) in cluster
+            .parts
+            .iter()
+            .flat_map(|part| part.nodes.iter().map(move |node| (part, &cluster.nodes[usize::from(*node)])))
+        {
+            let stem = node.name.trim_end_matches(|last: char| last.is_ascii_digit());
+            for ordinal in node.ordinal + 1..=node.ordinal + ADDED_MAX {
+                let added = NodeLayout { ordinal, ..node.clone() };
+                titles
+                    .entry(format!("{stem}{}", ordinal + 1))
+                    .or_insert_with(|| format!("{}, {}", part_title(part), caption(&added, &[node, &added])));
+            }
+        }
+        Titles(titles)
+    }
+
+    /// The same with the parts, by their keys. Those are ordinary words, so this is only for the labels of faults.
+    pub fn with_parts(layout: &Layout) -> Titles {
+        let Titles(mut titles) = Titles::of(layout, None);
+        let drawn = layout.clusters.iter().rev().filter(|cluster| cluster.kind == "design");
+        titles.extend(
+            drawn.flat_map(|cluster| &cluster.parts).map(|part| (part.key.clone(), part_title(part))),
+        );
+        Titles(titles)
+    }
+
+    /// A text with titles in the place of names.
+    pub fn put_into(&self, text: &str) -> String {
+        words(text).map(|word| self.0.get(word).map_or(word, String::as_str)).collect()
+    }
+
+    /// The first node that a text names.
+    pub fn first_in<'t>(&self, text: &'t str) -> Option<&'t str> {
+        words(text).find(|word| self.0.contains_key(*word))
+    }
+}
+
+/// A text in pieces: each run of letters that a name may have, and what stands between two such runs.
+fn words(mut text: &str) -> impl Iterator<Item = &str> {
+    let is_of_name = |letter: char| letter.is_alphanumeric() || letter == '-' || letter == '_';
+    std::iter::from_fn(move || {
+        let kind = is_of_name(text.chars().next()?);
+        let (word, rest) =
+            text.split_at(text.find(|letter| is_of_name(letter) != kind).unwrap_or(text.len()));
+        text = rest;
+        Some(word)
+    })
+}
