@@ -22,20 +22,11 @@ async function save() {
 /** Gives the copy of a node what Firefox would lose in the picture. */
 function mend(copy) {
   if (!(copy instanceof HTMLElement)) return;
-  if (copy.matches("input[type=range]")) drawTrack(copy);
   // A copy lacks the styles that equal the defaults. Firefox measures those in quirks mode, where these have no margins.
   if (copy.matches("h1, h2, h3, p, dl, ul, ol")) {
     copy.style.marginTop ||= "0";
     copy.style.marginBottom ||= "0";
   }
-}
-
-/** The picture is drawn as an SVG image, where Firefox has no native controls: a slider's track must be a background. */
-function drawTrack({ style, min, max, value }) {
-  const filled = `${(100 * (value - min)) / (max - min)}%`;
-  const rest = getComputedStyle(document.body).getPropertyValue("--line");
-  style.appearance = "none";
-  style.background = `linear-gradient(to right, ${style.accentColor} ${filled}, ${rest} ${filled}) center / 100% 6px no-repeat`;
 }
 
 /** Bytes at the beginning of every PNG: its signature and its head. */

@@ -7,6 +7,7 @@ import path from "node:path";
 import { after, before, test } from "node:test";
 import { gzipSync } from "node:zlib";
 
+import { fromMenu } from "./controls.mjs";
 import { launchBrowser, long, openPage } from "./harness.mjs";
 import { SITE, serve } from "./host.mjs";
 
@@ -159,7 +160,7 @@ for (const colorScheme of ["light", "dark"]) {
     const host = await serve();
     const opened = await openPage(browser, { url: host.url, keepsSite: true, colorScheme });
     await plays(opened);
-    await opened.page.getByRole("button", { name: /^Switch to the/ }).click();
+    await fromMenu(opened.page, /^Switch to the/);
     await isKept(opened);
     await opened.page.goto(`${host.url}kept.html`);
     await opened.page.getByRole("listitem").filter({ hasText: "The theme that you chose" }).waitFor();
