@@ -116,13 +116,12 @@ fn places_are_filled_and_forms_follow_their_number() {
 }
 
 /// What stands in the page's source and reads as words for people, but is none, or is the same in every language.
-const NOT_TRANSLATED: [&str; 25] = [
+const NOT_TRANSLATED: [&str; 24] = [
     // Keys.
     "ArrowLeft",
     "ArrowRight",
     "ArrowDown",
     "ArrowUp",
-    "Backspace",
     "PageUp",
     "PageDown",
     "Escape",
