@@ -64,6 +64,7 @@ mod script;
 mod share_bar;
 mod shared;
 mod site;
+mod size_watch;
 mod sizing;
 mod teach;
 mod theme;

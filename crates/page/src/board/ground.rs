@@ -10,8 +10,7 @@ use faultline_board::layout::Pair;
 use faultline_session::frame::Layout;
 use gloo::events::EventListener;
 use wasm_bindgen::JsCast;
-use wasm_bindgen::closure::Closure;
-use web_sys::{Element, Event, MouseEvent, ResizeObserver};
+use web_sys::{Element, Event, MouseEvent};
 use yew::Callback;
 
 /// Whatever makes a press no press on the bare board. The tool that cuts the network takes every press.
@@ -72,27 +71,6 @@ impl Ground {
     }
 }
 
-/// Says when a picture has another size.
-pub struct Watch {
-    observer: ResizeObserver,
-    _closure: Closure<dyn FnMut()>,
-}
-
-impl Watch {
-    pub fn begin(act: &Callback<Act>) -> Option<Watch> {
-        let resized = act.reform(|()| Act::Resized);
-        let closure = Closure::<dyn FnMut()>::new(move || resized.emit(()));
-        let observer = ResizeObserver::new(closure.as_ref().unchecked_ref()).ok()?;
-        Some(Watch { observer, _closure: closure })
-    }
-}
-
-impl Drop for Watch {
-    fn drop(&mut self) {
-        self.observer.disconnect();
-    }
-}
-
 impl Editor {
     /// Finds the grounds of clusters that were drawn since it last looked. Each is measured as soon as it is watched.
     pub(super) fn find_grounds(&mut self, clusters: usize) {
@@ -101,7 +79,7 @@ impl Editor {
             if self.ground(cluster).is_none()
                 && let Some(ground) = Ground::find(cluster, &self.act)
             {
-                self.watch.iter().for_each(|watch| watch.observer.observe(&ground.layer));
+                self.watch.iter().for_each(|watch| watch.add(&ground.layer));
                 self.grounds.push(ground);
             }
         }

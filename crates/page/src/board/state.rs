@@ -2,7 +2,7 @@
 
 use super::act::Act;
 use super::compared::{Before, Said};
-use super::ground::{Ground, Watch};
+use super::ground::Ground;
 use super::hand::Hand;
 use super::in_place::Typing;
 use super::layer::Layer;
@@ -11,6 +11,7 @@ use super::{BoardEditor, BoardEditors, Boards, keeping, scenario};
 use crate::app::Message;
 use crate::design::{self, Change, Design, SwitchPlace};
 use crate::shared::Shared;
+use crate::size_watch::SizeWatch;
 use crate::{gallery, instance, route};
 use faultline_board::data::forget_lost_kinds;
 use faultline_board::load::type_load;
@@ -32,7 +33,7 @@ pub struct Editor {
     /// The same for settings.
     pub change: Callback<Change>,
     pub grounds: Vec<Ground>,
-    pub watch: Option<Watch>,
+    pub watch: Option<SizeWatch>,
     /// The cluster whose board was touched last. It is the one that is meant where nobody says which.
     pub touched: u8,
     /// Its draft is the scenario as it is drawn.
@@ -83,7 +84,7 @@ impl Component for Editor {
         let design = Design { number: instance::next(), ..Design::default() };
         let mut editor = Editor {
             change: act.reform(Act::Set),
-            watch: Watch::begin(&act),
+            watch: SizeWatch::new(act.reform(|()| Act::Resized)),
             follows_other_tab: false,
             _on_storage: keeping::watch_other_tabs(&route::Route::current(), &act),
             _on_page: listen(&act),

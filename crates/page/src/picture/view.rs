@@ -16,13 +16,13 @@ use crate::instance;
 use crate::motion::FastLayer;
 use crate::run::ClusterNow;
 use crate::shared::Shared;
+use crate::size_watch::SizeWatch;
 use crate::view::{draw, draw_keyed};
 use faultline_session::frame::{ClusterLayout, Layout, LinkUse};
 use faultline_texts::text;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
-use wasm_bindgen::closure::Closure;
-use web_sys::{Element, HtmlCanvasElement, KeyboardEvent, PointerEvent, ResizeObserver, SvgElement};
+use web_sys::{Element, HtmlCanvasElement, KeyboardEvent, PointerEvent, SvgElement};
 use yew::prelude::*;
 
 /// A cut that acts now.
@@ -82,7 +82,7 @@ pub struct Picture {
     stroke: Option<Stroke>,
     /// The mark that the tab key reaches.
     tab_stop: u16,
-    observer: Option<(ResizeObserver, Closure<dyn FnMut()>)>,
+    size_watch: Option<SizeWatch>,
 }
 
 impl Component for Picture {
@@ -99,7 +99,7 @@ impl Component for Picture {
             cuts: Rc::default(),
             stroke: None,
             tab_stop: 0,
-            observer: None,
+            size_watch: None,
         }
     }
 
@@ -137,17 +137,10 @@ impl Component for Picture {
         }
         let Some(frame) = self.frame.cast::<Element>() else { return };
         let resized = context.link().callback(|()| PictureMessage::Resized);
-        let closure = Closure::<dyn FnMut()>::new(move || resized.emit(()));
-        if let Ok(observer) = ResizeObserver::new(closure.as_ref().unchecked_ref()) {
-            observer.observe(&frame);
-            self.observer = Some((observer, closure));
-        }
+        self.size_watch = SizeWatch::of(&frame, resized);
     }
 
     fn destroy(&mut self, context: &Context<Self>) {
-        if let Some((observer, _)) = self.observer.take() {
-            observer.disconnect();
-        }
         context.props().fast.remove(context.props().cluster);
     }
 

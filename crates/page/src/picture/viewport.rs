@@ -6,14 +6,13 @@
 use super::board_scene::room;
 use super::scene::Arrangement;
 use crate::shared::Shared;
+use crate::size_watch::SizeWatch;
 use faultline_board::layout::Pair;
 use faultline_session::frame::Layout;
 use gloo::events::{EventListener, EventListenerOptions};
 use wasm_bindgen::JsCast;
-use wasm_bindgen::closure::Closure;
 use web_sys::{
-    Element, Event, EventTarget, HtmlElement, KeyboardEvent, MouseEvent, PointerEvent, ResizeObserver,
-    WheelEvent,
+    Element, Event, EventTarget, HtmlElement, KeyboardEvent, MouseEvent, PointerEvent, WheelEvent,
 };
 use yew::prelude::*;
 
@@ -58,7 +57,7 @@ pub struct Viewport {
     /// The pointers that pan or pinch, with their last places.
     pointers: Vec<(i32, Pair)>,
     listeners: Vec<EventListener>,
-    observer: Option<(ResizeObserver, Closure<dyn FnMut()>)>,
+    size_watch: Option<SizeWatch>,
 }
 
 /// Where a pointer is in the pixels of an element, however that is scaled.
@@ -85,7 +84,7 @@ impl Component for Viewport {
             pan: (0.0, 0.0),
             pointers: Vec::new(),
             listeners: Vec::new(),
-            observer: None,
+            size_watch: None,
         }
     }
 
@@ -117,11 +116,7 @@ impl Component for Viewport {
             return;
         };
         let resized = context.link().callback(|()| Act::Resized);
-        let closure = Closure::<dyn FnMut()>::new(move || resized.emit(()));
-        if let Ok(observer) = ResizeObserver::new(closure.as_ref().unchecked_ref()) {
-            observer.observe(&element);
-            self.observer = Some((observer, closure));
-        }
+        self.size_watch = SizeWatch::of(&element, resized);
         let listen = |target: &EventTarget, name: &'static str| {
             let heard = context.link().callback(Act::Heard);
             let options = EventListenerOptions::enable_prevent_default();
@@ -133,10 +128,6 @@ impl Component for Viewport {
                 ["keydown", "pointermove", "pointerup", "pointercancel"].map(|name| listen(&page, name)),
             );
         }
-    }
-
-    fn destroy(&mut self, _: &Context<Self>) {
-        self.observer.iter().for_each(|(observer, _)| observer.disconnect());
     }
 
     fn view(&self, context: &Context<Self>) -> Html {

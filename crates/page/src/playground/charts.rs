@@ -6,6 +6,7 @@ use crate::dialog::Dialog;
 use crate::number;
 use crate::run::Run;
 use crate::shared::Shared;
+use crate::size_watch::SizeWatch;
 use crate::theme::Colours;
 use crate::view::View;
 use faultline_report::chart::{self, Chart, ChartCluster, Look, Measure};
@@ -16,8 +17,7 @@ use plotters::drawing::IntoDrawingArea;
 use plotters_canvas::CanvasBackend;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
-use wasm_bindgen::closure::Closure;
-use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement, ResizeObserver};
+use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement};
 use yew::prelude::*;
 
 /// Charts of the playground; the second shows either of two latencies.
@@ -118,7 +118,7 @@ pub struct Charts {
     /// Which charts are to be drawn.
     is_due: [bool; CHARTS_MAX],
     timer: Option<Timeout>,
-    observer: Option<(ResizeObserver, Closure<dyn FnMut()>)>,
+    size_watch: Option<SizeWatch>,
 }
 
 impl Component for Charts {
@@ -131,7 +131,7 @@ impl Component for Charts {
             shows_writes: None,
             is_due: [true; CHARTS_MAX],
             timer: None,
-            observer: None,
+            size_watch: None,
         }
     }
 
@@ -145,19 +145,8 @@ impl Component for Charts {
             return;
         }
         let resized = context.link().callback(|()| ChartsMessage::Resized);
-        let closure = Closure::<dyn FnMut()>::new(move || resized.emit(()));
-        if let (Ok(observer), Some(canvas)) =
-            (ResizeObserver::new(closure.as_ref().unchecked_ref()), self.canvases[0].cast::<Element>())
-        {
-            observer.observe(&canvas);
-            self.observer = Some((observer, closure));
-        }
-    }
-
-    fn destroy(&mut self, _: &Context<Self>) {
-        if let Some((observer, _)) = self.observer.take() {
-            observer.disconnect();
-        }
+        self.size_watch =
+            self.canvases[0].cast::<Element>().and_then(|canvas| SizeWatch::of(&canvas, resized));
     }
 
     fn update(&mut self, context: &Context<Self>, message: ChartsMessage) -> bool {
