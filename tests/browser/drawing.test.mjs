@@ -210,3 +210,20 @@ test("a design that release 3 has kept opens, with the names of its nodes", asyn
   assert.deepEqual(await partNames(opened.page), ["Orders", "Users"]);
   opened.assertNoProblems();
 });
+
+test("two fingers zoom the picture", async () => {
+  const screen = { viewport: { width: 1280, height: 720 }, hasTouch: true };
+  const opened = await openPage(browser, { url: `${settings.url}#/build`, screen });
+  const { page } = opened;
+  await addParts(page, "Users", "Service", "Database");
+  const box = () => partIn(page, "Service").boundingBox();
+  const first = await box();
+  const device = await page.context().newCDPSession(page);
+  const [x, y] = [first.x + first.width / 2, first.y + first.height + 60];
+  const touch = (type, apart) => device.send("Input.dispatchTouchEvent", { type, touchPoints: apart ? [{ x: x - apart, y }, { x: x + apart, y }] : [] });
+  await touch("touchStart", 40);
+  for (const apart of [50, 60, 70, 80]) await touch("touchMove", apart);
+  await touch("touchEnd");
+  await comesTo(async () => (await box()).width > 1.5 * first.width, true);
+  opened.assertNoProblems();
+});

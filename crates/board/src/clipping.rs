@@ -1,12 +1,13 @@
 //! Copying parts, and pasting them into the same design or another.
 
+use super::BOARD;
 use super::drawing::{Drawing, Place, ends, inner, list};
 use super::kind::Kind;
 use faultline_texts::text;
 use serde_json::{Value, json};
 
-/// From a part to its pasted copy, across and down.
-const OFFSET: Place = (40.0, 110.0);
+/// From the lowest part that was copied to the highest one that is pasted.
+const ROW_GAP: f32 = 110.0;
 
 /// Some parts with their settings and places, and the wires between them.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -45,15 +46,15 @@ impl Drawing {
     pub fn paste(&mut self, clipping: &Clipping) -> Result<Vec<String>, String> {
         let mut pasted = self.clone();
         let mut keys = Vec::new();
-        for (old_key, kind, section, place) in &clipping.parts {
+        let shift = self.shift_for(clipping);
+        for (_, kind, section, place) in &clipping.parts {
             if kind.is_counting() && self.counts_views() {
                 return Err(text!("board.one-counting-service").to_string());
             }
             let key = pasted.put(*kind, section.clone())?;
             pasted.name_apart(&key);
             if let Some((x, y)) = *place {
-                let is_taken = self.place(old_key) == *place;
-                pasted.move_to(&key, if is_taken { (x + OFFSET.0, y + OFFSET.1) } else { (x, y) });
+                pasted.move_to(&key, (x, y + shift));
             }
             keys.push(key);
         }
@@ -74,6 +75,17 @@ impl Drawing {
         }
         *self = pasted;
         Ok(keys)
+    }
+
+    /// How far down a clipping is pasted, so that it stands clear of its originals. It goes up if there is more room.
+    fn shift_for(&self, clipping: &Clipping) -> f32 {
+        if clipping.parts.iter().all(|(key, .., place)| self.place(key) != *place) {
+            return 0.0;
+        }
+        let heights = || clipping.parts.iter().filter_map(|(.., place)| *place).map(|(_, y)| y);
+        let (top, bottom) = (heights().fold(BOARD.1, f32::min), heights().fold(0.0, f32::max));
+        let distance = bottom - top + ROW_GAP;
+        if BOARD.1 - bottom >= top.min(distance) { distance } else { -distance }
     }
 
     /// Numbers the name of a part if another one has it: the story has to tell them apart.

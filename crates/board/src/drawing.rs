@@ -353,6 +353,9 @@ impl Drawing {
                 matches!(caller, Kind::Users | Kind::LoadBalancer) && may_call(caller, kind)
             });
             self.push_wire(new, there);
+            if callers.is_empty() && kind == Kind::Service && self.callers(there, |_| true).len() > 1 {
+                return Err(text!("board.second-service", service = self.name(new)));
+            }
             for caller in callers {
                 self.unwire(&caller, there);
                 self.push_wire(&caller, new);
@@ -373,7 +376,8 @@ impl Drawing {
             if keeps(kind) && keeps(other) {
                 return Err(text!("board.second-store", store = self.name(new)));
             }
-            return Err(why_not(self, there, new).unwrap_or_else(|| text!("board.cache-alone").to_string()));
+            let why = why_not(self, there, new).filter(|_| !is_pair);
+            return Err(why.unwrap_or_else(|| text!("board.cache-alone").to_string()));
         }
         callers.iter().for_each(|caller| self.push_wire(caller, new));
         Ok(())

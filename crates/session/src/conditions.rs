@@ -197,10 +197,7 @@ impl<'a> Conditions<'a> {
         if self.is(part, Kind::EventLog) && waiting > 0 {
             return (Waiting, text!("part.backlog").to_string());
         }
-        (
-            Condition::Calm,
-            self.hits(part).unwrap_or_else(|| text!("part.busy", percent = (load * 20.0).round() * 5.0)),
-        )
+        (Condition::Calm, self.hits(part).unwrap_or_else(|| busy(load)))
     }
 
     /// Of a part that has nodes in this condition.
@@ -252,4 +249,12 @@ pub fn rounded(rate: f32) -> String {
         unit *= 10;
     }
     whole((rate + unit / 2) / unit * unit)
+}
+
+/// How busy a part is, in steps of 5 % so that the words stand still.
+fn busy(load: f32) -> String {
+    match (load * 20.0).round() * 5.0 {
+        0.0 if load > 0.0 => text!("part.hardly-busy").to_string(),
+        percent => text!("part.busy", percent),
+    }
 }

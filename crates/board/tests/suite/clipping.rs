@@ -40,3 +40,17 @@ fn a_copy_is_never_called_by_the_key_of_its_original() {
     let duplicated = drawing.duplicate("db").unwrap();
     assert_eq!([drawing.name(&pasted), drawing.name(&duplicated)], ["Database 2", "Database 3"]);
 }
+
+#[test]
+fn a_pasted_group_stands_clear_of_its_originals() {
+    for (heights, pasted) in [([60.0, 180.0], [290.0, 410.0]), ([340.0, 460.0], [110.0, 230.0])] {
+        let mut drawing = shop();
+        drawing.move_to("app", (300.0, heights[0]));
+        drawing.move_to("db", (500.0, heights[1]));
+        drawing.paste(&drawing.copy(&["app".to_string(), "db".to_string()])).unwrap();
+        assert_eq!(
+            [drawing.place("app-2"), drawing.place("db-2")],
+            [Some((300.0, pasted[0])), Some((500.0, pasted[1]))]
+        );
+    }
+}

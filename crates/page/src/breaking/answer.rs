@@ -154,16 +154,24 @@ fn remedies(hunt: &Hunt, act: &Callback<Act>, send: &Callback<Message>) -> Html 
         all.iter().all(|(_, weighed)| weighed.as_ref().is_some_and(|weighed| !weighed.holds_further));
     // What holds goes first, but only once all are weighed: until then no row moves.
     let mut ranked: Vec<_> = all.iter().enumerate().collect();
+    let mut in_vain = Vec::new();
     if all.iter().all(|(_, weighed)| weighed.is_some()) {
         ranked.sort_by_key(|(number, (_, weighed))| {
             (*number > 0, weighed.as_ref().map(|weighed| (!weighed.holds_further, !weighed.holds)))
         });
+        let helps = |(number, (_, weighed)): &(usize, &(String, Option<Weighed>))| {
+            *number == 0 || weighed.as_ref().is_some_and(|weighed| weighed.holds)
+        };
+        (ranked, in_vain) = ranked.into_iter().partition(helps);
     }
     html! {
         <section class="remedies" aria-label={text!("break.remedies")}>
             <h3>{ text!("break.remedies") }</h3>
             <p class="hint">{ text!("break.remedies-about") }</p>
             <ul>{ for ranked.into_iter().map(row) }</ul>
+            if !in_vain.is_empty() {
+                <details><summary>{ text!("break.in-vain", count = in_vain.len()) }</summary><ul>{ for in_vain.into_iter().map(row) }</ul></details>
+            }
             if none_holds { <p>{ text!("break.no-remedy") }</p> }
         </section>
     }

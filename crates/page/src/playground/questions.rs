@@ -106,11 +106,21 @@ fn reply(question: Question, figures: &Figures, before: Option<Answers>) -> Repl
             Reply { value, note, was, tone }
         }
         Question::Fast => {
+            let is_failing = now.answered.is_some_and(|share| share < ANSWERED_BAD);
             let differs = |ms: &f64| now.p99_ms.is_none_or(|now| now.max(*ms) > SAME_LATENCY * now.min(*ms));
             Reply {
                 value: number::milliseconds(now.p99_ms.unwrap_or(f64::NAN)),
-                note: text!("question.fast-about").to_string(),
-                was: before.and_then(|before| before.p99_ms).filter(differs).map(number::milliseconds),
+                note: if is_failing {
+                    text!("question.fast-if-answered")
+                } else {
+                    text!("question.fast-about")
+                }
+                .to_string(),
+                // Where the slow requests fail, the rest would seem to have become faster.
+                was: before
+                    .and_then(|before| before.p99_ms)
+                    .filter(|ms| differs(ms) && !(is_failing && now.p99_ms < Some(*ms)))
+                    .map(number::milliseconds),
                 tone: now.p99_ms.map_or("", |ms| grade(ms >= LATENCY_MS_WATCH, ms >= LATENCY_MS_BAD)),
             }
         }
@@ -138,6 +148,8 @@ pub struct Questions {
     pub is_open: bool,
     /// The design whose picture a phone shows.
     pub shown: u8,
+    /// Whether the drawing on the board cannot run, so that the answers are those of an earlier one.
+    pub is_outdated: bool,
     pub send: Callback<Message>,
 }
 
@@ -145,11 +157,13 @@ impl View for Questions {
     fn view(&self) -> Html {
         let is_alone = self.figures.len() == 1;
         html! {
-            <section class={classes!("questions", (!is_alone).then_some("of-several"))} aria-label={text!("question.all")}>
+            <section class={classes!("questions", (!is_alone).then_some("of-several"), self.is_outdated.then_some("outdated"))} aria-label={text!("question.all")}>
                 <div class="subject">
                     <h1 title={self.layout.title.clone()}>{ self.layout.title.clone() }</h1>
                     { for self.designs().map(|(number, name, hue)| html! { <p class={classes!("design-name", hue)} title={name.to_string()} key={number}>{ name }</p> }) }
-                    if let [figures] = &self.figures[..] {
+                    if self.is_outdated {
+                        <p class="note" title={text!("question.outdated")}>{ text!("question.outdated") }</p>
+                    } else if let [figures] = &self.figures[..] {
                         <p class="note">{ text!("question.load", rate = rounded(figures.throughput_per_second as f32)) }</p>
                     }
                 </div>
