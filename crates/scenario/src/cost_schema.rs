@@ -24,30 +24,30 @@ pub struct PriceOverride {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct EffortSection {
-    /// What an hour of an engineer costs, with all that comes with the wage.
+    /// The cost of one hour of an engineer: the wage, and all extra costs of the employer.
     #[setting(default = 100.0, range = EFFORT, label = "Hour of an engineer", unit = "USD")]
     pub usd_per_hour: f64,
-    /// To learn a technology, choose its settings and automate it, once.
+    /// Hours that are needed once to learn a technology, choose its settings and automate it.
     #[setting(default = 80.0, range = EFFORT, label = "A technology, once", unit = "hours")]
     pub technology_hours: f64,
-    /// To configure, deploy, test and watch one kind of part, once.
+    /// Hours that are needed once to configure, deploy, test and monitor one kind of part.
     #[setting(default = 24.0, range = EFFORT, label = "A kind of part, once", unit = "hours")]
     pub part_hours: f64,
-    /// To keep a technology up to date, a month.
+    /// Hours that are needed each month to keep a technology up to date.
     #[setting(default = 4.0, range = EFFORT, label = "A technology, a month", unit = "hours")]
     pub technology_hours_per_month: f64,
-    /// To look after one running process, a month.
+    /// Hours that are needed each month to maintain one running process.
     #[setting(default = 0.5, range = EFFORT, label = "A process, a month", unit = "hours", step = 0.1)]
     pub process_hours_per_month: f64,
-    /// What is left of looking after a process where the vendor runs its machine.
+    /// If a vendor runs the machine of a process, you still have this share of the work of maintaining the process.
     #[setting(
         default = 0.3, range = SHARE, label = "Left where a vendor runs it", step = 0.1
     )]
     pub vendor_run_share: f64,
-    /// For each step that somebody had to do by hand in the run.
+    /// Hours for each step that a person had to do by hand in the run.
     #[setting(default = 0.5, range = EFFORT, label = "A step by hand", unit = "hours", step = 0.1)]
     pub step_hours: f64,
-    /// How often a month what goes wrong in the run goes wrong.
+    /// How many times a month the failures of this run happen.
     #[setting(default = 1.0, range = 0.0..=1_000.0, label = "Such runs a month")]
     pub such_runs_per_month: f64,
 }

@@ -103,7 +103,7 @@ pub struct UsersSection {
     /// What it is called in texts.
     #[serde(alias = "title")]
     pub name: String,
-    /// Their part of the clients, beside that of other users.
+    /// How many of the clients belong to these users, compared with the other groups of users.
     #[setting(default = 1.0, range = above_zero(1_000.0), label = "Their share of the requests")]
     pub share: f64,
 }
@@ -116,38 +116,40 @@ pub struct BalancerSection {
     /// What it is called in texts.
     #[serde(alias = "title")]
     pub name: String,
-    /// Load balancers side by side; users go to any of them.
+    /// How many load balancers there are; users go to any of them.
     #[setting(default = 1, range = 1..=16, label = "Load balancers")]
     pub nodes: u32,
-    /// Who gets the next request.
+    /// The next request goes to each node in turn (round robin), or to the node with the fewest open requests.
     #[setting(default = Balancing::InTurn, label = "Requests go to")]
     pub balancing: Balancing,
-    /// It asks each node behind it regularly whether that node is alive.
+    /// The load balancer regularly asks each node behind it whether that node is alive.
     #[setting(label = "Health checks")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub health_check: Option<BalancerCheckSection>,
-    /// After this an answer is no longer waited for.
+    /// The load balancer stops waiting for an answer after this time.
     #[setting(default = 30_000.0, range = TIMEOUT_MS, label = "Time-out", system("nginx", 60_000))]
     pub timeout_ms: f64,
-    /// Failed connections and time-outs after which somebody gets no requests for a while; 0: it does not count them.
+    /// After this many failed connections and time-outs, a node gets no requests for a while; with 0, failures are not
+    /// counted.
     #[setting(default = 1, range = 0..=100, label = "Failures until avoided", system("nginx", 1))]
     pub max_fails: u32,
-    /// How long whoever failed is avoided, and how long failures are remembered.
+    /// How long a node that failed gets no requests, and how long its failures are remembered.
     #[setting(default = 10_000.0, range = TIMEOUT_MS, label = "Avoided for", when = "max_fails", system("nginx", 10_000))]
     pub fail_timeout_ms: f64,
-    /// A request whose connection was refused goes on to the next, and so does a read that timed out, as in nginx.
+    /// A request goes on to the next node if its connection was refused, or if it is a read that timed out, as in nginx.
     #[setting(default = true, label = "Failed requests go on to the next")]
     pub next_if_failed: bool,
-    /// If failed requests do not go on: a refused connection is tried again so often, a second apart, as in HAProxy.
+    /// If failed requests do not go on to the next node, a refused connection is tried again this many times, one second
+    /// apart, as in HAProxy.
     #[setting(default = 3, range = 0..=100, label = "Connection retries", system("HAProxy", 3))]
     pub connect_retries: u32,
-    /// Those retries go to another node at once (HAProxy's option redispatch).
+    /// A refused connection is tried again at once, at another node (HAProxy calls this redispatch).
     #[setting(label = "Retries go to another", when = "connect_retries")]
     pub redispatch: bool,
     /// After a crash, a kill or a restart, a load balancer needs this long until it takes connections.
     #[setting(default = 100.0, range = PAUSE_MS, label = "Time to start")]
     pub start_ms: f64,
-    /// What each load balancer runs on; a larger machine costs more.
+    /// The machine that each load balancer runs on; a larger machine costs more.
     #[setting(
         label = "Machine of load balancers", choices(super::offered::ec2_machines()), named = "{} of load balancers",
         without = &["provisioned_iops", "provisioned_mb_per_s"]
@@ -163,16 +165,17 @@ pub struct BalancerSection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct BalancerCheckSection {
-    /// From one check to the next.
+    /// Time from one check of a node to its next check.
     #[setting(default = 2_000.0, range = INTERVAL_MS, label = "Health check interval", system("HAProxy", 2_000))]
     pub interval_ms: f64,
-    /// Checks in a row without an answer after which somebody gets no requests.
+    /// A node gets no more requests after it has missed this many checks in a row.
     #[setting(default = 3, range = 1..=100, label = "Misses until out", unit = "in a row", system("HAProxy", 3))]
     pub fall: u32,
-    /// Answers in a row after which it gets some again.
+    /// A node gets requests again after it has answered this many checks in a row.
     #[setting(default = 2, range = 1..=100, label = "Answers until back", unit = "in a row", system("HAProxy", 2))]
     pub rise: u32,
-    /// The process has to answer a request (HAProxy's option httpchk). A check that only connects misses a frozen process.
+    /// A check sends a real request that the process must answer (HAProxy calls this httpchk). A check that only connects
+    /// misses a frozen process.
     #[setting(label = "Checks ask the process")]
     pub http: bool,
 }
@@ -185,48 +188,49 @@ pub struct AppSection {
     /// What it is called in texts.
     #[serde(alias = "title")]
     pub name: String,
-    /// Equal processes, each on a machine of its own.
+    /// How many equal processes the service has, each on its own machine.
     #[setting(default = 1, range = SERVICE_NODES, label = "Processes")]
     pub nodes: u32,
-    /// Requests that one process works on at most: its threads.
+    /// How many requests one process can work on at the same time (its number of threads).
     #[setting(default = 200, range = IN_FLIGHT, label = "Requests at once", system("Tomcat 11", 200))]
     pub in_flight_max: u32,
-    /// Requests that wait for a thread at most; the next is turned away. With 0 the service sheds load at once.
+    /// How many requests may wait for a free thread; further requests are refused. With 0 the service sheds load at once.
     #[setting(default = 0, range = 0..=1_000_000, label = "Requests that wait", system("Tomcat 11", 8_092))]
     pub queue_max: u32,
-    /// Connections of one process to each server of a database.
+    /// How many connections one process has to each server of a database.
     #[setting(default = 10, range = 1..=10_000, label = "Connection pool", system("HikariCP 6", 10))]
     pub pool_size: u32,
-    /// A request that waits longer for a connection gives up.
+    /// A request fails if it waits longer than this for a connection.
     #[setting(default = 30_000.0, range = TIMEOUT_MS, label = "Wait for a connection", system("HikariCP 6", 30_000))]
     pub pool_timeout_ms: f64,
-    /// After this it no longer waits for an answer of whom it calls.
+    /// When the service calls another part, it stops waiting for the answer after this time.
     #[setting(default = 5_000.0, range = TIMEOUT_MS, label = "Time-out of a call")]
     pub timeout_ms: f64,
-    /// After this it no longer waits for a cache, and goes to the store.
+    /// After this time the service stops waiting for the cache, and asks the store.
     #[setting(default = 50.0, range = TIMEOUT_MS, label = "Time-out of a cache")]
     pub cache_timeout_ms: f64,
     /// A call that failed is made again, each time after a longer wait. Without it, none is.
     #[setting(label = "Retries")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub retries: Option<RetriesSection>,
-    /// After some failures in a row, calls to a store or a service fail at once for a while; a cache has its own time-out.
+    /// After several failures in a row, the circuit breaker opens: for a while, calls to that store or service fail at
+    /// once; a cache has its own time-out.
     #[setting(label = "Circuit breaker")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub circuit_breaker: Option<CircuitBreakerSection>,
-    /// When a write to an event log counts as done (Kafka's `acks`).
+    /// When a write to an event log counts as done (in Kafka, this setting is called acks).
     #[setting(default = PublishAcks::All, label = "A log's acknowledgement")]
     pub acks: PublishAcks,
     /// After a crash, a kill or a restart, a process needs this long until it takes connections.
     #[setting(default = 3_000.0, range = PAUSE_MS, label = "Time to start")]
     pub start_ms: f64,
-    /// What each process runs on; a larger machine costs more.
+    /// The machine that each process runs on; a larger machine costs more.
     #[setting(
         label = "Machine of the service", choices(super::offered::ec2_machines()), named = "{} of the service",
         without = &["provisioned_iops", "provisioned_mb_per_s"]
     )]
     pub machine: MachineSection,
-    /// How long one core works on one request, calls aside.
+    /// How long one core works on one request, without the time for calls to other parts.
     #[setting(default = lognormal(0.5, 0.4), label = "Core time per request")]
     pub service: Distribution,
 }
@@ -239,34 +243,35 @@ pub struct CachePartSection {
     /// What it is called in texts.
     #[serde(alias = "title")]
     pub name: String,
-    /// Each has a part of the keys, by consistent hashing.
+    /// How many nodes the cache has; each holds a part of the keys, chosen by consistent hashing.
     #[setting(default = 1, range = 1..=64, label = "Cache nodes")]
     pub nodes: u32,
-    /// Rows that one node keeps at most; the least recently used make room.
+    /// How many rows one node can keep; when it is full, the rows that were unused for the longest time are removed (LRU).
     #[setting(default = 100_000, range = 1..=1_000_000, label = "Size", unit = "rows a node")]
     pub entries: u32,
-    /// How long a row is kept; 0: until it has to make room.
+    /// How long the cache keeps a row; with 0, the row stays until its space is needed.
     #[setting(default = 60_000.0, range = SPAN_MS, label = "Time to live")]
     pub ttl_ms: f64,
-    /// If it writes behind: how long a row waits until it is written to the store.
+    /// If the cache takes writes and stores them later (write-behind), a row waits this long until it is written to the
+    /// store.
     #[setting(default = 5_000.0, range = SPAN_MS, label = "Write to the store after", system("Apache Ignite", 5_000))]
     pub write_delay_ms: f64,
-    /// If it writes behind: rows that one node writes to the store at once, at most.
+    /// With write-behind, one cache node writes at most this many rows to the store at once.
     #[setting(default = 512, range = 1..=10_000, label = "Write at once", unit = "rows", system("Apache Ignite", 512))]
     pub write_batch: u32,
-    /// If it writes behind: rows that may wait for the store; new writes wait until there is room again.
+    /// With write-behind, this many rows may wait for the store; further writes wait until there is room again.
     #[setting(
         default = 15_360, range = 1..=1_000_000, label = "Rows that may wait", unit = "rows a node",
         system("Apache Ignite", 15_360)
     )]
     pub write_rows_max: u32,
-    /// If it writes behind: how long it waits after a failure of the store until it writes the row again.
+    /// With write-behind, the cache waits this long after a failed write to the store before it tries again.
     #[setting(default = 1_000.0, range = TIMEOUT_MS, label = "Write again after", system("Hazelcast", 1_000))]
     pub write_retry_ms: f64,
     /// After a crash, a kill or a restart, a node needs this long until it takes connections.
     #[setting(default = 100.0, range = PAUSE_MS, label = "Time to start")]
     pub start_ms: f64,
-    /// What each node runs on; a larger machine costs more.
+    /// The machine that each node runs on; a larger machine costs more.
     #[setting(
         label = "Machine of the cache", choices(super::offered::ec2_machines()), named = "{} of the cache",
         without = &["provisioned_iops", "provisioned_mb_per_s"]
@@ -282,13 +287,15 @@ pub struct CachePartSection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct CountingSection {
-    /// Each view is a row, or counts by video and window, or counts with each view in the object store.
+    /// The database keeps a row for each view, or only counts for each video and time window; with counts, the object store
+    /// can keep the single views too.
     #[setting(default = Stored::Aggregates, label = "What is stored")]
     pub store: Stored,
-    /// Names stand once and pages are joined, or every row has what a page needs.
+    /// Normalized data stores each name once, so a page needs a join; denormalized data repeats in each row everything that
+    /// a page needs.
     #[setting(default = ModelMode::Denormalized, label = "Data model")]
     pub model: ModelMode,
-    /// Every so many views of a viewer is followed to where it can be read; 0 is none.
+    /// One in this many views of a viewer is followed, to measure how soon reads show it; 0 follows none.
     #[setting(default = 100, range = 0..=1_000_000, label = "Views followed", unit = "views apart")]
     pub follow_every: u32,
 }

@@ -10,38 +10,43 @@ use serde::{Deserialize, Serialize};
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct GossipSection {
-    /// Which way rumours go in an exchange, seen from the node that begins it.
+    /// The node that begins an exchange sends its news (push), asks for the other node's news (pull), or does both.
     #[setting(default = GossipMode::PushPull, label = "Rumours go")]
     pub mode: GossipMode,
-    /// Time from one round of a node to its next.
+    /// How often a node exchanges news with other nodes (one round of gossip).
     #[setting(
         default = 200.0, range = INTERVAL_MS, label = "Gossip interval",
         system("Cassandra", 1_000)
     )]
     pub interval_ms: f64,
-    /// Whom a round goes to: one of a few neighbours, or any node; either way, a node keeps news of all nodes.
+    /// A node gossips with a few neighbours only, or with any node; in both cases it keeps news about all nodes.
     #[setting(default = GossipPeers::Neighbours, label = "A node")]
     pub peers: GossipPeers,
-    /// Nodes that a node knows and talks to, chosen when it joins; a node that knows all only begins with these.
+    /// How many nodes a node knows and talks to, chosen when it joins; a node that knows all uses them only to get started.
     #[setting(default = 3, range = 1..=3, label = "Neighbours")]
     pub neighbours: u32,
-    /// Nodes that one round goes to; at most all neighbours, unless a node knows all.
+    /// How many nodes a node talks to in one round; unless it knows all nodes, it can talk only to its neighbours.
     #[setting(default = 1, range = 1..=16, label = "Fan-out", unit = "nodes a round")]
     pub fan_out: u32,
-    /// The first nodes of the ring, which a round goes to now and then, so that halves that lost each other
-    /// meet again.
+    /// Seeds are the first nodes of the ring; nodes talk to them now and then, so that two separated halves find each other
+    /// again.
     #[setting(default = 1, range = 0..=RING_NODES_MAX, label = "Seeds", unit = "nodes")]
     pub seeds: u32,
-    /// A round goes to a node that is believed dead now and then, in case it is not.
+    /// Now and then a node talks to a node that it believes dead, to find out whether that node is alive after all.
     #[setting(default = true, label = "Talk to the dead")]
     pub unreachable: bool,
-    /// Versions are compared first, and only what differs is sent: without, each message carries everything.
+    /// Nodes first compare version numbers, and send only the news that differs; without this, each message carries
+    /// everything.
     #[setting(default = true, label = "Digests and deltas")]
     pub delta: bool,
-    /// A node that stood still itself waits for news before it believes others dead; SWIM does not use this.
+    /// A node that was paused itself waits for news before it believes that others are dead; the SWIM detector does not use
+    /// this.
     #[setting(
         range = TIMEOUT_MS, label = "Waits after its own pause", on = 5_000,
-        amount("Pause longer than", "After such a pause, the node waits for this time."),
+        amount(
+            "Pause longer than",
+            "After a pause that is longer than this time, the node waits for the same time before it judges others."
+        ),
         system("Cassandra", 5_000)
     )]
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -88,12 +93,14 @@ impl Default for FailureDetectionSection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct PhiAccrualSection {
-    /// Suspicion at which a node is believed dead: lower is faster, and more often wrong.
+    /// Suspicion (phi) grows while no news of a node arrives, and at this value the node is believed dead; a lower value is
+    /// faster, but more often wrong.
     #[setting(
         default = 8.0, range = above_zero(100.0), label = "Phi threshold", step = 0.5, system("Cassandra", 8)
     )]
     pub threshold: f64,
-    /// The usual interval is the mean of so many: fewer adapt faster.
+    /// The usual time between news of a node is the average of this many recent intervals; with fewer, the detector adapts
+    /// faster.
     #[setting(
         default = 1_000, range = 1..=1_000_000, label = "Window", unit = "intervals",
         system("Cassandra", 1_000)
@@ -106,7 +113,7 @@ pub struct PhiAccrualSection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct TimeOutSection {
-    /// A node of which there was no news for so long is believed dead.
+    /// A node is believed dead if no news of it has arrived for this long.
     #[setting(default = 4_000.0, range = TIMEOUT_MS, label = "Dead after", system("ScyllaDB", 20_000))]
     pub after_ms: f64,
 }
@@ -116,40 +123,44 @@ pub struct TimeOutSection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct SwimSection {
-    /// From one ping of a node to its next.
+    /// How often a node sends a ping, a short message that asks another node whether it is alive.
     #[setting(
         default = 1_000.0, range = INTERVAL_MS, label = "Ping period",
         system("memberlist", 1_000)
     )]
     pub period_ms: f64,
-    /// After this without an answer others are asked to ping: at most the period.
+    /// If a ping has no answer after this time, other nodes are asked to try; this time cannot be longer than the ping
+    /// period.
     #[setting(
         default = 500.0, range = INTERVAL_MS, label = "Ping time-out", system("memberlist", 500)
     )]
     pub timeout_ms: f64,
-    /// Nodes that are asked to ping one that does not answer.
+    /// How many other nodes are asked to ping a node that does not answer.
     #[setting(default = 3, range = 0..=16, label = "Indirect pings", unit = "nodes", system("memberlist", 3))]
     pub indirect: u32,
-    /// Whom the next ping goes to: going round a list bounds how long a dead node goes unpinged.
+    /// A node pings others at random, or one after the other from a list; the list limits how long a dead node goes without
+    /// a ping.
     #[setting(default = ProbeOrder::RoundRobin, label = "Who is pinged")]
     pub order: ProbeOrder,
-    /// So many periods, times the logarithm of the number of nodes, has a suspected node to refute it.
+    /// How long a suspected node has to show that it is alive: this many ping periods, times the logarithm of the number of
+    /// nodes.
     #[setting(
         default = 4, range = MULTIPLIER, label = "Suspicion lasts", unit = "periods", system("memberlist", 4)
     )]
     pub suspicion_multiplier: u32,
-    /// With Lifeguard a suspicion that nobody shares lasts so many times longer.
+    /// With Lifeguard, a suspicion lasts this many times longer if no other node shares it.
     #[setting(
         default = 6, range = MULTIPLIER, label = "Unshared suspicion", unit = "times longer",
         system("memberlist", 6)
     )]
     pub suspicion_max_multiplier: u32,
-    /// A rumour is sent so many times by each node, times the logarithm of the number of nodes.
+    /// How often each node passes on a rumour: this number, times the logarithm of the number of nodes.
     #[setting(
         default = 4, range = MULTIPLIER, label = "Rumour is sent", unit = "times", system("memberlist", 4)
     )]
     pub retransmit_multiplier: u32,
-    /// A node that is itself slow judges more slowly, and suspicions that are shared end sooner.
+    /// A node that is slow itself waits longer before it judges others, and a node that several others suspect is believed
+    /// dead sooner.
     #[setting(default = true, label = "Lifeguard")]
     pub lifeguard: bool,
 }

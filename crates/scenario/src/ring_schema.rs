@@ -19,20 +19,21 @@ pub struct RingSection {
     /// Unique in the scenario.
     #[setting(default = "Gossip ring", range = characters(1, NAME_CHARS_MAX))]
     pub name: String,
-    /// Equal nodes on the token ring; any of them coordinates.
+    /// How many nodes the ring has; all are equal, and any of them can take a request and ask the replicas (as its
+    /// coordinator).
     #[setting(default = 6, range = 1..=RING_NODES_MAX, label = "Nodes")]
     pub nodes: u32,
-    /// Nodes that stand by: under Break something they can join, or replace a dead one.
+    /// Extra nodes that are not in the ring yet; under "Break something" you can let them join, or replace a dead node.
     #[setting(default = 0, range = 0..=64, label = "Spares")]
     pub spares: u32,
-    /// What a node sends of ranges that move; slower takes longer and disturbs less.
+    /// How fast a node sends rows that move to another node; a lower speed takes longer, but disturbs requests less.
     #[setting(
         default = 200.0, range = BANDWIDTH_MBIT_PER_S, label = "Streaming", unit = "Mbit/s a node",
         system("Cassandra", 200)
     )]
     pub stream_mbit_per_s: f64,
-    /// Collectors, event log, workers and readers: the workload's writes are views of videos, its keys the
-    /// videos.
+    /// Adds a service that counts views of videos, with collectors, an event log, workers and readers; each key is then a
+    /// video, and each write is a view.
     #[setting(label = "Counting service in front", apart)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub service: Option<Box<ServiceSection>>,
@@ -40,93 +41,100 @@ pub struct RingSection {
     #[setting(range = entries(0, 64, "entries"))]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub placement: Vec<PlacementSection>,
-    /// How the ring is divided: Dynamo's three strategies, in their order.
+    /// How the keys are divided among the nodes; the choices are strategies 1, 2 and 3 of Amazon's Dynamo paper.
     #[setting(default = PartitioningMode::ByToken, label = "Partitioning")]
     pub partitioning: PartitioningMode,
-    /// Tokens of each node: more of them spread the keys more evenly, but two dead nodes then more often hold the same keys.
-    /// Without meaning with equal shares.
+    /// How many places (tokens) each node has on the ring; more places spread the keys more evenly, but two dead nodes then
+    /// more often hold the same keys. Without meaning with equal shares.
     #[setting(
         default = 16, range = 1..=256, label = "Virtual nodes", unit = "tokens each", system("Cassandra", 16)
     )]
     pub virtual_nodes: u32,
-    /// Equal partitions of the ring, unless ranges lie between tokens.
+    /// How many equal parts the ring is divided into; this is not used if the ranges lie between random tokens.
     #[setting(default = 1_024, range = 1..=65_536, label = "Partitions")]
     pub partitions: u32,
-    /// Neighbouring keys form one partition, so that a scan within it is one read; without, a ring has no
-    /// scans.
+    /// Neighbouring keys are stored together as one partition, so one read can get a range of them (a scan); without this,
+    /// a ring has no scans.
     #[setting(
         range = 2..=10_000, label = "Wide rows", unit = "rows", on = 50,
-        amount("Partition", "A scan that touches several partitions is a read of each.")
+        amount("Partition", "How many rows one partition has; a scan needs one read for each partition that it touches.")
     )]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rows_per_partition: Option<u32>,
-    /// Nodes that hold each key; on machines and zones apart where there are enough.
+    /// How many nodes hold a copy of each key; the copies are on different machines and in different zones, if there are
+    /// enough.
     #[setting(default = 3, range = 1..=KEY_REPLICAS_MAX, label = "N, replicas per key")]
     pub n: u32,
-    /// Every region holds N replicas of each key, as Cassandra's data centres do; without this, a region may hold none.
-    /// Spares that join in a region without nodes add a data centre.
+    /// Every region holds N replicas of each key, as Cassandra's data centres do; without this, a region may have no
+    /// replica of a key. Spares that join in a region without nodes add a data centre.
     #[setting(label = "N in each region")]
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub n_per_region: bool,
-    /// Replies that a read waits for; reads meet writes if R + W is above the number of replicas and the quorum is not
-    /// sloppy.
+    /// How many replicas a read waits for; if R + W is more than the number of replicas and the quorum is not sloppy, every
+    /// read sees the latest confirmed write.
     #[setting(default = 1, range = 1..=KEY_REPLICAS_MAX, label = "R, read quorum", unit = "replies")]
     pub r: u32,
-    /// Acknowledgements that a write waits for.
+    /// How many replicas must confirm a write before the client is told that it is done.
     #[setting(default = 1, range = 1..=KEY_REPLICAS_MAX, label = "W, write quorum", unit = "replies")]
     pub w: u32,
-    /// A level by its name in Cassandra goes before R; a data centre is a region.
+    /// A consistency level of Cassandra, used instead of R; LOCAL counts only replicas in the coordinator's region, and
+    /// EACH counts in every region.
     #[setting(label = "Read level", none = "R replicas")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub read_level: Option<LevelName>,
-    /// A level by its name in Cassandra goes before W.
+    /// A consistency level of Cassandra, used instead of W.
     #[setting(label = "Write level", none = "W replicas")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub write_level: Option<LevelName>,
-    /// What becomes of writes that did not know of each other; compare and set is a round of Paxos each.
+    /// How the ring handles two writes to one row when neither writer saw the other write; with compare and set, the
+    /// replicas agree on each operation (Paxos).
     #[setting(default = VersionsMode::LastWriteWins, label = "Two writes at once")]
     pub versions: VersionsMode,
-    /// Where the last write wins, the caller's clock gives the time stamp, as with Cassandra's drivers; without this, the
-    /// coordinator's clock does. Without meaning behind a counting service.
+    /// If the last write wins, the time stamp comes from the client's clock, as with Cassandra's drivers; without this, it
+    /// comes from the coordinator's clock. Without meaning behind a counting service.
     #[setting(label = "Clients stamp writes")]
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub client_timestamps: bool,
-    /// Healthy nodes stand in for replicas that are believed dead, as in Dynamo and Riak; a read can then miss a write even
-    /// if R + W is above N. They keep those writes if hints are on.
+    /// Healthy nodes take the place of replicas that are believed dead, as in Dynamo and Riak; a read can then miss a write
+    /// even if R + W is more than N. They keep those writes if hints are on.
     #[setting(label = "Sloppy quorum")]
     pub sloppy_quorum: bool,
-    /// Clients ask a replica of the key, which saves a hop.
+    /// Clients send each request straight to a replica of its key, which saves one step over the network.
     #[setting(label = "Clients know where keys are")]
     pub token_aware: bool,
     /// Clients send requests to nodes of their own region only, if there are any.
     #[setting(label = "Clients ask in their region")]
     pub region_aware: bool,
-    /// Which replicas a read asks: Dynamo asks all and takes the first answers, Cassandra the nearest ones.
+    /// Dynamo sends a read to all replicas and takes the first answers; Cassandra asks only the nearest replicas.
     #[setting(default = ReadReplicas::All, label = "A read asks")]
     pub read_from: ReadReplicas,
-    /// Which replicas a write is sent to: one that is not asked never gets it, but by repair.
+    /// A write goes to all replicas or only to some; the other replicas get it only through a repair.
     #[setting(default = WriteReplicas::All, label = "A write goes to")]
     pub write_to: WriteReplicas,
-    /// One replica sends the content, the others a digest of it.
+    /// One replica sends the whole row, and the others send only a short hash of it (a digest).
     #[setting(label = "Digest reads")]
     pub digest_reads: bool,
-    /// A read that takes longer than most asks one more replica, unless it has asked all of them already.
+    /// If a read takes longer than most reads, one more replica is asked, if there is one left.
     #[setting(
         range = 1.0..=100.0, label = "Speculative retry", on = 99,
-        amount("Longer than a percentile of", "Of the latest reads of the coordinator."),
+        amount(
+            "Longer than a percentile of",
+            "One more replica is asked when a read takes longer than this percentage of the coordinator's latest reads."
+        ),
         system("Cassandra", 99)
     )]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub speculative_retry_percentile: Option<f64>,
-    /// Writes are kept for replicas that are not there, and delivered when they are back.
+    /// If a replica is down, another node keeps its writes as hints, and delivers them when the replica is back.
     #[setting(label = "Hinted handoff")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub hinted_handoff: Option<HintedHandoffSection>,
-    /// Replicas compare what they have by Merkle trees and exchange what differs.
+    /// Replicas compare their rows by trees of hashes (Merkle trees), and exchange the rows that differ.
     #[setting(label = "Anti-entropy")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub anti_entropy: Option<AntiEntropySection>,
-    /// How long tombstones are kept: a replica that misses a delete for longer brings the row back.
+    /// A tombstone marks a row as deleted, and is kept this long; a replica that misses the delete for longer brings the
+    /// row back.
     #[setting(
         default = 864_000_000.0, range = 1.0..=8_640_000_000.0, label = "Tombstones are kept for",
         system("Cassandra", 864_000_000)
@@ -134,33 +142,36 @@ pub struct RingSection {
     pub gc_grace_ms: f64,
     /// How nodes learn of each other.
     pub gossip: GossipSection,
-    /// How a node comes to believe another one dead.
+    /// The failure detector is the rule by which a node decides that another node is dead.
     #[setting(label = "Detector")]
     pub failure_detection: FailureDetectionSection,
-    /// A read that saw different versions writes the newest back to the replicas that it asked: Dynamo and Riak do so
-    /// after the answer, Cassandra 4 and 5 before it. True is background, false none.
+    /// If a read finds different versions, the replicas that it asked get the newest one: after the answer in Dynamo and
+    /// Riak, before the answer in Cassandra 4 and 5. True is background, false none.
     #[setting(default = ReadRepair::Background, label = "Read repair")]
     #[serde(deserialize_with = "read_repair")]
     #[cfg_attr(not(target_arch = "wasm32"), schemars(with = "ModeOrSwitch"))]
     pub read_repair: ReadRepair,
-    /// Whether an acknowledged write is on disk already, or may be lost in a crash; Cassandra flushes every 10 s.
+    /// When the log of writes is saved to disk; if that is at an interval (every 10 s in Cassandra), a crash can lose
+    /// confirmed writes.
     #[setting(default = SyncPolicy::EveryMs(1_000.0), label = "Commit log is flushed")]
     pub commit_log_sync: SyncPolicy,
-    /// Writes go to a memtable that is flushed to sorted tables on disk, which reads look into; without, all
-    /// rows are in memory.
+    /// Writes go to a table in memory (memtable), which is later saved as a sorted table on disk, where reads have to
+    /// search (LSM tree); without this, all rows are in memory.
     #[setting(label = "Log-structured storage")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub storage: Option<StorageSection>,
-    /// A coordinator no longer waits for replicas after this. Cassandra's default is that for writes; its reads have 5 s.
+    /// A coordinator stops waiting for replicas after this time. Cassandra's default is that for writes; its reads have 5
+    /// s.
     #[setting(default = 800.0, range = TIMEOUT_MS, label = "Request time-out", system("Cassandra", 2_000))]
     pub request_timeout_ms: f64,
-    /// Requests that one coordinator has under way at most; above it, it refuses at once.
+    /// How many requests one coordinator can handle at the same time; further requests are refused at once.
     #[setting(default = 1_024, range = IN_FLIGHT, label = "Requests under way", unit = "at most")]
     pub in_flight_max: u32,
-    /// How wrong each node's clock is from the start, and each caller's if clients stamp writes; the latest time stamp wins.
+    /// How wrong each node's clock is from the start, and each client's clock if clients stamp writes; this matters because
+    /// the latest time stamp wins.
     #[setting(default = Distribution::constant_ms(0.0), label = "Clocks", choices(super::offered::clock_offsets()))]
     pub clock_offset: Distribution,
-    /// What each node of the ring runs on; a larger machine costs more.
+    /// The machine that each node of the ring runs on; a larger machine costs more.
     #[setting(
         default = MachineSection::with_volume("EC2 m6i.large"),
         label = "Machine", choices(super::offered::ec2_machines()),
@@ -174,13 +185,13 @@ pub struct RingSection {
     pub disk: DiskSection,
     /// Encryption, and what it costs.
     pub encryption: EncryptionSection,
-    /// Core time of a coordinator per request, and per reply that it handles.
+    /// How long one core of a coordinator works on a request when it arrives.
     #[setting(default = lognormal(0.04, 0.3), label = "Core time to coordinate")]
     pub coordinator_service: Distribution,
     /// How long one core of a replica works on a read.
     #[setting(default = lognormal(0.2, 0.4), label = "Core time per read")]
     pub read_service: Distribution,
-    /// Core time of a replica for each row of a scan, on top of that for the read.
+    /// How much longer one core of a replica works on a read for each row of a scan.
     #[setting(default = Distribution::constant_ms(0.002), label = "Core time per row of a scan")]
     pub row_service: Distribution,
     /// How long one core of a replica works on a write.
@@ -336,17 +347,18 @@ enum ModeOrSwitch {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct HintedHandoffSection {
-    /// How long writes are kept for a replica that is away; it misses what was written later.
+    /// How long hints are collected for a replica that is down; the replica misses the writes that come later.
     #[setting(
         default = 10_800_000.0, range = SPAN_MS, label = "Hints are kept for",
         system("Cassandra", 10_800_000)
     )]
     pub window_ms: f64,
-    /// Hints delivered to one replica, so that it is not swamped when it comes back.
+    /// How fast hints are sent to one replica; the limit protects it from overload when it comes back.
     #[setting(default = 1_000.0, range = 1.0..=1_000_000.0, label = "Hints delivered", unit = "per second")]
     pub rate_per_s: f64,
-    /// A hint is dropped once it is older than tombstones are kept, as in Cassandra; without this, it can bring a deleted row
-    /// back. Hints of counters and of a counting service are never dropped.
+    /// A hint is dropped when it is older than the time for which tombstones (marks of deleted rows) are kept, as in
+    /// Cassandra; without this, a hint can bring a deleted row back. Hints of counters and of a counting service are never
+    /// dropped.
     #[setting(label = "Old hints are dropped")]
     pub expire: bool,
 }
@@ -356,20 +368,24 @@ pub struct HintedHandoffSection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct AntiEntropySection {
-    /// Time from one comparison that a node begins to the next, or from one repair job to the next.
+    /// How often a node begins a comparison, or a repair job.
     #[setting(default = 10_000.0, range = INTERVAL_MS, label = "Compared every")]
     pub interval_ms: f64,
-    /// Each node compares all its keys with all their replicas, piece by piece, as a scheduled repair of Cassandra does.
+    /// Each node compares all its keys with the other replicas of these keys, piece by piece, as a scheduled repair of
+    /// Cassandra does.
     #[setting(
         range = 1.0..=10_000_000.0, label = "Repair as a job", unit = "keys per second", on = 1_000,
-        amount("Speed of repair", "If a job takes longer than tombstones are kept, deleted rows can come back.")
+        amount(
+            "Speed of repair",
+            "If a repair job takes longer than tombstones (marks of deleted rows) are kept, deleted rows can come back."
+        )
     )]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub job_keys_per_s: Option<f64>,
-    /// Depth of the tree: a deeper one is longer and finds more exactly what differs.
+    /// A deeper Merkle tree is larger, but shows more exactly which rows differ.
     #[setting(default = 10, range = 1..=15, label = "Depth of the tree")]
     pub depth: u32,
-    /// Core time to read and hash one key; both sides do so with every key that they share.
+    /// How long one core works to read and hash one key; both nodes do this for every key that they share.
     #[setting(default = Distribution::constant_ms(0.002), label = "Core time to hash a key")]
     pub key_service: Distribution,
 }
@@ -379,46 +395,51 @@ pub struct AntiEntropySection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct StorageSection {
-    /// Size at which a memtable is flushed to a sorted table; a megabyte is 1,000,000 bytes.
+    /// The table in memory is saved to disk as a sorted table when it reaches this size; a megabyte is 1,000,000 bytes.
     #[setting(default = 1.0, range = STORAGE_MB, label = "Memtable", unit = "MB", step = 0.1)]
     pub memtable_mb: f64,
-    /// Size of the commit log, half of it for each memtable; when both are full, writes wait.
+    /// The size of the log of writes; each of the two memtables may use half of it, and writes wait when both are full.
     #[setting(default = 8.0, range = STORAGE_MB, label = "Commit log", unit = "MB at most", step = 0.5)]
     pub commit_log_mb: f64,
-    /// Share of the tables without a row that a read looks into all the same; 1 is no filter.
+    /// A Bloom filter lets a read skip tables that do not have the row; this share of them is read anyway, and 1 means no
+    /// filter.
     #[setting(
         default = 0.01, range = 0.000_01..=1.0, label = "Bloom filter errs", unit = "of tables", step = 0.01,
         system("Cassandra", 0.01)
     )]
     pub bloom_filter_false_positives: f64,
-    /// Blocks of tables that are kept in memory, least recently used first out.
+    /// Memory for blocks of the tables on disk; when it is full, the block that was unused for the longest time is removed
+    /// (LRU).
     #[setting(default = 4.0, range = 0.0..=1_000.0, label = "Block cache", unit = "MB", step = 0.5)]
     pub block_cache_mb: f64,
-    /// How fast flushes and compactions read and write.
+    /// How fast the disk reads and writes when memtables are saved (flushes) and tables are merged (compactions).
     #[setting(default = 200.0, range = DISK_MB_PER_S, label = "Disk in sequence", unit = "MB per second")]
     pub disk_mb_per_s: f64,
-    /// Compaction merges sorted tables, which shortens reads and costs disk and core time.
+    /// Compaction merges sorted tables; this makes reads faster, but takes time of the disk and of the cores.
     #[setting(
         default = Some(CompactionSection::SizeTiered(SizeTieredSection::default())), label = "Compaction",
         none = "none"
     )]
     pub compaction: Option<CompactionSection>,
-    /// Compactions read no faster than this, so as to leave the disk to requests.
+    /// Compactions have a speed limit, so that the disk has time for requests.
     #[setting(
         default = Some(64.0), range = DISK_MB_PER_S, label = "Compaction is throttled",
         unit = "MB per second",
-        amount("Throttle", "What compactions of a node read at most; too little, and tables pile up."),
+        amount(
+            "Throttle",
+            "How fast the compactions of a node may read; if this is too slow, the number of tables keeps growing."
+        ),
         when = "compaction", system("Cassandra", 64)
     )]
     pub compaction_mb_per_s: Option<f64>,
-    /// Core time of a read for each table that it looks into, on top of the disk.
+    /// How long one core works on each table that a read searches, in addition to the time of the disk.
     #[setting(default = Distribution::constant_ms(0.02), label = "Core time per table read")]
     pub table_service: Distribution,
-    /// Core time for each row that a flush or a compaction merges.
+    /// How long one core works on each row when a memtable is saved or tables are merged.
     #[setting(default = Distribution::constant_ms(0.002), label = "Core time per row merged")]
     pub merge_service: Distribution,
-    /// Core time to replay one record: after a crash a node serves nobody until it has replayed its commit
-    /// log.
+    /// After a crash a node answers nobody until it has repeated the writes in its commit log; one core works this long on
+    /// each.
     #[setting(default = Distribution::constant_ms(0.01), label = "Core time per record replayed")]
     pub replay_service: Distribution,
 }
@@ -441,21 +462,21 @@ pub enum CompactionSection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct SizeTieredSection {
-    /// Tables of like size that are merged at least.
+    /// Tables of similar size are merged when there are at least this many.
     #[setting(default = 4, range = 2..=256, label = "Merged from", unit = "tables", system("Cassandra", 4))]
     pub min_threshold: u32,
-    /// Tables of like size that are merged at most.
+    /// At most this many tables of similar size are merged at once.
     #[setting(
         default = 32, range = 2..=256, label = "Merged up to", unit = "tables", system("Cassandra", 32)
     )]
     pub max_threshold: u32,
-    /// Tables are of like size from so many times the mean of their bucket.
+    /// A table belongs to a group of similar tables only if its size is at least this many times their average size.
     #[setting(
         default = 0.5, range = SHARE, label = "Alike from", unit = "times", step = 0.1,
         system("Cassandra", 0.5)
     )]
     pub bucket_low: f64,
-    /// Tables are of like size up to so many times the mean of their bucket.
+    /// A table belongs to a group of similar tables only if its size is at most this many times their average size.
     #[setting(
         default = 1.5, range = 1.0..=100.0, label = "Alike up to", unit = "times", step = 0.1,
         system("Cassandra", 1.5)
@@ -468,12 +489,12 @@ pub struct SizeTieredSection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct LevelledSection {
-    /// Size of a table above level 0.
+    /// The size of one table in all levels above level 0.
     #[setting(
         default = 1.0, range = STORAGE_MB, label = "Table", unit = "MB", step = 0.1, system("Cassandra", 160)
     )]
     pub table_mb: f64,
-    /// A level holds so many times as much as the one before.
+    /// Each level holds this many times as much data as the level before it.
     #[setting(
         default = 10, range = 2..=100, label = "Fan-out of levels", unit = "times", system("Cassandra", 10)
     )]

@@ -86,8 +86,8 @@ pub struct Scenario {
     /// What the command line judges a run by.
     #[serde(default)]
     pub checks: ChecksSection,
-    /// What machines, storage and traffic cost; single prices can be changed in the bill of a cluster. Name
-    /// of a price sheet, such as `own-hardware`.
+    /// The prices of machines, storage and traffic; you can change single prices in the bill of a cluster. Name of a price
+    /// sheet, such as `own-hardware`.
     #[setting(
         default = "aws-us-east-1-on-demand",
         label = "Price sheet",
@@ -160,25 +160,26 @@ pub struct PlacementSection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct NetworkSection {
-    /// One way, within a zone.
+    /// How long a message takes, one way, between two nodes in the same zone.
     #[setting(default = lognormal(0.15, 0.3), label = "Delay within a zone")]
     pub same_zone: Distribution,
-    /// One way, between zones.
+    /// How long a message takes, one way, from one zone to another.
     #[setting(default = lognormal(0.6, 0.25), label = "Delay between zones")]
     pub cross_zone: Distribution,
-    /// One way, between regions; if nothing is said, as between the coasts of the United States.
+    /// How long a message takes, one way, between regions; the default is the time between the two coasts of the United
+    /// States.
     #[setting(default = lognormal(40.4, 0.04), label = "Between regions")]
     pub cross_region: Distribution,
-    /// Probability that a packet is lost; streams send it again.
+    /// The probability that a packet is lost; a connection sends a lost packet again.
     #[setting(default = 0.0, range = 0.0..=0.5, label = "Packet loss", step = 0.01)]
     pub loss: f64,
-    /// Each link carries only so much at a time; what comes faster waits.
+    /// Each link carries only a limited amount of data in a second; further data has to wait.
     #[setting(
         range = BANDWIDTH_MBIT_PER_S, label = "Limited bandwidth", unit = "Mbit/s", on = 100,
-        amount("Bandwidth", "Of each link, each way.")
+        amount("Bandwidth", "How much data each link carries in a second, in each direction.")
     )]
     pub bandwidth_mbit_per_s: Option<f64>,
-    /// A stalled connection is given up after this.
+    /// A connection is closed if its data cannot get through for this long.
     #[setting(default = 10_000.0, range = TIMEOUT_MS, label = "Connection time-out")]
     pub stream_timeout_ms: f64,
 }
@@ -188,11 +189,11 @@ pub struct NetworkSection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct WorkloadSection {
-    /// Client processes that share the load evenly, spread over the zones.
+    /// How many clients send requests; they share the load evenly, and are spread over the zones.
     #[setting(default = 12, range = 1..=256, label = "Clients")]
     #[serde(default = "WorkloadSection::default_clients")]
     pub clients: u32,
-    /// Operations a second from all clients together, at random moments (Poisson).
+    /// How many operations all clients together send in a second; they come at random moments (a Poisson process).
     #[setting(required, range = above_zero(200_000.0), label = "Load", unit = "operations/s")]
     pub rate_per_s: f64,
     /// Share of the operations that are reads; the rest are writes.
@@ -203,11 +204,11 @@ pub struct WorkloadSection {
     #[setting(range = SHARE, label = "Share of deletes", step = 0.05)]
     #[serde(default)]
     pub deletes: f64,
-    /// Each write adds one to its row, in place of overwriting it.
+    /// Each write adds one to a counter in its row, instead of overwriting the row.
     #[setting(label = "Writes count")]
     #[serde(default)]
     pub counts: bool,
-    /// Share of the writes that take one away, where writes count.
+    /// If writes count, this share of them subtracts one instead of adding one.
     #[setting(range = SHARE, label = "Share that takes away", step = 0.05)]
     #[serde(default)]
     pub decrements: f64,
@@ -219,31 +220,31 @@ pub struct WorkloadSection {
     #[setting(range = SHARE, label = "Tops", unit = "of the reads")]
     #[serde(default)]
     pub tops: f64,
-    /// Share of the reads that ask for a row and the one that it refers to. Sharded SQL only.
+    /// Share of the reads that ask for a row, and for a second row that the first one refers to. Sharded SQL only.
     #[setting(range = SHARE, label = "Joins", unit = "of the reads")]
     #[serde(default)]
     pub joins: f64,
-    /// Rows that a scan spans and a top asks for.
+    /// How many rows a read asks for if it reads a range of keys (a scan) or the most written rows (a top).
     #[setting(default = 10, range = 1..=1_000, label = "Rows of a scan or top", unit = "rows")]
     #[serde(default = "WorkloadSection::default_query_rows")]
     pub query_rows: u16,
-    /// Number of keys: the fewer, the more operations on the same one.
+    /// How many different keys there are; with fewer keys, more operations use the same key.
     #[setting(default = 10_000, range = 1..=KEYS_MAX, label = "Keys")]
     #[serde(default = "WorkloadSection::default_keys")]
     pub keys: u32,
-    /// 0 is uniform; at 0.99, which YCSB uses, a few keys get most operations.
+    /// At 0 all keys are equally popular; at 0.99, as in the YCSB benchmark, a few keys get most operations.
     #[setting(default = 0.99, range = 0.0..=2.0, label = "Skew of keys", unit = "Zipf", step = 0.01)]
     #[serde(default = "WorkloadSection::default_zipf_theta")]
     pub zipf_theta: f64,
-    /// Size of what a write carries: constant, or between two numbers.
+    /// How much data a write carries: always the same amount, or a random amount between two numbers.
     #[setting(label = "Payload of a write", unit = "bytes")]
     #[serde(default)]
     pub payload_bytes: PayloadBytes,
-    /// After this a client no longer waits: the outcome is unknown.
+    /// A client stops waiting after this time, and then does not know whether its operation was done.
     #[setting(default = 1_000.0, range = TIMEOUT_MS, label = "Client time-out")]
     #[serde(default = "WorkloadSection::default_timeout_ms")]
     pub timeout_ms: f64,
-    /// Operations that one client has under way at most; above it, it refuses at once.
+    /// How many operations one client can wait for at the same time; further operations fail at once.
     #[setting(default = 1_024, range = IN_FLIGHT, label = "Operations under way", unit = "at most")]
     #[serde(default = "WorkloadSection::default_in_flight_max")]
     pub in_flight_max: u32,
@@ -255,7 +256,7 @@ pub struct WorkloadSection {
     /// the steps of each. `reads` then counts for nothing.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub requests: BTreeMap<String, RequestSection>,
-    /// Each acknowledged write is read again after some delays, to see when it becomes visible.
+    /// Each confirmed write is read again a little later, to measure how soon reads see it.
     #[setting(label = "Reads after writes")]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub probes: Option<ProbesSection>,
@@ -306,7 +307,7 @@ pub struct ProbesSection {
         default = vec![0.0, 1.0, 5.0, 10.0, 50.0], range = (entries(0, 16, "delays"), between(0.0, 60_000.0))
     )]
     pub at_ms: Vec<f64>,
-    /// Further reads after each write, around the delay after which one in a thousand is stale.
+    /// Extra reads after each write, to find out how long you must wait until 99.9 % of reads see the write.
     #[setting(default = 2, range = 0..=16, label = "Searching reads", unit = "per write")]
     pub searching: u32,
 }
@@ -390,7 +391,7 @@ pub enum SyncPolicy {
     /// The acknowledgement waits for the fsync (shared with others: group commit).
     #[setting(choice = "at every write")]
     EveryWrite,
-    /// An fsync runs at this interval; writes acknowledged since the last one can be lost in a crash.
+    /// The log is saved to disk at this interval; a crash can lose the writes that were confirmed since the last time.
     #[setting(default = 1_000.0, range = INTERVAL_MS, choice = "at an interval", label = "Flush interval")]
     EveryMs(f64),
 }
@@ -406,18 +407,18 @@ pub struct MachineSection {
     /// Jobs that it works on at once.
     #[setting(default = 2, range = 1..=256)]
     pub cores: u16,
-    /// How many jobs may wait for a core; one more is turned away.
+    /// How many jobs may wait for a core; further jobs are refused.
     #[setting(default = 512, range = 1..=1_000_000, label = "Queue", unit = "jobs")]
     pub queue_limit: u32,
-    /// Provisioned storage, priced by gigabyte and month.
+    /// How much data the disk can hold; you pay for each gigabyte and month.
     #[setting(default = 0.0, range = 0.0..=1_000_000.0, label = "Storage", unit = "GB")]
     pub storage_gb: f64,
-    /// Reads and fsyncs a second that its volume does at most, priced beyond what it includes; 0: not
-    /// bounded. On RDS, more than 3,000 need a volume of 400 GB, which is billed and includes 12,000.
+    /// How many times a second the disk can read or save data; more than the disk includes costs extra, and 0 means no
+    /// limit. On RDS, more than 3,000 need a volume of 400 GB, which is billed and includes 12,000.
     #[setting(default = 0.0, range = zero_or(100.0, 256_000.0), label = "IOPS", unit = "IOPS")]
     pub provisioned_iops: f64,
-    /// What its volume reads and writes in sequence at most, priced beyond what it includes; 0: what it
-    /// includes.
+    /// How fast the disk reads and writes large files; more than the disk includes costs extra, and 0 means the included
+    /// speed.
     #[setting(default = 0.0, range = zero_or(1.0, 10_000.0), label = "Throughput", unit = "MB/s")]
     pub provisioned_mb_per_s: f64,
 }
@@ -435,13 +436,13 @@ impl MachineSection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct DiskSection {
-    /// Time of one read that memory does not have.
+    /// How long the disk needs to read data that is not in memory.
     #[setting(default = lognormal(0.5, 0.3), label = "Disk read")]
     pub read: Distribution,
-    /// Time of one fsync; writes that wait together share it.
+    /// How long the disk needs to save data safely (one fsync); writes that wait at the same time share one fsync.
     #[setting(default = lognormal(0.9, 0.4), label = "Disk fsync")]
     pub fsync: Distribution,
-    /// Reads and fsyncs that the disk does at once; further ones queue.
+    /// How many reads and saves (fsyncs) the disk does at the same time; further ones wait.
     #[setting(default = 1, range = 1..=64, label = "Disk channels")]
     pub channels: u32,
 }
@@ -451,19 +452,19 @@ pub struct DiskSection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct EncryptionSection {
-    /// Messages between nodes, clients included, are encrypted, which takes core time.
+    /// All messages between nodes, and to and from clients, are encrypted, which takes time on a core.
     #[setting(label = "TLS")]
     pub in_transit: bool,
-    /// Core time for each message received and its answer.
+    /// How long one core works to decrypt a message and to encrypt its answer.
     #[setting(default = 0.01, range = CORE_MS, label = "TLS per message", when = "in_transit")]
     pub message_ms: f64,
-    /// Core time for each kilobyte of a message.
+    /// How much longer one core works for each kilobyte of an encrypted message.
     #[setting(default = 0.002, range = CORE_MS, label = "TLS per kilobyte", when = "in_transit")]
     pub kilobyte_ms: f64,
-    /// What is on disk is encrypted, which takes core time.
+    /// Data on disk is encrypted, which takes time on a core.
     #[setting(label = "Encryption at rest")]
     pub at_rest: bool,
-    /// Core time for each page read and each write that goes to disk.
+    /// How long one core works on encryption for each page that is read from disk, and for each write that goes to disk.
     #[setting(default = 0.02, range = CORE_MS, label = "Encryption per page or write", when = "at_rest")]
     pub io_ms: f64,
 }

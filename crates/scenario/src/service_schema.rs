@@ -15,13 +15,15 @@ use serde::{Deserialize, Serialize};
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct ServiceSection {
-    /// Each view is a row, or counts by video and window, or counts with each view in the object store.
+    /// The database keeps a row for each view, or only counts for each video and time window; with counts, the object store
+    /// can keep the single views too.
     #[setting(default = Stored::Aggregates, label = "What is stored")]
     pub store: Stored,
-    /// Names stand once and pages are joined, or every row has what a page needs.
+    /// Normalized data stores each name once, so a page needs a join; denormalized data repeats in each row everything that
+    /// a page needs.
     #[setting(default = ModelMode::Denormalized, label = "Data model")]
     pub model: ModelMode,
-    /// A sharded SQL cluster of its own for titles and names, beside a ring for the counts.
+    /// Titles and names are kept in a separate sharded SQL cluster, and the counts are kept in the ring.
     #[setting(label = "Titles in a SQL cluster of their own", apart, without = &["service"])]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub metadata: Option<Box<SqlSection>>,
@@ -35,7 +37,7 @@ pub struct ServiceSection {
     pub readers: ReadersSection,
     /// Checkpoints, and raw views where both are stored.
     pub object_store: ObjectStoreSection,
-    /// Every so many views of a viewer is followed to where it can be read; 0 is none.
+    /// One in this many views of a viewer is followed, to measure how soon reads show it; 0 follows none.
     #[setting(default = 100, range = 0..=1_000_000, label = "Views followed", unit = "views apart")]
     pub follow_every: u32,
 }
@@ -61,31 +63,31 @@ pub struct CollectorsSection {
     /// What it is called in texts.
     #[serde(alias = "title", skip_serializing_if = "String::is_empty")]
     pub name: String,
-    /// Collectors, which viewers report their views to: producers of the log.
+    /// Collectors take the views from viewers, and write them to the event log (they are its producers).
     #[setting(default = 2, range = SERVICE_NODES, label = "Collectors")]
     pub nodes: u32,
-    /// When a view counts as taken (Kafka's `acks`).
+    /// When a view counts as stored in the log (in Kafka, this setting is called acks).
     #[setting(default = Acks::All, label = "Acknowledgement")]
     pub acks: Acks,
-    /// Brokers recognise a batch that is sent again.
+    /// Brokers recognise a batch that is sent again, and store it only once.
     #[setting(default = true, label = "Idempotent producer")]
     pub idempotent: bool,
-    /// Views in a batch at most.
+    /// The most views that are sent to the log together, as one batch.
     #[setting(default = 500, range = 1..=100_000, label = "Batch", unit = "views")]
     pub batch_views: u32,
-    /// A batch that is not full waits so long.
+    /// How long a batch that is not full waits for more views.
     #[setting(default = 5.0, range = PAUSE_MS, label = "Linger")]
     pub linger_ms: f64,
-    /// An answer of a broker is waited for so long, then the batch is sent again.
+    /// A batch is sent again if the broker has not answered after this time.
     #[setting(default = 1_000.0, range = TIMEOUT_MS, label = "Request time-out")]
     pub request_timeout_ms: f64,
-    /// After this a batch is given up.
+    /// A collector stops trying to deliver a batch after this time.
     #[setting(default = 30_000.0, range = TIMEOUT_MS, label = "Delivery time-out")]
     pub delivery_timeout_ms: f64,
-    /// Views that one collector holds at most; the next is turned away.
+    /// How many views one collector can hold; further views are refused.
     #[setting(default = 100_000, range = HELD, label = "Buffer", unit = "views")]
     pub buffer_views: u32,
-    /// Partitions that a hot video is spread over; 1 spreads none.
+    /// The views of a very popular (hot) video are spread over this many partitions; 1 means no spreading.
     #[setting(default = 1, range = 1..=64, label = "Sub-counts of hot videos")]
     pub sub_counts: u32,
     /// A video is hot if it has more than this share of a collector's views.
@@ -94,7 +96,7 @@ pub struct CollectorsSection {
     /// After a crash, a kill or a restart, a collector needs this long until it takes connections.
     #[setting(default = 3_000.0, range = PAUSE_MS, label = "Time to start")]
     pub start_ms: f64,
-    /// What each collector runs on; a larger machine costs more.
+    /// The machine that each collector runs on; a larger machine costs more.
     #[setting(
         label = "Machine of collectors", choices(super::offered::ec2_machines()), named = "{} of collectors",
         without = &["provisioned_iops", "provisioned_mb_per_s"]
@@ -113,60 +115,67 @@ pub struct LogSection {
     /// What it is called in texts.
     #[serde(alias = "title", skip_serializing_if = "String::is_empty")]
     pub name: String,
-    /// Nodes that keep the log.
+    /// Brokers are the nodes that store the event log.
     #[setting(default = 3, range = 1..=32, label = "Brokers")]
     pub brokers: u32,
-    /// All events about one thing, such as a video, are in one partition, and one worker has it.
+    /// How many parts the log has; all events about one thing, such as a video, go to the same partition, and one worker
+    /// reads that partition.
     #[setting(default = 8, range = 1..=256, label = "Partitions")]
     pub partitions: u32,
-    /// Brokers that have each partition.
+    /// How many brokers have a copy of each partition.
     #[setting(default = 3, range = 1..=7, label = "Copies")]
     pub replication: u32,
-    /// A write waits for all copies that keep up, as in Kafka, and not for a majority, as in Redpanda.
+    /// A write waits for all copies that are up to date (in sync), as in Kafka; without this, it waits for a majority, as
+    /// in Redpanda.
     #[setting(label = "In-sync replicas (Kafka)")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub in_sync: Option<InSyncSection>,
-    /// When a batch is on disk: before it counts as written, or later.
+    /// When a batch is saved to disk: before it counts as written, or later.
     #[setting(default = SyncPolicy::EveryWrite, label = "Fsync", choices(super::offered::log_syncs()))]
     pub sync: SyncPolicy,
-    /// What is older is dropped, read or not.
+    /// Events older than this are deleted, even if nobody has read them.
     #[setting(default = 3_600_000.0, range = TIMEOUT_MS, label = "Retention")]
     pub retention_ms: f64,
-    /// What is more than so many events of a partition is dropped.
+    /// A partition keeps this many events, and older events are deleted.
     #[setting(default = 2_000_000, range = 1..=100_000_000, label = "Retention by size", unit = "views")]
     pub retention_views: u64,
-    /// A follower that hears nothing from its leader stands for election after this to twice this.
+    /// A follower starts a leader election if it hears nothing from its leader for a random time between this value and
+    /// twice this value.
     #[setting(default = 600.0, range = INTERVAL_MS, label = "Election time-out", system("Redpanda", 1_500))]
     pub election_timeout_ms: f64,
-    /// How often a leader says that it is there.
+    /// How often a leader tells its followers that it is alive.
     #[setting(default = 200.0, range = INTERVAL_MS, label = "Leader's heartbeat")]
     pub heartbeat_ms: f64,
-    /// A fetch that finds nothing waits so long.
+    /// If a worker asks for new events and there are none, the broker waits this long for some to arrive.
     #[setting(default = 200.0, range = INTERVAL_MS, label = "Fetch wait")]
     pub fetch_wait_ms: f64,
-    /// How often a worker says that it is there.
+    /// How often a worker tells the log that it is alive.
     #[setting(default = 500.0, range = INTERVAL_MS, label = "Worker's heartbeat")]
     pub member_heartbeat_ms: f64,
-    /// A worker that has not been heard of for so long loses its partitions.
+    /// A worker loses its partitions if it is silent for this long.
     #[setting(
         default = 3_000.0, range = INTERVAL_MS, label = "Session time-out",
         system("Kafka", 45_000)
     )]
     pub session_timeout_ms: f64,
-    /// All workers stop whenever one comes or goes, as Kafka's consumers do by default.
+    /// All workers pause whenever a worker joins or leaves, as Kafka's consumers do by default.
     #[setting(label = "Rebalances stop the world")]
     pub stop_the_world: bool,
-    /// A worker that takes too long for one fetch loses its partitions, and another one does the same events again.
+    /// A worker that takes too long for the events of one fetch loses its partitions, and another worker processes the same
+    /// events again.
     #[setting(
         range = INTERVAL_MS, label = "Slow workers are evicted", on = 3_000, system("Kafka", 300_000),
-        amount("Evicted after", "The longest time for the events of one fetch, max.poll.interval.ms.")
+        amount(
+            "Evicted after",
+            "The longest time that a worker may take for the events of one fetch; Kafka calls this max.poll.interval.ms."
+        )
     )]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub poll_interval_ms: Option<f64>,
     /// After a crash, a kill or a restart, a broker needs this long until it takes connections.
     #[setting(default = 3_000.0, range = PAUSE_MS, label = "Time to start")]
     pub start_ms: f64,
-    /// What each broker runs on; a larger machine costs more.
+    /// The machine that each broker runs on; a larger machine costs more.
     #[setting(
         label = "Machine of brokers", choices(super::offered::ec2_machines()), named = "{} of brokers",
         without = &["provisioned_mb_per_s"]
@@ -178,7 +187,7 @@ pub struct LogSection {
     /// How long one core of a broker works on one batch.
     #[setting(default = lognormal(0.03, 0.3), label = "Core time per batch")]
     pub batch_service: Distribution,
-    /// Core time for each event of a batch.
+    /// How long one core of a broker works on each event of a batch.
     #[setting(default = 0.000_5, range = CORE_MS, label = "Core time per view")]
     pub view_service_ms: f64,
 }
@@ -188,16 +197,18 @@ pub struct LogSection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct InSyncSection {
-    /// With fewer copies in sync than this, min.insync.replicas, a partition refuses writes that ask for all copies.
+    /// If fewer copies than this are in sync, a partition refuses writes that ask for all copies; Kafka calls this
+    /// min.insync.replicas.
     #[setting(default = 1, range = 1..=7, label = "In sync at least", unit = "copies", system("Kafka", 1))]
     pub min_replicas: u32,
-    /// If no copy that is in sync is alive, another one leads, and the writes that it lacks are lost.
+    /// If all copies that are in sync are dead, another copy becomes the leader, and the writes that this copy lacks are
+    /// lost.
     #[setting(label = "Unclean elections")]
     pub unclean_election: bool,
-    /// A copy that is behind for longer is no longer in sync, and writes stop waiting for it.
+    /// A copy that is behind for longer than this is no longer in sync, and writes stop waiting for it.
     #[setting(default = 3_000.0, range = LEASE_MS, label = "Lag at most", system("Kafka", 30_000))]
     pub lag_ms_max: f64,
-    /// A broker that is silent for longer is taken for dead.
+    /// A broker is believed dead if it is silent for longer than this.
     #[setting(default = 900.0, range = LEASE_MS, label = "Broker's session", system("Kafka", 9_000))]
     pub broker_session_ms: f64,
 }
@@ -222,80 +233,84 @@ pub struct WorkersSection {
     /// What it is called in texts.
     #[serde(alias = "title", skip_serializing_if = "String::is_empty")]
     pub name: String,
-    /// Workers that share the partitions of the log.
+    /// Workers read and process the events of the log, and share its partitions among them.
     #[setting(default = 4, range = SERVICE_NODES, label = "Workers")]
     pub nodes: u32,
-    /// Workers that stand by, switched off until they are added while it runs: the fault Scale workers.
+    /// Extra workers that are switched off until you add them during the run, with the fault "Scale workers".
     #[setting(default = 0, range = 0..=64, label = "Workers that stand by")]
     pub spares: u32,
-    /// What a crash may cost: what was under way, that something is done twice, or nothing.
+    /// After a crash, some events can be lost (at most once), some can be processed twice (at least once), or each counts
+    /// exactly once (effectively once).
     #[setting(default = Delivery::EffectivelyOnce, label = "Delivery")]
     pub delivery: Delivery,
-    /// When workers work: all the time, or in jobs, between which they are switched off.
+    /// Workers run all the time (stream processing), or run in jobs and are switched off in between (batch processing).
     #[setting(default = TriggerMode::Stream, label = "When they work", choices(super::offered::triggers()))]
     pub trigger: TriggerMode,
-    /// Length of a window: views are counted by video and window.
+    /// Views are counted for each video in periods of this length, called windows.
     #[setting(default = 5_000.0, range = WINDOW_MS, label = "Window")]
     pub window_ms: f64,
-    /// Windows stay open so long after they have ended. What comes later is a dead letter, if counting is
+    /// A window still takes late views for this long after it has ended. What comes later is a dead letter, if counting is
     /// effectively once.
     #[setting(default = 60_000.0, range = SPAN_MS, label = "Lateness")]
     pub lateness_ms: f64,
-    /// Counts are gathered in memory; otherwise every view is a write.
+    /// Workers add up views in memory, and write only the counts; otherwise every view is a write to the database.
     #[setting(default = true, label = "Count in memory")]
     pub aggregate: bool,
-    /// How often what was counted is written.
+    /// How often a worker writes its counts to the database.
     #[setting(default = 1_000.0, range = INTERVAL_MS, label = "Flush")]
     pub flush_ms: f64,
-    /// How often offsets and state are put aside.
+    /// How often a worker saves its state, and how far it has read in the log (its offset).
     #[setting(default = 2_000.0, range = INTERVAL_MS, label = "Checkpoint")]
     pub checkpoint_ms: f64,
-    /// Windows go from the database to the object store once they are closed, but for the latest ones. So
-    /// many stay.
+    /// Closed windows move from the database to the object store, and only the latest windows stay. The number says how
+    /// many.
     #[setting(range = 1..=1_000, label = "Cold storage", on = 4)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub hot_windows: Option<u32>,
-    /// Events that one fetch takes at most.
+    /// The most events that a worker takes from the log at once.
     #[setting(default = 2_000, range = 1..=100_000, label = "Fetch", unit = "views")]
     pub fetch_views: u32,
-    /// Views by which duplicates are recognised, for each partition; 0: they are counted.
+    /// How many views a worker remembers for each partition to recognise duplicates; with 0, duplicates are counted too.
     #[setting(default = 0, range = 0..=10_000_000, label = "De-duplication", unit = "views")]
     pub deduplicate_views: u32,
-    /// Each view's video is looked up in the database.
+    /// For each view, the worker looks up the video in the database.
     #[setting(label = "Look videos up")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub enrichment: Option<EnrichmentSection>,
-    /// Rows that wait in memory to be written.
+    /// How many rows can wait in a worker's memory until they are written.
     #[setting(default = 10_000, range = HELD, label = "Buffer", unit = "rows")]
     pub buffer_rows: u32,
-    /// Rows that wait on disk when memory is full; then nothing more is fetched.
+    /// How many rows can wait on disk when the memory is full; when this space is full too, the worker fetches no more
+    /// events.
     #[setting(default = 100_000, range = 0..=10_000_000, label = "Spill", unit = "rows")]
     pub spill_rows: u32,
-    /// Writes that one worker has under way at most.
+    /// How many writes one worker can wait for at the same time.
     #[setting(default = 32, range = IN_FLIGHT, label = "Writes at once")]
     pub writes_in_flight: u32,
-    /// A write without an answer is given up after this.
+    /// A worker stops waiting for the answer to a write after this time.
     #[setting(default = 1_000.0, range = TIMEOUT_MS, label = "Write time-out")]
     pub write_timeout_ms: f64,
-    /// First wait when the database does not answer; doubled each time, with jitter.
+    /// The first wait when the database does not answer; it doubles each time, and varies at random (exponential backoff
+    /// with jitter).
     #[setting(default = 50.0, range = TIMEOUT_MS, label = "First wait")]
     pub backoff_ms: f64,
     /// Longest wait when the database does not answer.
     #[setting(default = 5_000.0, range = TIMEOUT_MS, label = "Longest wait")]
     pub backoff_ms_max: f64,
-    /// After so many attempts to write an event, it is skipped and lost; 0: a worker never gives up.
+    /// After this many failed attempts to write an event, the event is skipped and lost; with 0, a worker never stops
+    /// trying.
     #[setting(default = 0, range = 0..=100, label = "Attempts until skipped", system("Spring Kafka", 10))]
     pub attempts: u32,
-    /// One thread does the events of all partitions of a worker, as Spring Kafka's default.
+    /// One thread processes the events of all partitions of a worker, as Spring Kafka does by default.
     #[setting(label = "One thread for all partitions")]
     pub one_thread: bool,
-    /// Malformed views go to a queue of their own; otherwise they block their partition.
+    /// Views that cannot be read go to a separate queue; otherwise they block all views behind them in their partition.
     #[setting(default = true, label = "Dead-letter queue")]
     pub dead_letters: bool,
     /// After a crash, a kill or a restart, a worker needs this long until it takes connections.
     #[setting(default = 3_000.0, range = PAUSE_MS, label = "Time to start")]
     pub start_ms: f64,
-    /// What each worker runs on; a larger machine costs more.
+    /// The machine that each worker runs on; a larger machine costs more.
     #[setting(
         label = "Machine of workers", choices(super::offered::ec2_machines()), named = "{} of workers",
         without = &["provisioned_mb_per_s"]
@@ -313,7 +328,7 @@ pub struct WorkersSection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct EnrichmentSection {
-    /// Videos that a worker remembers; 0 looks every view up.
+    /// How many videos a worker remembers; with 0, it asks the database for every view.
     #[setting(default = 10_000, range = CACHE_ENTRIES, label = "Look-ups remembered", unit = "videos")]
     pub cache_entries: u32,
 }
@@ -326,31 +341,31 @@ pub struct ReadersSection {
     /// What it is called in texts.
     #[serde(alias = "title", skip_serializing_if = "String::is_empty")]
     pub name: String,
-    /// Readers that answer what viewers ask.
+    /// Readers answer the questions of viewers, such as how often a video was watched.
     #[setting(default = 2, range = SERVICE_NODES, label = "Readers")]
     pub nodes: u32,
-    /// Answers that one remembers at most; 0 is no cache.
+    /// How many answers one reader can remember; 0 means no cache.
     #[setting(default = 1_000, range = CACHE_ENTRIES, label = "Cache", unit = "answers")]
     pub cache_entries: u32,
     /// How long an answer is remembered.
     #[setting(default = 1_000.0, range = SPAN_MS, label = "Cache for")]
     pub cache_ttl_ms: f64,
-    /// Latest windows that a count and a top go over.
+    /// How many of the latest windows are added up for a count of views, or for a list of the most watched videos.
     #[setting(default = 12, range = 1..=1_000, label = "Range", unit = "windows")]
     pub range_windows: u32,
-    /// Videos that a top asks for.
+    /// How many videos a list of the most watched videos has.
     #[setting(default = 10, range = 1..=100, label = "Top", unit = "videos")]
     pub top_videos: u32,
-    /// A reader passes over fields of rows that it does not know; otherwise it fails.
+    /// A reader ignores fields that it does not know; otherwise a row with such a field makes the read fail.
     #[setting(default = true, label = "Tolerant readers")]
     pub tolerant: bool,
-    /// A reader no longer waits for the database after this.
+    /// A reader stops waiting for the database after this time.
     #[setting(default = 800.0, range = TIMEOUT_MS, label = "Time-out")]
     pub timeout_ms: f64,
     /// After a crash, a kill or a restart, a reader needs this long until it takes connections.
     #[setting(default = 3_000.0, range = PAUSE_MS, label = "Time to start")]
     pub start_ms: f64,
-    /// What each reader runs on; a larger machine costs more.
+    /// The machine that each reader runs on; a larger machine costs more.
     #[setting(
         label = "Machine of readers", choices(super::offered::ec2_machines()), named = "{} of readers",
         without = &["provisioned_iops", "provisioned_mb_per_s"]
@@ -369,10 +384,10 @@ pub struct ObjectStoreSection {
     /// What it is called in texts.
     #[serde(alias = "title", skip_serializing_if = "String::is_empty")]
     pub name: String,
-    /// Time to the first byte of a request.
+    /// How long a request waits until the object store sends the first byte.
     #[setting(default = lognormal(30.0, 0.4), label = "First byte")]
     pub first_byte: Distribution,
-    /// Bandwidth of one request.
+    /// How fast the data of one request is transferred.
     #[setting(default = 80.0, range = DISK_MB_PER_S, label = "Bandwidth", unit = "MB/s")]
     pub mb_per_s: f64,
 }

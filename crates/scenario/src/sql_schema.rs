@@ -19,10 +19,12 @@ pub enum ReadFrom {
     /// Any replica: data that may be old.
     #[setting(choice = "replicas")]
     Replica,
-    /// A replica that was further behind when last asked gets no reads; if all were, the primary does.
+    /// A replica gets no reads if it was further behind than this at the last check; if all replicas were, reads go to the
+    /// primary.
     #[setting(default = 500.0, range = SPAN_MS, choice = "replicas within a lag", label = "Lag at most")]
     WithinLagMs(f64),
-    /// A replica waits this long for what the session wrote before the primary is asked; 0: not at all.
+    /// How long a replica waits to get the client's own writes before the read goes to the primary (read your writes); 0
+    /// means no wait.
     #[setting(
         default = 50.0, range = SPAN_MS, choice = "replicas that have the session's writes",
         label = "Wait for own writes"
@@ -38,10 +40,10 @@ pub enum LogSyncPolicy {
     /// The acknowledgement waits for the fsync (shared with others: group commit).
     #[setting(choice = "at every commit")]
     EveryWrite,
-    /// An fsync begins with every so many commits; nobody waits for it.
+    /// The log is saved to disk once for this many commits, and no commit waits for that.
     #[setting(default = 100, range = 1..=1_000_000, choice = "every so many commits", label = "Commits per flush")]
     EveryWrites(u32),
-    /// An fsync runs at this interval; writes acknowledged since the last one can be lost in a crash.
+    /// The log is saved to disk at this interval; a crash can lose the writes that were confirmed since the last time.
     #[setting(default = 1_000.0, range = INTERVAL_MS, choice = "at an interval", label = "Flush interval")]
     EveryMs(f64),
 }
@@ -57,11 +59,11 @@ pub enum ReplicationMode {
     /// Some replicas, for some time: MySQL's semi-synchronous replication, `AFTER_SYNC`.
     #[setting(choice = "some replicas, for a while")]
     SemiSynchronous {
-        /// How many replicas must have the transaction on disk.
+        /// How many replicas must have the write on disk before the commit is done.
         #[setting(default = 1, range = 1..=5, label = "Replicas to wait for", system("MySQL", 1))]
         #[serde(default = "ReplicationMode::default_replicas")]
         replicas: u32,
-        /// After this the primary goes on without them until they have caught up, unless fencing forbids that.
+        /// After this time the primary stops waiting for replicas until they have caught up, unless fencing forbids that.
         #[setting(default = 10_000.0, range = TIMEOUT_MS, label = "Wait at most", system("MySQL", 10_000))]
         #[serde(default = "ReplicationMode::default_timeout_ms")]
         timeout_ms: f64,
@@ -79,10 +81,11 @@ pub enum FencingMode {
     /// Not at all: whoever still reaches it can write to it.
     #[setting(choice = "none")]
     None,
-    /// A primary without a lease takes no queries, and nobody is promoted before its lease ran out.
+    /// A lease is the right to be the primary for this long: without one a primary takes no queries, and no replica takes
+    /// over before it has run out.
     #[setting(default = 3_000.0, range = LEASE_MS, choice = "by lease", label = "Lease")]
     LeaseMs(f64),
-    /// The old primary is switched off over the management network, for so long.
+    /// The old primary is switched off for this long, over a separate management network.
     #[setting(default = 10_000.0, range = TIMEOUT_MS, choice = "switch it off", label = "Off for")]
     ShutdownMs(f64),
     /// Every commit waits for at least one replica, without a time-out, whatever `replication` says. Replicas stop
@@ -99,11 +102,11 @@ pub struct SqlSection {
     /// Unique in the scenario.
     #[setting(default = "Sharded SQL", range = characters(1, NAME_CHARS_MAX))]
     pub name: String,
-    /// Proxies that clients are spread over; each knows which shard holds which letters. Without them, callers know it
-    /// themselves.
+    /// A query proxy takes queries from clients, and sends each to the shard that has its key. Without query proxies,
+    /// callers find the shard themselves.
     #[setting(default = 2, range = 0..=16, label = "Query proxies")]
     pub query_proxies: u32,
-    /// Ranges of first letters that the keys are cut into, each with a primary of its own. Together they
+    /// The keys are divided into shards by their first letter, and each shard has its own primary. Together the ranges
     /// cover A to Z once.
     #[setting(
         default = vec![ShardRange::new("A", "M"), ShardRange::new("N", "Z")], label = "Shards",
@@ -113,23 +116,23 @@ pub struct SqlSection {
     /// Keys are spread over shards by a hash of their names, instead of by ranges.
     #[setting(
         range = SHARD, label = "Shards by hash", on = 4,
-        amount("Number of shards by hash", "So many shards with equal parts of all hashes.")
+        amount("Number of shards by hash", "The number of shards; each gets an equal part of all hash values.")
     )]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub hash_shards: Option<u32>,
-    /// Shards without keys, to which a split can move some.
+    /// Empty shards that can take over keys when another shard is split.
     #[setting(default = 0, range = 0..=8, label = "Shards that stand by")]
     pub spare_shards: u32,
     /// How a range of keys moves to another shard.
     pub resharding: ReshardingSection,
     /// How the schema of a table is changed.
     pub schema_change: SchemaChangeSection,
-    /// A store of snapshots and binlogs, from which a shard can be restored.
+    /// A backup store keeps full copies (snapshots) and the list of later writes (binlog), so that a shard can be restored.
     #[setting(label = "Backups")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub backups: Option<BackupsSection>,
-    /// Collectors, event log, workers and readers: the workload's writes are views of videos, its keys the
-    /// videos.
+    /// Adds a service that counts views of videos, with collectors, an event log, workers and readers; each key is then a
+    /// video, and each write is a view.
     #[setting(label = "Counting service in front", apart, without = &["metadata"])]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub service: Option<Box<ServiceSection>>,
@@ -137,8 +140,8 @@ pub struct SqlSection {
     #[setting(range = entries(0, 64, "entries"))]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub placement: Vec<PlacementSection>,
-    /// Proxies of each shard: with more than one, none is a single point of failure, and each has a cache of
-    /// its own. Without them, everybody opens connections to the servers.
+    /// How many proxies stand in front of each shard, each with its own cache; with more than one, no proxy is a single
+    /// point of failure. Without proxies, everybody opens connections to the servers.
     #[setting(default = 1, range = 0..=3, label = "Proxies per shard")]
     pub shard_proxies: u32,
     /// Each server has a shard proxy of its own, and query proxies choose the server, as in Vitess. This replaces the number
@@ -149,15 +152,15 @@ pub struct SqlSection {
     /// Copies of the primary's data; if the primary dies, one of them can take over.
     #[setting(default = 1, range = 0..=5, label = "Replicas per shard")]
     pub replicas: u32,
-    /// It watches the primary and lets a copy take over; with three nodes it survives the loss of one. Without them,
-    /// a person has to promote.
+    /// This service watches the primary, and lets a replica take over if the primary dies (failover); with three nodes it
+    /// survives the loss of one. With no nodes, a person has to promote.
     #[setting(
         default = 1,
         range = zero_or_one_of(1.0, 3.0, "an even number of nodes survives no more failures than one less"),
         label = "Configuration service", choices(super::offered::config_nodes())
     )]
     pub config_nodes: u32,
-    /// The primary has the newest data; replicas take load off it, and may answer with old data.
+    /// The primary has the newest data; reading from replicas saves the primary work, but can return old data.
     #[setting(default = ReadFrom::Primary, label = "Reads go to")]
     pub reads: ReadFrom,
     /// The result cache of every shard proxy.
@@ -166,49 +169,56 @@ pub struct SqlSection {
     pub health_check: HealthCheckSection,
     /// What it does about a dead primary.
     pub failover: FailoverSection,
-    /// What a commit waits for besides its own disk, so that it outlives its primary.
+    /// A commit always waits for the primary's disk; if it also waits for replicas, the write can survive the loss of the
+    /// primary.
     #[setting(default = ReplicationMode::Asynchronous, label = "A commit waits for")]
     pub replication: ReplicationMode,
-    /// If a commit waits for no replica, it is sent to them this much later. A machine that dies in between takes it along.
+    /// If a commit waits for no replica, the primary sends the write to the replicas this long after the commit. If its
+    /// machine dies in between, the write is lost.
     #[setting(default = 0.5, range = PAUSE_MS, label = "Sent to replicas after")]
     pub binlog_send_ms: f64,
     /// How many writes a replica applies at the same time.
     #[setting(default = 1, range = 1..=64, label = "Appliers", system("MySQL 8.4", 4))]
     pub appliers: u32,
-    /// Whether an acknowledged row is on disk already, or may be missing after a crash.
+    /// When the redo log, which restores rows after a crash, is saved to disk; if that is after the commit, a crash can
+    /// lose confirmed rows.
     #[setting(default = LogSyncPolicy::EveryWrite, label = "Redo log is flushed", named = "Redo log: {}")]
     pub redo_log_sync: LogSyncPolicy,
-    /// Whether an acknowledged write is on disk already, or may be lost in a crash.
+    /// When the binlog, the list of writes for replicas, is saved to disk; if that is after the commit, a crash can lose
+    /// confirmed writes.
     #[setting(default = LogSyncPolicy::EveryWrite, label = "Binlog is flushed", named = "Binlog: {}")]
     pub binlog_sync: LogSyncPolicy,
-    /// Only some pages fit into memory, and after a crash none is there. Without it, all rows are in memory.
+    /// Only some pages (groups of rows) fit into memory, the others are read from disk; after a crash the memory is empty.
+    /// Without it, all rows are in memory.
     #[setting(label = "Buffer pool")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub buffer_pool: Option<BufferPoolSection>,
-    /// After a crash, a kill or a restart, a server needs this long until it takes connections, and then it recovers.
+    /// After a crash, a kill or a restart, a server needs this long until it takes connections, and then it recovers its
+    /// data.
     #[setting(default = 3_000.0, range = PAUSE_MS, label = "Time to start")]
     pub start_ms: f64,
-    /// The same for a proxy, and for a node of the configuration service.
+    /// After a crash, a kill or a restart, a proxy or a node of the configuration service needs this long until it takes
+    /// connections.
     #[setting(default = 500.0, range = PAUSE_MS, label = "Time to start a proxy")]
     pub proxy_start_ms: f64,
     /// Recovery after a crash.
     pub recovery: RecoverySection,
     /// Transactions that want the same row.
     pub row_locks: RowLocksSection,
-    /// A query proxy or shard proxy no longer waits for an answer after this.
+    /// A query proxy or shard proxy stops waiting for an answer after this time.
     #[setting(
         default = 800.0, range = TIMEOUT_MS, label = "Proxy time-out", system("Vitess 20", 30_000),
         system("ProxySQL", 86_400_000)
     )]
     pub proxy_timeout_ms: f64,
-    /// Work whose deadline has passed is dropped instead of done for nobody.
+    /// Each query carries the time at which its caller stops waiting (its deadline); after that time, nodes drop the query.
     #[setting(default = true, label = "Deadlines travel with queries")]
     pub deadlines: bool,
     /// A query that failed is sent again, each time after a longer wait. Without it, none is.
     #[setting(label = "Retries")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub retries: Option<RetriesSection>,
-    /// After some failures in a row, queries to a shard fail at once for a while.
+    /// After several failures in a row, the circuit breaker opens: for a while, queries to that shard fail at once.
     #[setting(label = "Circuit breaker")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub circuit_breaker: Option<CircuitBreakerSection>,
@@ -216,19 +226,19 @@ pub struct SqlSection {
     #[setting(label = "Buffering during a failover")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub buffering: Option<BufferingSection>,
-    /// Connections of a shard proxy to each MySQL node: queries that it has under way there at most.
+    /// How many connections a shard proxy has to each MySQL server; each connection carries one query at a time.
     #[setting(default = 256, range = 1..=100_000, label = "Connection pool", unit = "queries")]
     pub pool_size: u32,
-    /// Queries that wait for a connection at most, to each MySQL node.
+    /// How many queries may wait for a connection to each MySQL server.
     #[setting(default = 0, range = 0..=100_000, label = "Queue for a connection", unit = "queries")]
     pub pool_queue: u32,
-    /// A query that waits longer for a connection gives up.
+    /// A query fails if it waits longer than this for a connection.
     #[setting(default = 100.0, range = TIMEOUT_MS, label = "Wait for a connection", system("ProxySQL", 10_000))]
     pub pool_timeout_ms: f64,
-    /// New queries are turned away while the first in the queue has waited too long.
+    /// New queries are refused while the first query in the queue has waited too long.
     #[setting(
         range = SPAN_MS, label = "Load shedding", on = 20,
-        amount("Shed after", "How long the first in the queue may have waited.")
+        amount("Shed after", "New queries are refused when the first query in the queue has waited longer than this.")
     )]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub shed_after_ms: Option<f64>,
@@ -236,13 +246,14 @@ pub struct SqlSection {
     pub connections: ConnectionsSection,
     /// Encryption, and what it costs.
     pub encryption: EncryptionSection,
-    /// What each query proxy, each shard proxy and the configuration service run on; a larger machine costs more.
+    /// The machine that each query proxy, each shard proxy and the configuration service run on; a larger machine costs
+    /// more.
     #[setting(
         label = "Machine of proxies", choices(super::offered::ec2_machines()), named = "{} of proxies",
         without = &["provisioned_mb_per_s"]
     )]
     pub proxy_machine: MachineSection,
-    /// What each primary and each replica runs on; a larger machine costs more.
+    /// The machine that each primary and each replica runs on; a larger machine costs more.
     #[setting(
         default = MachineSection::with_volume("RDS MySQL Single-AZ db.m6i.large"), label = "Machine of MySQL",
         choices(super::offered::rds_machines()), without = &["provisioned_mb_per_s"]
@@ -256,16 +267,16 @@ pub struct SqlSection {
     /// How long one core of a shard proxy works on one query.
     #[setting(default = lognormal(0.03, 0.3), label = "Core time per query")]
     pub shard_proxy_service: Distribution,
-    /// How long one core of MySQL works on a point read.
+    /// How long one core of MySQL works on a read of one row.
     #[setting(default = lognormal(0.25, 0.4), label = "Core time per read")]
     pub read_service: Distribution,
-    /// Core time of MySQL for each row of a query over many.
+    /// How long one core of MySQL works on each row of a query that reads many rows.
     #[setting(default = Distribution::constant_ms(0.002), label = "Core time per row")]
     pub row_service: Distribution,
-    /// How long one core of MySQL works on a write, before its fsync.
+    /// How long one core of MySQL works on a write, before the write is saved to disk.
     #[setting(default = lognormal(0.35, 0.4), label = "Core time per write")]
     pub write_service: Distribution,
-    /// A replica applies one write at a time: this bounds how fast it follows.
+    /// How long one core of a replica works on a write from the primary; this limits how fast the replica can follow.
     #[setting(default = lognormal(0.3, 0.4), label = "Core time to apply a write")]
     pub apply_service: Distribution,
 }
@@ -325,16 +336,16 @@ impl ShardRange {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct ConnectionsSection {
-    /// Connections that one server has open at most; further callers are refused.
+    /// How many connections one server can have open; further callers are refused.
     #[setting(default = 151, range = 1..=100_000, label = "Connections at most", system("MySQL 8.4", 151))]
     pub max: u32,
-    /// Core time of the server to let a caller in, once for each connection.
+    /// How long one core of the server works to log a caller in, once for each connection.
     #[setting(default = 0.3, range = CORE_MS, label = "Core time to log in")]
     pub login_ms: f64,
-    /// A connection that was idle for longer is closed when another caller wants one.
+    /// A connection that was unused for longer than this is closed when another caller needs one.
     #[setting(default = 600_000.0, range = SPAN_MS, label = "Idle connections close after", system("MySQL 8.4", 28_800_000))]
     pub idle_ms: f64,
-    /// Memory of one connection, in pages that the buffer pool then lacks.
+    /// How many pages of memory one connection takes away from the buffer pool.
     #[setting(default = 16, range = 0..=10_000, label = "Memory of a connection", unit = "pages")]
     pub pages: u32,
 }
@@ -348,25 +359,25 @@ pub struct CacheSection {
     /// off.
     #[setting(
         default = 1_000, range = CACHE_ENTRIES, label = "Result cache", unit = "results", off = 0,
-        amount("Cache size", "Results that one shard proxy keeps at most.")
+        amount("Cache size", "How many results one shard proxy can keep.")
     )]
     pub entries: u32,
-    /// The cache holds no more bytes than this, besides its bound on rows.
+    /// The cache has a limit in bytes, in addition to its limit in rows.
     #[setting(
         range = 1.0..=1_099_511_627_776.0, label = "Cache bounded in bytes", unit = "bytes", on = 100_000,
-        amount("Cache size", "The least recently used rows make room for new ones.")
+        amount("Cache size", "When the cache is full, the rows that were unused for the longest time are removed (LRU).")
     )]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub bytes: Option<u64>,
-    /// A read of a row that is just being read waits for that answer.
+    /// If a row is already being read, further reads of that row wait for the same answer.
     #[setting(label = "Coalescing")]
     pub coalescing: bool,
-    /// A write removes nothing from the cache (as in ProxySQL), and a later read may still share the answer to an earlier
-    /// one (as in Vitess).
+    /// A write removes nothing from the cache (as in ProxySQL), and a read after the write may still share the answer of an
+    /// earlier read (as in Vitess).
     #[setting(label = "Cache ignores writes (ProxySQL)")]
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub ignores_writes: bool,
-    /// How long a result is served after it was read.
+    /// How long the cache answers with a result after that result was read from the database.
     #[setting(default = 1_000.0, range = SPAN_MS, label = "Time to live", when = "entries")]
     pub ttl_ms: f64,
 }
@@ -382,10 +393,10 @@ pub struct HealthCheckSection {
         system("Orchestrator", 5_000), system("Vitess 20", 5_000)
     )]
     pub interval_ms: f64,
-    /// A check without an answer after this counts as a miss.
+    /// A check counts as a miss if it has no answer after this time.
     #[setting(default = 400.0, range = INTERVAL_MS, label = "Health check time-out", system("Orchestrator", 2_000))]
     pub timeout_ms: f64,
-    /// Misses in a row after which a node counts as dead, and a replica is promoted if it was a primary.
+    /// After this many missed checks in a row a node counts as dead; if it was a primary, a replica takes over.
     #[setting(default = 3, range = 1..=100, label = "Misses until dead", unit = "in a row")]
     pub threshold: u32,
 }
@@ -395,10 +406,10 @@ pub struct HealthCheckSection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct FailoverSection {
-    /// How an old primary is kept from taking writes when another is promoted.
+    /// Fencing stops the old primary from taking writes when a new primary takes over.
     #[setting(default = FencingMode::None, label = "Fencing")]
     pub fencing: FencingMode,
-    /// After a failover none of the same shard follows for so long.
+    /// After a failover, the same shard gets no other failover for this long.
     #[setting(
         default = 30_000.0, range = SPAN_MS, label = "Failovers apart",
         system("Orchestrator", 3_600_000), system("Vitess 20", 0)
@@ -407,10 +418,10 @@ pub struct FailoverSection {
     /// Whether a replica in another region may become primary.
     #[setting(default = true, label = "Promote across regions")]
     pub cross_region: bool,
-    /// How long a leader of the configuration service leads without being confirmed by a majority.
+    /// How long the leader of the configuration service may go on leading after a majority last confirmed it.
     #[setting(default = 2_000.0, range = LEASE_MS, label = "Leader's lease")]
     pub leader_lease_ms: f64,
-    /// A planned switchover is given up if no replica has caught up after this time.
+    /// A planned change of the primary is cancelled if no replica has caught up after this time.
     #[setting(default = 3_000.0, range = TIMEOUT_MS, label = "Longest switchover", system("Vitess 20", 15_000))]
     pub switchover_ms_max: f64,
     /// A server with writes that the new primary lacks stays out until a person rebuilds it, as with real MySQL. Otherwise
@@ -425,27 +436,28 @@ pub struct FailoverSection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct RetriesSection {
-    /// Attempts after the first.
+    /// How many times a query is sent again after the first attempt.
     #[setting(default = 2, range = 1..=20, label = "Retries at most")]
     pub max: u32,
-    /// An attempt without an answer after this counts as failed.
+    /// An attempt counts as failed if it has no answer after this time.
     #[setting(default = 300.0, range = TIMEOUT_MS, label = "Attempt time-out")]
     pub attempt_timeout_ms: f64,
-    /// The wait before the first retry, doubled each time.
+    /// The wait before the first retry; it doubles with each further retry (exponential backoff).
     #[setting(default = 10.0, range = SPAN_MS, label = "First wait")]
     pub backoff_ms: f64,
     /// No wait before a retry gets longer than this.
     #[setting(default = 1_000.0, range = SPAN_MS, label = "Longest wait")]
     pub backoff_ms_max: f64,
-    /// Each wait is drawn between nothing and its length, so that retries do not come together.
+    /// Each wait gets a random length between zero and its full length, so that retries do not all come at the same moment.
     #[setting(default = true, label = "Jitter")]
     pub jitter: bool,
-    /// Retries per query on average, beyond which a query is not sent again. Null is unlimited.
+    /// The most retries per query, on average; when this budget is used up, a failed query is not sent again. Null is
+    /// unlimited.
     #[setting(
         default = Some(0.2), range = above_zero(20.0), label = "Retry budget", unit = "retries per query"
     )]
     pub budget: Option<f64>,
-    /// A write that timed out is sent again, and may be done twice.
+    /// A write that got no answer in time is sent again, so it may be done twice.
     #[setting(label = "Retry writes that may be done")]
     pub unknown_writes: bool,
 }
@@ -455,10 +467,10 @@ pub struct RetriesSection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct CircuitBreakerSection {
-    /// Failures in a row until the breaker opens.
+    /// After this many failures in a row, the circuit breaker opens and lets no queries through.
     #[setting(default = 20, range = 1..=100_000, label = "Failures that open it")]
     pub failures: u32,
-    /// How long queries fail at once before one is let through.
+    /// How long all queries fail at once, before one query is let through as a test.
     #[setting(default = 1_000.0, range = TIMEOUT_MS, label = "Open for")]
     pub open_ms: f64,
 }
@@ -468,35 +480,35 @@ pub struct CircuitBreakerSection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct BufferingSection {
-    /// Queries wait only during a planned switchover, and reads of the primary wait too, as in Vitess. Otherwise writes
-    /// wait during any failover.
+    /// As in Vitess, queries wait only during a planned change of the primary, and reads from the primary wait too.
+    /// Otherwise writes wait during any failover.
     #[setting(label = "Planned switchovers only (Vitess)")]
     pub planned_only: bool,
-    /// Queries that wait at most, over all shards; the oldest is given up for a new one.
+    /// How many queries may wait, for all shards together; when the buffer is full, the oldest query fails to make room.
     #[setting(
         default = 1_000, range = 1..=100_000, label = "Buffer size", unit = "queries",
         system("Vitess 20", 1_000)
     )]
     pub size: u32,
-    /// How long one query waits at most.
+    /// The longest time that one query waits in the buffer.
     #[setting(
         default = 10_000.0, range = TIMEOUT_MS, label = "Buffer window",
         system("Vitess 20", 10_000)
     )]
     pub window_ms: f64,
-    /// A failover that takes longer is not waited for.
+    /// Queries stop waiting for a failover that takes longer than this.
     #[setting(
         default = 20_000.0, range = TIMEOUT_MS, label = "Longest failover",
         system("Vitess 20", 20_000)
     )]
     pub failover_ms_max: f64,
-    /// A failover that comes sooner after the last one is not waited for.
+    /// Queries do not wait for a failover that comes sooner than this after the last one.
     #[setting(
         default = 60_000.0, range = SPAN_MS, label = "Failovers apart",
         system("Vitess 20", 60_000)
     )]
     pub failovers_apart_ms: f64,
-    /// How many queries go on at the same time when the failover is over.
+    /// How many waiting queries are sent at the same time when the failover is over.
     #[setting(
         default = 1, range = 1..=100_000, label = "Drained at once", unit = "queries", system("Vitess 20", 1)
     )]
@@ -508,10 +520,10 @@ pub struct BufferingSection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct BufferPoolSection {
-    /// Pages in memory at most: the least recently used makes room for a new one.
+    /// How many pages fit into memory; when it is full, the page that was unused for the longest time is removed (LRU).
     #[setting(default = 1_000, range = 1..=10_000_000, label = "Pages in memory", unit = "pages")]
     pub pages: u32,
-    /// Rows on one page, in the order of their keys.
+    /// How many rows one page holds; rows are stored in the order of their keys.
     #[setting(default = 10, range = 1..=10_000, label = "Rows per page", unit = "rows")]
     pub rows_per_page: u32,
 }
@@ -524,7 +536,7 @@ pub struct RecoverySection {
     /// Time from one checkpoint to the next: recovery after a crash begins at the last one.
     #[setting(default = 30_000.0, range = INTERVAL_MS, label = "Checkpoint every")]
     pub checkpoint_every_ms: f64,
-    /// Core time for each transaction since the last checkpoint.
+    /// How long one core works, after a crash, on each transaction since the last checkpoint.
     #[setting(default = Distribution::constant_ms(0.05), label = "Recovery of a transaction")]
     pub service: Distribution,
 }
@@ -534,13 +546,13 @@ pub struct RecoverySection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct RowLocksSection {
-    /// A transaction that waits longer for a row gives up.
+    /// A transaction fails if it waits longer than this for a locked row.
     #[setting(
         default = 50_000.0, range = TIMEOUT_MS, label = "Wait for a row",
         system("MySQL", 50_000)
     )]
     pub wait_timeout_ms: f64,
-    /// Transactions that wait for one row at most; the next is turned away.
+    /// How many transactions may wait for one locked row; further ones are refused.
     #[setting(default = 10_000, range = 0..=65_536, label = "Queue for a row", unit = "transactions")]
     pub queue: u32,
 }
