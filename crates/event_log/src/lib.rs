@@ -1,12 +1,16 @@
-//! The event log: partitions, each replicated over some brokers.
+//! The event log: it is divided into partitions, and several nodes (brokers) have a copy of each partition.
 //!
-//! Models a log as Redpanda 24 has it: every partition is a Raft group of its own (Ongaro and Ousterhout, "In
-//! Search of an Understandable Consensus Algorithm", USENIX ATC 2014; sections of it are named where it is
-//! followed), with what producers and consumers know from Apache Kafka 4.0: batches, acknowledgement by nobody,
-//! the leader or a majority, sequences of idempotent producers, fetches that wait, retention, consumer groups.
+//! Models a log like Redpanda 24. The copies of each partition elect a leader and agree by majority, as a separate Raft
+//! group (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", USENIX ATC 2014; the code names the
+//! sections that it follows).
 //!
-//! With *in-sync replicas* it is replicated as Kafka 4.0 does it. A batch is committed when all replicas of a set have it. A
-//! replica that lags or dies leaves the set, and a [`controller`] names leaders from it.
+//! Writers (producers) and readers (consumers) use the log as in Apache Kafka 4.0. Producers send events in batches. A
+//! batch is confirmed by nobody, by the leader, or by a majority. Idempotent producers number their batches, so that a
+//! repeated batch is recognised. A consumer's fetch can wait for new events. Old events are deleted (retention). Consumers
+//! share partitions in consumer groups.
+//!
+//! With *in-sync replicas*, the log is replicated as in Kafka 4.0. A batch is committed when all replicas in the in-sync
+//! set have it. A replica that falls behind or dies leaves the set. A [`controller`] chooses leaders from the set.
 //!
 //! ```text
 //! entries    │ 3 dropped │ 4: events 90-95 │ 5: nothing, a leader began │ 6: events 96-97 │
@@ -14,15 +18,15 @@
 //! offsets                  90                                            96            98
 //! ```
 //!
-//! Entries have numbers, events have offsets; both begin at zero and have no holes. An entry is one batch of a
-//! producer, kept whole or not at all, or nothing: what a leader begins with.
+//! Entries have numbers, and events have offsets. Both begin at zero and have no gaps. An entry is one batch of a producer,
+//! which is kept whole or not at all. An entry can also be empty: a new leader begins with such an entry.
 //!
-//! Read in this order: [`entries`], [`record`] (what is on disk), [`replica`] (agreement, and what a
-//! leader does for producers and consumers), [`producers`] (idempotence), [`group`], [`broker`]; then what others have in
-//! them to use it: [`producer`] and [`member`].
+//! Read the code in this order: [`entries`], [`record`] (the data on disk), [`replica`] (consensus, and the leader's work
+//! for producers and consumers), [`producers`] (idempotence), [`group`], [`broker`]. Other nodes use the log through
+//! [`producer`] and [`member`].
 //!
-//! Left out: transactions, compacted topics, tiered storage, fetching from followers, changes of the number of
-//! partitions or of their replicas (who replicates what is configuration).
+//! Left out: transactions, compacted topics, tiered storage, fetching from followers, changes of the number of partitions
+//! or of their replicas (the configuration fixes which broker has which partition).
 
 pub mod batch;
 pub mod broker;

@@ -1,18 +1,21 @@
-//! A cache: rows in memory, which services look up before they ask a store.
+//! A cache: it keeps rows in memory, and services look there before they ask a store.
 //!
-//! Models: one node of Memcached (1.6) or Redis (7, `maxmemory-policy allkeys-lru`). It keeps a bounded number of rows;
-//! the least recently used make room, and each row has a time to live. Services choose the node by consistent hashing
-//! of the key. Nothing is on disk: after a crash the cache is empty, and the store gets all reads at once.
+//! Models: one node of Memcached (1.6) or Redis (7, with the policy allkeys-lru). It keeps a limited number of rows. When
+//! it is full, the rows that were unused for the longest time are removed (LRU). Each row has a time to live. Services
+//! choose the node by consistent hashing of the key. Nothing is on disk: after a crash the cache is empty, and the store
+//! gets all reads at once.
 //!
-//! A cache can also write behind, as Hazelcast's MapStore and Apache Ignite do. Then a service gives a write to the cache
-//! alone. The cache answers at once, and writes the row to its store some seconds later. Several writes to one row become
-//! one write to the store. Rows that the store does not have yet cannot be pushed out of memory. If the cache crashes, they
-//! are lost, although the writers were told that their writes were done. If too many rows wait, new writes wait too, until
-//! the store has taken some.
+//! A cache can also take writes and store them later (write-behind), as Hazelcast's MapStore and Apache Ignite do. Then a
+//! service gives a write only to the cache. The cache answers at once, and writes the row to its store some seconds later.
+//! Several writes to one row become one write to the store. Rows that the store does not have yet cannot be removed from
+//! memory. If the cache crashes, these rows are lost, although the writers were told that their writes were done. If too
+//! many rows wait, new writes wait too, until the store has taken some rows.
 //!
-//! Simplified: the size counts rows, not bytes. Rows that wait for the store have room of their own. They go to the store
-//! as single writes, not as one transaction. Queries over several rows ask the store, which may not have the latest writes
-//! yet. Left out: replicas of a cache, Redis' persistence, its other data types.
+//! Simplified: the size counts rows, not bytes. Rows that wait for the store have their own space. They go to the store as
+//! single writes, not as one transaction. Queries over several rows ask the store, which may not have the latest writes
+//! yet.
+//!
+//! Left out: replicas of a cache, and Redis' persistence and other data types.
 
 use super::message::{FrontHost, FrontMessage, FrontTimer};
 use super::settings::{CacheSettings, Callee};

@@ -1,12 +1,15 @@
-//! A fault model says what may happen at all: which kinds of faults, how many, to whom, and for how long.
+//! A fault model says which faults may happen: which kinds, how many, to which nodes, and for how long.
 //!
-//! The search tries only schedules that the model allows. A design that held can still be broken by anything else.
+//! The search tries only schedules (lists of faults with their times) that the model allows. A design that survived the
+//! search can still be broken by other faults.
 //!
 //! Simplified:
-//! - Every fault ends. A crashed machine or a killed process comes back, after 15 seconds at the latest if the model says nothing else.
-//! - A cut is one fault, however many links it cuts. A crash of two machines is two faults, unless the model is about zones.
+//! - Every fault ends. A crashed machine or a killed process comes back. This takes at most 15 seconds, unless the model
+//!   sets another time.
+//! - A cut is one fault, even if it cuts many links. A crash of two machines is two faults, unless the model is about
+//!   zones.
 //! - A slow machine is 10 to 1,000 times slower, a clock is up to 30 seconds wrong, and a spike is 2 to 5 times the load.
-//! - All schedules meet the same traffic. Another seed gives other traffic.
+//! - All schedules are tried with the same traffic. Another seed gives other traffic.
 //!
 //! Left out:
 //! - Bugs, wrong settings, mistakes of people, and attacks.

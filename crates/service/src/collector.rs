@@ -1,10 +1,12 @@
-//! A collector: takes views from viewers, and writes them to the event log.
+//! A collector: it takes views from viewers, and writes them to the event log.
 //!
-//! Models a stateless service with a [producer](faultline_event_log::producer) in it. A viewer is answered when its batch is,
-//! and told where its view is: sub-count and offset.
+//! Models a service without data of its own. It contains a [producer](faultline_event_log::producer), which sends views to
+//! the log in batches. A viewer gets an answer when the batch with the view is answered. The answer says where the view is:
+//! its sub-count, and its position in the log (offset).
 //!
-//! A partition is chosen by video and sub-count. Views of a video with more than a share of this collector's views
-//! are spread over its sub-counts, in turn; all others go to the first one.
+//! The count of a video can be divided into parts, called sub-counts. The video and the sub-count decide the partition of a
+//! view. If a video has more than a set share of this collector's views, its views go to its sub-counts in turn. The views
+//! of all other videos go to their first sub-count.
 
 use super::hot_videos::HotVideos;
 use super::message::ServiceHost;

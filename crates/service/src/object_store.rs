@@ -1,15 +1,18 @@
-//! Object store: checkpoints, views in segments, and the counts of old windows (cold storage).
+//! Object store: it keeps checkpoints, views in large pieces (segments), and the counts of old windows (cold storage).
 //!
-//! Models: a managed store such as S3: durable, strongly consistent, a first byte that takes tens of
-//! milliseconds and a bandwidth for each request, any number of them at once. Objects are put whole. A
-//! checkpoint is put on a condition (`If-Match`): whoever asks for one with a later generation shuts out those
-//! with an earlier one. Segments of a partition cover offsets; what is put twice is kept once.
+//! Models: a managed store such as S3. It is durable and strongly consistent. The first byte of an answer takes tens of
+//! milliseconds, and each request has its own bandwidth. Any number of requests can run at once. An object is always
+//! written as a whole.
 //!
-//! On its own it keeps rows, each as an object: photos, invoices. A service, workers or people get, put and delete them.
-//! What is put last stays.
+//! A checkpoint is written only on a condition (like S3's If-Match). When a worker with a later generation number asks for
+//! the checkpoint, workers with an earlier number can no longer write it. Each segment of a partition covers a range of
+//! offsets. Views that are written twice are kept once.
 //!
-//! Simplified: it cannot crash and loses nothing (it can be cut off, paused, or slowed); one checkpoint for
-//! each partition is kept; no listing by pages.
+//! The store can also be used on its own. Then it keeps each row as an object, such as a photo or an invoice. A service,
+//! workers or people get, put and delete these objects. The last write wins.
+//!
+//! Simplified: the store cannot crash and loses nothing, but it can be cut off, paused or slowed. It keeps one checkpoint
+//! for each partition. Lists of objects are not divided into pages.
 
 use super::message::{ServiceHost, ServiceMessage, ServiceTimer};
 use super::settings::ObjectStoreSpeed;

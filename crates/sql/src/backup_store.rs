@@ -1,16 +1,17 @@
-//! Backup store: snapshots of every shard, and its binlog.
+//! Backup store: it keeps full copies (snapshots) of every shard, and the shard's list of writes (binlog).
 //!
-//! Models an object store with, per shard, a snapshot at an interval (XtraBackup
-//! 8.0, or MySQL's CLONE) and the binlog since, fetched at another (mysqlbinlog
-//! `--read-from-remote-server`): what was committed since the last fetch is lost
-//! when a shard loses all its disks, which is the recovery point. They are taken
-//! from a replica while it answers. A server that is to restore a shard fetches the
-//! newest snapshot that is old enough, page by page, and replays the binlog on it
-//! up to the time that was asked for; how long that takes is the recovery time.
+//! Models an object store for backups. It takes a snapshot of each shard at an interval (as XtraBackup 8.0 or MySQL's CLONE
+//! do). At another interval it fetches the binlog since that snapshot (as mysqlbinlog does from a remote server). Snapshots
+//! and binlog come from a replica, as long as that replica answers. When a shard loses all its disks, the writes since the
+//! last fetch are lost. This is the recovery point.
 //!
-//! Simplified: it has as many cores as it needs and costs nothing but what it keeps and its
-//! traffic; pages travel and are kept as they are. Left out: incremental snapshots, checking backups by
-//! restoring them.
+//! To restore a shard to a given time, a server fetches the newest snapshot from before that time, page by page. Then it
+//! repeats the writes of the binlog up to that time. The time that all this takes is the recovery time.
+//!
+//! Simplified: the store has as many cores as it needs. Only its stored data and its traffic cost money. Pages are sent and
+//! kept unchanged.
+//!
+//! Left out: incremental snapshots, checking backups by restoring them.
 
 use super::backup_archive::{Archive, Snapshot};
 use super::binlog::{Entry, EpochStart, Position};

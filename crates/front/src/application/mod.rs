@@ -1,16 +1,24 @@
-//! A service without data of its own: it does the steps of a request over its wires, and answers.
+//! A service without data of its own: for each step of a request it calls the parts that it is wired to, and then it
+//! answers.
 //!
-//! Models: a process such as a Spring Boot application on Tomcat (11) with HikariCP (6) before its database. It has a
-//! bound on requests at once, and more wait for a thread or are turned away; a small pool of connections to each server of a database, with a queue;
-//! a time-out for each call; retries within a budget, and a circuit breaker, where they are switched on. A read looks
-//! into the cache first, if there is one, then into the first store that has such data. A write goes to every such store,
-//! one after the other: if the second does not take it, the first has it and the second has not, and nobody puts that
-//! right. Afterwards the cache is told. If the cache writes behind, it takes the write in place of the first store. An event log
-//! takes writes in place of all stores: the answer says that the log has it, and [workers](super::consumer) bring it to the
-//! stores. A call whose connection is refused goes to another address at once, if one can answer it, and otherwise fails.
+//! Models: a process such as a Spring Boot application on Tomcat (11), with the connection pool HikariCP (6) in front of
+//! its database. The service works on a limited number of requests at once. Further requests wait for a thread, or are
+//! refused. The service has a small pool of connections to each server of a database, with a queue. Each call has a
+//! time-out. Retries within a budget, and a circuit breaker, can be switched on.
 //!
-//! Simplified: all core time of a request is spent before its first call. What a read found is put into the cache
-//! without waiting for the cache. Left out: transactions over several rows or stores, threads that compete for memory.
+//! A read asks the cache first, if there is one. Then it asks the first store that has this kind of data. A write goes to
+//! every store for this kind of data, one after the other. If the second store does not take the write, only the first
+//! store has it, and nobody repairs the difference. Afterwards the cache is told about the write.
+//!
+//! A write-behind cache takes the write in place of the first store. An event log takes the write in place of all stores.
+//! The answer then says only that the log has the write, and [workers](super::consumer) bring it to the stores. If a
+//! connection is refused, the call goes at once to another node that can answer it. If there is no such node, the call
+//! fails.
+//!
+//! Simplified: a request takes all its core time before its first call. The service puts the result of a read into the
+//! cache, and does not wait for the cache to answer.
+//!
+//! Left out: transactions over several rows or stores, threads that compete for memory.
 
 mod admission;
 mod caching;

@@ -1,22 +1,27 @@
-//! A load balancer: it passes each request on to one of those behind it, and the answer back.
+//! A load balancer: it passes each request on to one of the servers behind it (backends), and passes the answer back.
 //!
-//! Models: a proxy such as nginx (1.22) or HAProxy (2.6) in front of equal processes. Requests go to each in turn, or to
-//! the one with the fewest under way. An attempt fails if its connection is refused or reset, or if the load balancer's own
-//! time-out is over. An error that a backend answers is passed on, and says nothing against that backend.
+//! Models: a proxy such as nginx (1.22) or HAProxy (2.6) in front of equal processes. Requests go to each backend in turn
+//! (round robin), or to the backend with the fewest open requests. An attempt fails if its connection is refused or reset,
+//! or if the load balancer's own time-out is over. If a backend answers with an error, the error is passed on, and does not
+//! count as a failure of that backend.
 //!
-//! As in nginx, a read that failed can go on to a backend that has not had it. A write goes on only if it was refused, as
-//! otherwise it may have been done. A backend with too many failures is avoided for a while, and then gets one request as a
-//! test. Or as in HAProxy, only a refused connection is tried again: a second later, or at once at another backend.
+//! As in nginx, a read that failed can go on to a backend that has not tried it yet. A write goes on only if it was
+//! refused, because otherwise it may already have been done. A backend with too many failures is avoided for a while, and
+//! then gets one request as a test. The load balancer can also work like HAProxy. Then it tries again only if a connection
+//! was refused: a second later, or at once at another backend.
 //!
-//! Health checks ask every backend at an interval, and it takes several misses until a backend gets nothing more. A check that
-//! only opens a connection never notices a frozen process, because its machine accepts the connection. If no backend is left,
-//! requests fail at once.
+//! Health checks ask every backend at an interval. After several misses, a backend gets no more requests. A check that only
+//! opens a connection never notices a frozen process, because the machine of that process still accepts the connection. If
+//! no backend is left, requests fail at once.
 //!
-//! A client that gives up closes its connection, and with it the one to the backend: that says nothing of the backend (nginx's
-//! status 499). So without health checks, and with users less patient than the load balancer, a dead machine goes on getting
-//! its part of the requests. Where services have data of different kinds, each request goes to one that has its row.
+//! A client that stops waiting closes its connection, and the connection to the backend closes too. This does not count as
+//! a failure of the backend (nginx's status 499). So if there are no health checks, and users stop waiting sooner than the
+//! load balancer, a dead machine goes on getting its share of the requests. If services have different kinds of data, each
+//! request goes to a service that has its row.
 //!
-//! Simplified: one time-out covers connecting and answering. Left out: sticky sessions, slow start, connections to clients, TLS.
+//! Simplified: one time-out covers connecting and answering.
+//!
+//! Left out: sticky sessions, slow start, connections to clients, TLS.
 
 mod backend;
 mod checks;

@@ -1,11 +1,13 @@
 //! A worker: it takes events out of an event log, and writes them to stores.
 //!
-//! Models: a consumer such as a Spring Boot application with a listener of Spring for Apache Kafka. It has a thread
-//! for each of its partitions or, as Spring's default, one for all. It belongs to the group of all workers of its part, which share the partitions. Events of a
-//! partition are done one after the other, in their order. Each is written to every store that is wired for it; one that
-//! does not take it is asked again, after a longer and longer while, and what comes behind waits. So a slow or broken store
-//! costs nobody an answer: events wait in the log. If attempts are limited, as Spring's are to ten, the event is skipped
-//! after the last one, and its write is lost.
+//! Models: a consumer such as a Spring Boot application with a listener of Spring for Apache Kafka. The worker has one
+//! thread for each of its partitions, or one thread for all of them (Spring's default). All workers of one part form a
+//! consumer group, and share the partitions.
+//!
+//! The events of a partition are processed one after the other, in their order. Each event is written to every store that
+//! is wired for it. If a store does not take the event, the worker tries again, and waits longer each time. The events
+//! behind it have to wait. So a slow or broken store does not make requests fail: the events wait in the log. The attempts
+//! can be limited (Spring allows ten). Then the event is skipped after the last attempt, and its write is lost.
 //!
 //! ```text
 //! log      │ 40 41 42 43 44 45 46 47 48 │
@@ -13,13 +15,14 @@
 //! worker                    ▲              where it is: 42 to 44 are done again if it crashes now
 //! ```
 //!
-//! - *At most once*: it tells the log first, and then does the events. Those that it has not done are lost in a crash.
-//! - *At least once*: it tells the log now and then. After a crash the next worker does some events again, and for a moment
-//!   rows are what they were before.
-//! - *Effectively once*: it tells the log after each event. Only the last one can be done again, which changes nothing. Each
-//!   event takes longer.
+//! - *At most once*: the worker first tells the log that the events are done, and then processes them. A crash loses the
+//!   events that it has not processed yet.
+//! - *At least once*: the worker tells the log now and then how far it is. After a crash, the next worker processes some
+//!   events again, and for a moment rows go back to older values.
+//! - *Effectively once*: the worker tells the log after each event. Only the last event can be processed again, which
+//!   changes nothing. Each event takes longer.
 //!
-//! Each event takes its core time just before it is written, so a large fetch keeps no answer and no heartbeat waiting.
+//! Each event takes its core time just before it is written. So a large fetch does not delay answers or heartbeats.
 //!
 //! Left out: transactions over log and store, a queue for events that no store takes.
 

@@ -1,52 +1,56 @@
-//! A ring node: replica of its ranges, and coordinator of whatever it is asked.
+//! A ring node: it is a replica for some ranges of keys, and the coordinator of every request that a client sends to it.
 //!
-//! Models a Dynamo-style node (DeCandia et al., SOSP 2007; Cassandra 4.1): any node
-//! coordinates. A write goes to all N replicas that the coordinator believes alive,
-//! a read to all of them or to as many as it needs, the nearest first, with digests
-//! from all but one and one more replica if it takes longer than most. It is answered
-//! after R or W of them, or after those that a consistency level names; with fewer
-//! believed alive it is refused at once, or (sloppy) others stand in. The newest version
-//! wins, by the clock of the coordinator or of the client (last-write-wins). N counts the replicas
-//! of the whole ring, or those of each region. Replicas that were
-//! not there get what they missed by hints, by read repair (before or after the
-//! answer) and by Merkle trees, which a scheduled repair job can compare at a limited rate.
-//! Hints that are older than the grace period can be dropped. In place of the newest version alone a row can keep
-//! siblings, be a counter, or be changed by rounds of Paxos only. A delete is a
-//! tombstone, which is dropped after its grace period: a replica that missed it until
-//! then brings the row back. Neighbouring
-//! keys can form one partition (a wide row): they share their replicas, and a scan
-//! within it is one read of them, a scan over several a read of each.
+//! Models a Dynamo-style node (DeCandia et al., SOSP 2007; Cassandra 4.1). Any node can coordinate a request. Each key has
+//! N replicas, in the whole ring or in each region. A write goes to all N replicas that the coordinator believes alive. A
+//! read goes to all of them, or only to as many as it needs, the nearest first. One replica can send the row, and the
+//! others only a hash of it (a digest). If a read takes longer than most, one more replica can be asked.
 //!
-//! What a node has is in memory and in its commit log, or in a log-structured store (O'Neil
-//! et al., "The log-structured merge-tree", 1996; Cassandra's storage engine): a memtable
-//! is flushed to sorted tables, a read looks into every table that may hold the row (Bloom
-//! filters, block cache, disk), compactions merge tables, size-tiered or levelled. Flushes
-//! and compactions take disk and cores from requests, in chunks of 64 KB, one of each at a
-//! time; when flushes cannot keep up writes wait. After a crash the commit log is replayed.
+//! The client gets its answer when R replicas have answered a read, or W replicas a write (the quorum). A consistency level
+//! can name the replicas instead. If too few replicas are believed alive, the request is refused at once, or other nodes
+//! take their place (a sloppy quorum).
 //!
-//! Simplified: a request's coordination costs core time on its way in, replies
-//! cost none. Without a store reads never touch the disk; with one, a read looks into all
-//! its tables one after the other, nothing is compressed, and Merkle trees and hints read
-//! no disk. TLS costs its receiver core time for each message but those to itself,
-//! encryption at rest for each write and block. Nearness is by zone and region, not by measured
-//! latency.
+//! The newest version of a row wins, by the clock of the coordinator or of the client (last write wins). Instead, a row can
+//! keep conflicting versions (siblings), be a counter, or change only when the replicas agree in a round of Paxos.
 //!
-//! A node learns by rumour which nodes are alive, and keeps news of all of them. It talks to any of
-//! them (as in Cassandra, ScyllaDB and Riak), or to three neighbours at most (as in peer-to-peer
-//! networks). Every round it exchanges digests and what differs. It judges by phi accrual, a time-out
-//! or SWIM. After a pause of its own it can wait before it judges again.
-//! With rumours goes how each node stands to the ring: everybody acts by
-//! the ring that it has heard of. Nodes join, leave and replace dead ones while the ring
-//! serves, one after the other: writes go to old and new replicas, ranges are
-//! streamed at a limited rate, then reads go to the new ones (the order of Cassandra 5.1).
-//! A replica refuses a write that was sent by a ring that is too old for it. If N counts in each
-//! region, spares that join in a new region add a data centre: each of the first N gets every row.
+//! A replica that was down gets the writes that it missed in three ways:
+//! - Other nodes keep the writes for it (hints). Hints can be dropped when they are older than the grace period.
+//! - A read finds the old row, and repairs it before or after the answer (read repair).
+//! - Replicas compare trees of hashes (Merkle trees). A scheduled repair job can do this at a limited speed.
 //!
-//! Simplified: tokens at the start are configuration. A spare runs and gossips. Clients are told of
-//! a change by the node that was moved, once, when it is done. What a node owns no more stays on its
-//! disk. Equal shares and compare-and-set rows cannot be moved. What siblings, counters and rounds of
-//! Paxos read before they write costs no disk. Compare and set reads in its first round;
-//! Cassandra's default needs one more round for that. A region cannot be taken out of the ring.
+//! A delete writes a mark (a tombstone), which is dropped after the grace period. A replica that has missed the delete
+//! until then brings the row back. Neighbouring keys can form one partition (a wide row), and then have the same replicas.
+//! A scan needs one read for each partition that it touches.
+//!
+//! A node keeps its rows in memory and in its commit log, or in a log-structured store (O'Neil et al., "The log-structured
+//! merge-tree", 1996; Cassandra's storage engine). In this store, writes go to a table in memory (the memtable), which is
+//! later saved to disk as a sorted table (a flush). A read searches every table that may hold the row, using Bloom filters,
+//! a block cache and the disk. Compactions merge tables, by size (size-tiered) or by level (levelled). Flushes and
+//! compactions take disk and cores away from requests. They work in chunks of 64 KB, one flush and one compaction at a
+//! time. When flushes are too slow, writes wait. After a crash, the node repeats the writes in its commit log.
+//!
+//! Simplified: coordinating a request takes core time when the request arrives, and replies take none. Without a
+//! log-structured store, reads never use the disk. With one, a read searches its tables one after the other, nothing is
+//! compressed, and Merkle trees and hints read nothing from disk. TLS takes core time at the receiver of each message,
+//! except for messages of a node to itself. Encryption at rest takes core time for each write and each block. Zone and
+//! region decide which replica is nearest, not measured latency.
+//!
+//! A node learns by gossip which nodes are alive, and keeps news of all of them. It talks to any node (as in Cassandra,
+//! ScyllaDB and Riak), or to at most three neighbours (as in peer-to-peer networks). In every round, two nodes compare
+//! short summaries (digests), and exchange the news that differs. The failure detector is phi accrual, a time-out or SWIM.
+//! A node that was paused itself can wait before it judges others again.
+//!
+//! Gossip also says which nodes belong to the ring, are joining or are leaving. Each node acts on the state of the ring
+//! that it has heard of. Nodes join, leave and replace dead nodes one after the other, while the ring goes on answering.
+//! First, writes go to the old and the new replicas. Then the rows are sent to the new replicas at a limited speed. Then
+//! reads go to the new replicas (the order of Cassandra 5.1). A replica refuses a write if the sender's view of the ring is
+//! too old. If each region has N replicas, spare nodes that join in a new region add a data centre. Each of the first N of
+//! them gets every row.
+//!
+//! Simplified: the tokens (places on the ring) at the start are fixed by configuration. A spare node already runs and
+//! gossips. The node that was moved tells the clients about the change once, when the move is done. Rows that a node no
+//! longer owns stay on its disk. Rows cannot be moved if the ring is divided into equal shares, or uses compare and set.
+//! Siblings, counters and rounds of Paxos read before they write, but these reads do not use the disk. Compare and set
+//! reads in its first round; by default, Cassandra needs one more round for that. A region cannot be taken out of the ring.
 
 mod anti_entropy;
 mod coordinator;

@@ -1,24 +1,24 @@
 //! Reader: the read service.
 //!
-//! Models: a stateless service that answers three questions from a database: how often a video was watched in the
-//! latest windows, which videos were watched most in the last whole window, and a video's page (its views, its
-//! title, its channel). Rows of a video stand together, so that a range of windows is one query.
+//! Models: a service without data of its own, which answers three questions from a database. How often was a video watched
+//! in the latest time windows? Which videos were watched most in the last complete window? What is on a video's page (its
+//! views, its title, its channel)? The rows of a video are stored together, so one query reads a range of windows.
 //!
-//! - *Normalized* (SQL): the most watched videos are added up and sorted by the database; a page is three queries,
-//!   for views, video and channel.
-//! - *Denormalized*: the most watched videos have rows of their own for each partition of the log, which are read
-//!   and merged; a page is two queries, as a video's row has its channel's name in it.
+//! - *Normalized* (SQL): the database adds up and sorts the most watched videos. A page needs three queries: for views,
+//!   video and channel.
+//! - *Denormalized*: the most watched videos have their own rows for each partition of the log, and the reader merges these
+//!   rows. A page needs two queries, because a video's row contains its channel's name.
 //!
-//! Where old windows are in cold storage, a range that goes back so far asks the object store as well.
-//! Answers are remembered for a time. Where each view is stored, they are counted when they are read.
+//! If old windows are in cold storage, a query that reaches back to them also asks the object store. The reader remembers
+//! answers for a time (a cache). If the database stores each single view, the views are counted when they are read.
 //!
-//! A channel is renamed by the first reader, on behalf of an operator: in one row, or in the row of each of its
-//! videos, until all are written.
+//! When an operator renames a channel, the first reader does the work. It changes one row, or it changes the row of each of
+//! the channel's videos until all are written.
 //!
-//! Rows can get a field more while readers are still of the version before: a tolerant reader passes over
-//! what it does not know, a strict one fails, until the next version is out.
+//! Rows can get a new field while the readers still run the old version of their program. A tolerant reader ignores the
+//! field that it does not know. A strict reader fails until it gets the next version.
 //!
-//! Simplified: a name is a number that goes up when it is changed; caches are not told of changes.
+//! Simplified: a name is a number that goes up when the name is changed. Caches are not told about changes.
 
 mod connection;
 mod renaming;

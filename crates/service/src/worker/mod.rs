@@ -1,9 +1,12 @@
 //! Worker: the processing service, which turns views into counts.
 //!
-//! Models: a stream processor such as Flink 1.20 or Kafka Streams. A worker has some partitions of the log, given
-//! by the coordinator of its group; of each it fetches views, counts them in memory by video and window, and
-//! writes rows to the database. Offset and state are put aside together at an interval (one partition's are
-//! consistent by themselves: no view touches two); whoever takes a partition over goes on from there.
+//! Models: a stream processor such as Flink 1.20 or Kafka Streams. The coordinator of the workers' group gives each worker
+//! some partitions of the log. The worker fetches their views, counts them in memory by video and time window, and writes
+//! rows to the database.
+//!
+//! At an interval, the worker saves its state together with its position in the log (offset). This is a checkpoint. Each
+//! partition has its own checkpoint, which is enough because no view belongs to two partitions. A worker that takes over a
+//! partition goes on from the checkpoint.
 //!
 //! ```text
 //! fetch ─► (look up) ─► count ─► rows ─flush─► waiting rows (memory, then disk) ─► database
@@ -11,23 +14,25 @@
 //!   └──── next offset     └─checkpoint─► object store
 //! ```
 //!
-//! - *At most once*: the offset is put aside before the work; a write without an answer is not repeated.
-//! - *At least once*: offset and what is not known to be stored are put aside after it, and added again.
-//! - *Effectively once*: a row holds all that was counted together with the offset of its last view, so that both change or
-//!   neither. A write with an earlier offset changes nothing.
-//!   Views that come later than `lateness` after their window has ended are dead letters.
+//! - *At most once*: the offset is saved before the work. A write without an answer is not repeated.
+//! - *At least once*: the offset is saved after the work, together with the counts that may not be stored yet. After a
+//!   crash, these counts are added again.
+//! - *Effectively once*: a row holds the whole count together with the offset of its last view, so both change or neither
+//!   changes. A write with an earlier offset changes nothing. A view that arrives more than the allowed lateness after the
+//!   end of its window is not counted, and becomes a dead letter.
 //!
-//! A chunk of views has a core for ten milliseconds at a time, so that other partitions and answers of the database get
-//! their turn. A malformed view goes to the queue of dead letters, one more partition of the log, before the next checkpoint.
-//! A database that does not answer is left alone for an exponentially longer time, with jitter. With `trigger`
-//! the same is done in jobs, each of which takes what was there when it began. Workers can be added and taken away
-//! while all this goes on (`scaling`).
+//! A chunk of views uses a core for ten milliseconds at a time, so that other partitions and answers of the database get
+//! their turn. A view that cannot be read goes to the queue of dead letters before the next checkpoint. This queue is one
+//! more partition of the log. If the database does not answer, the worker waits before it tries again. The wait grows
+//! exponentially and varies at random (jitter). Workers can also run in jobs (batch processing): each job takes the views
+//! that were there when it began. Workers can be added and removed at any time.
 //!
-//! Simplified: a checkpoint holds the whole state of a partition; one write a row (rows of the database are
-//! small), many at once; lookups of a chunk are waited for together; rows that wait on disk are read back in
-//! the order in which they came. A restarted worker forgets what it had on disk: the checkpoint has it. Between two
-//! jobs a worker is switched off, and is still a member of its group, as if its scheduler spoke for it.
-//! Left out: joins of streams, timers of users, state beyond memory.
+//! Simplified: a checkpoint holds the whole state of a partition. Each row is one write, because rows of the database are
+//! small, and many writes run at once. A worker waits for all lookups of a chunk together. Rows that wait on disk are read
+//! back in the order in which they came. A restarted worker forgets the rows on its disk, because the checkpoint has them.
+//! Between two jobs a worker is switched off, but stays a member of its group, as if its scheduler answered for it.
+//!
+//! Left out: joins of streams, timers set by users, state that does not fit into memory.
 
 pub mod checkpoint;
 pub mod counting;

@@ -1,32 +1,36 @@
-//! Configuration service: who is primary, and for whom.
+//! Configuration service: it decides which server is the primary of each shard.
 //!
-//! Models: the jobs of ZooKeeper or etcd, and of Orchestrator (3.2) or VTOrc (Vitess 20), in
-//! one: one node, or three that agree by majority (Raft) and of which one leads
-//! while a majority confirms it; when they cannot agree, nothing is promoted.
-//! The leader asks every MySQL node at an interval whether it is there and
-//! counts consecutive misses. A primary beyond the threshold is replaced by the
-//! replica that has most transactions, under a higher epoch: a majority agrees
-//! on it, proxies are told that the shard has no primary, the old one is fenced
-//! (not at all; its lease runs out; it is switched off; its replicas stop confirming
-//! its commits), the new one executes
-//! what it has and takes over, a majority agrees again, and everybody is told.
-//! After a failover none of the same shard follows for a while (anti-flapping, as in
-//! Orchestrator; Vitess 20 has none). In a planned switchover the primary stops
-//! first, and a replica takes over when it has every write.
-//! Replicas of other regions can be left out. It moves ranges of keys between shards on an operator's
-//! word: copy, catch up, a bounded write pause, compare, a new map; what is given up
-//! leaves no trace. It passes schema changes on to primaries, and has a shard restored from its
-//! backups: on an operator's word, or because nothing is left of it.
+//! Models: one service that does the jobs of ZooKeeper or etcd, and of Orchestrator (3.2) or VTOrc (Vitess 20). It has one
+//! node, or three nodes that agree by majority (consensus with Raft). One of the three is the leader for as long as a
+//! majority confirms it. When the nodes cannot agree, no replica is promoted.
 //!
-//! Simplified: the service reaches the power switches over a management network
-//! that never fails, in a tenth of a second. A new leader does not know when its
-//! predecessor's last failover was. Leases assume that clocks run equally fast;
-//! that they are set differently does not matter. A node of the service that loses
-//! its disk may vote twice.
-//! Orchestrator does not count misses: it asks the replicas whether they have lost the
-//! primary too. It chooses a replica by rules, and by default does not wait until that
-//! replica has executed what it has. Neither it nor Vitess gives primaries a lease.
-//! Left out: witnesses.
+//! The leader regularly asks every MySQL node whether it is alive, and counts the misses in a row. If a primary misses too
+//! many checks, the replica with the most transactions replaces it, under a higher version number (epoch). This failover
+//! has these steps:
+//! - A majority agrees on the failover.
+//! - The proxies are told that the shard has no primary.
+//! - The old primary is stopped from taking writes (fencing), if that is switched on. Its lease runs out, or it is switched
+//!   off, or its replicas stop confirming its commits.
+//! - The new primary executes the transactions that it has received, and takes over.
+//! - A majority agrees again, and all nodes are told.
+//!
+//! After a failover, the same shard gets no other failover for a while (anti-flapping, as in Orchestrator; Vitess 20 has
+//! none). In a planned switchover the primary stops first, and a replica takes over when it has every write. Replicas in
+//! other regions can be excluded from taking over.
+//!
+//! When an operator asks for it, the service moves a range of keys to another shard. It copies the rows, catches up with
+//! new writes, pauses writes for a limited time, compares the rows, and publishes a new shard map. A cancelled move leaves
+//! nothing behind. The service also passes schema changes on to primaries. It has a shard restored from its backups when an
+//! operator asks, or when nothing is left of the shard.
+//!
+//! Simplified: the service reaches the power switches in a tenth of a second, over a management network that never fails. A
+//! new leader does not know when the old leader's last failover was. Leases assume that all clocks run equally fast; the
+//! clocks may show different times. A node of the service that loses its disk may vote twice. The real Orchestrator does
+//! not count misses: it asks the replicas whether they have lost the primary too. It chooses a replica by rules. By
+//! default, it does not wait until that replica has executed the transactions that it has received. Neither Orchestrator
+//! nor Vitess gives primaries a lease.
+//!
+//! Left out: witnesses (nodes that only vote).
 
 pub mod agreement;
 mod failover;

@@ -1,41 +1,47 @@
-//! A MySQL server: primary or replica of one shard.
+//! A MySQL server: the primary or a replica of one shard.
 //!
-//! Models, of MySQL 8.0 with InnoDB: the redo log and the binlog, each with an
-//! fsync per commit (group commit: transactions that wait together share one),
-//! per so many commits or at an interval; recovery as a transaction's two logs
-//! have it, which takes time for each since the last checkpoint; a buffer pool
-//! that is empty after a crash; row locks from write to commit, with a queue, a
-//! time-out and a bound (Vitess calls that hot row protection); replication
-//! asynchronous (a dump thread sends the binlog a moment after the commit, so a machine that
-//! dies can take acknowledged writes with it), semi-synchronous (`AFTER_SYNC`: the binlog is sent before the
-//! commit is visible; without k acknowledgements in time it goes on
-//! asynchronously until k replicas have caught up, unless fencing forbids that) or
-//! waiting for all replicas;
-//! positions by epoch and sequence as GTIDs give them; a relay log and one to
-//! many applier workers that commit in order and run transactions side by side
-//! unless they write the same row (`WRITESET`); a copy of everything for a node
-//! whose history is not a prefix of its source's (the CLONE plugin), whose
-//! errant transactions are counted and named; schema changes, instant or blocking (`ALTER
-//! TABLE … ALGORITHM=COPY`, which replicas repeat) or online (gh-ost 1.1: a ghost
-//! table, the binlog replayed on it, a short lock), each of which waits for a long
-//! transaction while all queries wait behind it (the metadata lock); restores from a backup to a
-//! point in time (snapshot and binlog). A node that restarts is read-only
-//! until the configuration service says what it is. With fencing by lease it
-//! takes queries as primary only while it has one. Callers without a proxy open
-//! connections of their own, of which a server takes a bounded number. Where there
-//! is no configuration service, a server goes on after a restart as a person last
-//! set it up, and a person has to promote.
+//! Models: MySQL 8.0 with InnoDB. A server has two logs: the redo log restores rows after a crash, and the binlog lists the
+//! writes for replicas. Each log is saved to disk (fsync) at every commit, after a number of commits, or at an interval.
+//! Transactions that wait at the same time share one fsync (group commit). After a crash, the two logs decide which
+//! transactions are recovered. Recovery takes time for each transaction since the last checkpoint. The memory for pages
+//! (buffer pool) is empty after a crash.
 //!
-//! Simplified: one row per transaction; a replica's relay log is its binlog,
-//! applied by recovery after a crash; applying reads no pages; changed pages are
-//! written at no cost; an index orders rows by how often they were written.
-//! Replicas acknowledge what is on their disk, not what is in their memory.
-//! A server with errant transactions takes its copy by itself, unless it is set to
-//! wait for a person; real MySQL never does that by itself. One large scan pushes
-//! popular pages out of the buffer pool; InnoDB protects them.
+//! A row is locked from a write until its commit. Other transactions wait for the row in a queue, which has a time-out and
+//! a limited length (Vitess calls that hot row protection).
 //!
-//! What a replica applied and what its source sent is real: lag is the work
-//! that waits in the relay log, and a promotion loses what had not arrived.
+//! Replication has three modes:
+//! - Asynchronous: a thread (the dump thread) sends the binlog a moment after the commit. So confirmed writes can be lost
+//!   when the machine dies.
+//! - Semi-synchronous (MySQL's AFTER_SYNC): the binlog is sent before the commit is visible, and a set number of replicas
+//!   must confirm it. If they do not confirm in time, the primary goes on asynchronously until that many replicas have
+//!   caught up, unless fencing forbids that.
+//! - Synchronous: a commit waits for all replicas.
+//!
+//! Each transaction has a position made of an epoch and a sequence number, like MySQL's GTIDs. A replica keeps the
+//! transactions that it receives in a relay log. One or more workers (appliers) execute them, and commit them in order.
+//! Appliers run transactions at the same time, unless these write the same row (MySQL's WRITESET). If a server has
+//! transactions that its source does not have (errant transactions), it gets a full copy of the data (the CLONE plugin).
+//! Its errant transactions are counted and named.
+//!
+//! A schema change is instant, blocking or online. A blocking change copies the locked table (ALTER TABLE with
+//! ALGORITHM=COPY), and replicas repeat it. An online change works like gh-ost 1.1: it fills a second table (the ghost
+//! table), repeats the binlog on it, and needs only a short lock. Every kind of change has to wait for a long transaction,
+//! and all queries wait behind the change (the metadata lock). A server can also be restored to a point in time from a
+//! backup (snapshot and binlog).
+//!
+//! A server that restarts is read-only until the configuration service tells it its role. With fencing by lease, a primary
+//! takes queries only while it has a lease. Callers without a proxy open their own connections, and a server takes only a
+//! limited number of them. Without a configuration service, a server that restarts keeps the role that a person last gave
+//! it, and a person has to promote a replica.
+//!
+//! Simplified: a transaction has one row. A replica's relay log is also its binlog, and recovery applies it after a crash.
+//! Applying a transaction reads no pages. Writing changed pages costs nothing. An index orders rows by how often they were
+//! written. Replicas confirm a write when it is on their disk, not when it is in their memory. A server with errant
+//! transactions takes its full copy by itself, unless it is set to wait for a person; real MySQL never does that by itself.
+//! One large scan pushes popular pages out of the buffer pool; real InnoDB protects them.
+//!
+//! The simulation tracks which transactions a source has sent, and which a replica has applied. So lag is the work that
+//! waits in the relay log, and a promoted replica lacks the writes that had not arrived.
 
 mod backup;
 mod buffer_pool;

@@ -1,22 +1,24 @@
-//! Query proxy: the cluster's front door.
+//! Query proxy: it takes the queries of clients, and sends them to the right shards.
 //!
-//! Models: a stateless proxy such as Vitess's VTGate (20) or ProxySQL (2.6). It
-//! holds the shard map by epoch, by range or by hash; a shard refuses a query
-//! that was routed by an older entry, and the proxy gets a newer map and sends
-//! it on. A read or write of one row goes to one shard; a scan to the shards
-//! that its range touches, a top to all of them, and the answer is as late as
-//! the latest; a join reads a row, then the row that it refers to. Deadlines
-//! travel with queries. Retries wait exponentially longer, with jitter, within
-//! a budget. A circuit breaker per shard; a buffer that keeps writes while a
-//! shard has no primary, drained by so many at once. VTGate buffers in planned changes
-//! only, and holds reads of the primary too: that is a setting. Where each server
-//! has a proxy of its own, the query proxy chooses the server, as VTGate does.
+//! Models: a proxy without data of its own, such as Vitess's VTGate (20) or ProxySQL (2.6). The proxy has a shard map,
+//! which says which shard holds which keys, by range or by hash. The map has a version number (epoch). A shard refuses a
+//! query that was routed by an older entry of the map. The proxy then gets a newer map, and sends the query on.
 //!
-//! Simplified: a query's core time is spent on its way in, and per row that is
-//! merged. A join is a nested loop of one row. Of several shard proxies of a
-//! shard one is taken in turn; one that did not answer is avoided for a second.
-//! A query whose connection is refused goes to another one at once, if another one can answer it.
-//! Left out: transactions over shards, plans, connections of clients, streaming.
+//! A read or write of one row goes to one shard. A scan (a read of a range of keys) goes to the shards that its range
+//! touches. A top (a read of the most written rows) goes to all shards. The answer has to wait for the slowest shard. A
+//! join reads a row, and then the row that the first one refers to.
+//!
+//! Each query carries its deadline. The wait before a retry grows exponentially and varies at random (jitter), and a budget
+//! limits the retries. Each shard has a circuit breaker. A buffer keeps writes while a shard has no primary, and afterwards
+//! sends a set number of them at a time. VTGate buffers only during planned changes, and also holds back reads from the
+//! primary; a setting does the same here. If each server has its own proxy, the query proxy chooses the server, as VTGate
+//! does.
+//!
+//! Simplified: a query takes its core time when it arrives, and more for each row that is merged. A join is a nested loop
+//! over one row. If a shard has several shard proxies, they are used in turn, and one that did not answer is avoided for a
+//! second. If a connection is refused, the query goes to another node at once, if another node can answer it.
+//!
+//! Left out: transactions over several shards, query plans, connections of clients, streaming.
 
 mod buffer;
 mod buffering;

@@ -1,23 +1,29 @@
-//! Shard proxy: in front of one shard, between the query proxies and MySQL.
+//! Shard proxy: it stands in front of one shard, between the query proxies and MySQL.
 //!
-//! Models: a proxy such as ProxySQL (2.6) in front of one shard or, as a setting,
-//! one beside each server, as Vitess's VTTablet (20): then query proxies choose the
-//! server. A result cache with a size in rows and bytes and a time to live. Writes
-//! that pass through invalidate it, unless it is set to ignore them. ProxySQL's
-//! cache always ignores them, and VTTablet has none. A read of a row that is just
-//! being read waits for that answer (coalescing), which stops stampedes. Reads
-//! go to the primary, to any replica, to replicas within a lag that it asks
-//! them for, or to replicas that have, or wait for, what the session wrote,
-//! and else to the primary. To each node a bounded pool of connections with a
-//! queue, a time-out and load shedding. It refuses queries that were routed by
-//! an older entry of the shard map than its own, and drops those whose deadline
-//! has passed. It learns who is primary from the configuration service alone.
+//! Models: a proxy such as ProxySQL (2.6) in front of one shard. With a setting, each server has its own proxy instead,
+//! like Vitess's VTTablet (20). Then the query proxies choose the server.
+//!
+//! The proxy has a cache for results, with a size in rows and bytes, and a time to live. A write that passes through the
+//! proxy removes the old result from the cache (invalidation), unless the cache is set to ignore writes. ProxySQL's cache
+//! always ignores writes, and VTTablet has no cache. If a row is already being read, further reads of that row wait for the
+//! same answer (coalescing). This stops many equal reads from reaching the database at once (a stampede).
+//!
+//! A setting says where reads go:
+//! - To the primary.
+//! - To any replica.
+//! - To replicas that are not too far behind. The proxy asks the replicas for their lag.
+//! - To replicas that have the client's own writes, or wait for them (read your writes).
+//!
+//! If no replica fits, the read goes to the primary. The proxy has a limited pool of connections to each server, with a
+//! queue, a time-out and load shedding. It refuses a query that was routed by an older entry of the shard map than its own.
+//! It drops a query whose deadline has passed. Only the configuration service tells it which server is the primary.
 //! ProxySQL asks the servers instead, and in a split brain it writes to both primaries.
 //!
-//! Simplified: a query's whole core time is spent on its way in. A replica that
-//! did not answer in time is avoided for a second, and a read that it refuses goes to
-//! another server at once. A query that the primary refuses fails at once. Left out: transactions,
-//! prepared statements, the time to open a connection.
+//! Simplified: a query takes all its core time when it arrives. A replica that did not answer in time is avoided for a
+//! second. If a replica refuses a read, the read goes to another server at once. A query that the primary refuses fails at
+//! once.
+//!
+//! Left out: transactions, prepared statements, the time to open a connection.
 
 mod connection;
 

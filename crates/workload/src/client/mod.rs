@@ -1,17 +1,20 @@
-//! A client process: sends operations, waits, gives up.
+//! A client process: it sends operations, waits for the answers, and stops waiting after a time-out.
 //!
-//! It picks one of the cluster's endpoints at random for each operation. One that did not answer in time is avoided for a
-//! second; a node of a ring or a query proxy is avoided until it answers a heartbeat. It does not retry: an operation that timed
-//! out, or whose connection was reset, may have happened, and its outcome stays unknown. One whose connection was refused goes to
-//! the next endpoint at once.
-//! Where the cluster cannot count, it counts itself: it reads a row, makes of it what
-//! it wants, and writes that back ([`Updates`]). If it is asked to, it reads what it wrote at some delays after the
-//! acknowledgement ([`probe`](super::probe)). A request of several [`steps`](super::steps) goes to a service whole, and is one
-//! request to whoever counts, but an operation for each row to whoever judges.
+//! For each operation, the client picks one of the cluster's endpoints (the nodes that take requests) at random. It avoids
+//! an endpoint that did not answer in time for one second. If that endpoint is a node of a ring or a query proxy, the
+//! client avoids it until it answers a heartbeat.
 //!
-//! [`ending`] says how operations end, [`following`] finds out how long a counting service takes.
+//! The client does not retry. If an operation timed out, or its connection was reset, the operation may have happened, and
+//! its outcome stays unknown. If the connection was refused, the operation goes to the next endpoint at once.
 //!
-//! Simplified: it has a machine without limits, and no connection set-up.
+//! If the cluster has no counters, the client does the counting: it reads a row, changes the value, and writes it back
+//! ([`Updates`]). The client can also be set to read its own writes again, at several delays after they were confirmed
+//! ([`probe`](super::probe)). A request of several [`steps`](super::steps) goes to a service as a whole. The statistics
+//! count it as one request, but the consistency checks see one operation for each row.
+//!
+//! [`ending`] says how operations end. [`following`] measures how long a counting service takes.
+//!
+//! Simplified: the client's machine has no limits, and opening a connection takes no time.
 
 mod connection;
 mod ending;
