@@ -4,6 +4,7 @@
 //! paths that programs use, which stay the same from release to release.
 
 pub use faultline_board as board;
+pub use faultline_by_hand as by_hand;
 pub use faultline_call as call;
 pub use faultline_challenge as challenge;
 pub use faultline_cluster as cluster;

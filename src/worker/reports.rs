@@ -3,6 +3,7 @@
 //! No run needs this code to play. It is a later part of the site's WebAssembly, loaded when the page first asks.
 
 use super::post;
+use faultline::by_hand::{self, follow::follow};
 use faultline::challenge::attempt::{Attempt, design_in};
 use faultline::challenge::file::Challenge;
 use faultline::on_call::night;
@@ -16,7 +17,8 @@ use faultline::search::shrink::{self, Shrink};
 use faultline::session::driver::Driver;
 use faultline::session::link::ShareLink;
 use faultline::session::protocol::{FromWorker, ToWorker};
-use faultline::session::question::{Answer, Question};
+use faultline::session::question::{Answer, Picture, Question};
+use faultline::session::run::ScriptPlayer;
 use faultline::ui::in_later_part;
 use std::cell::RefCell;
 use wasm_bindgen::JsCast;
@@ -75,8 +77,11 @@ fn ask(driver: &Driver, question: &[u8]) -> Result<Reply, String> {
     let answer = match question {
         Question::Look(sight) => {
             let session = driver.session().ok_or("no run is open: open a scenario first")?;
-            Answer::Seen(questions::look(session, &sight)?)
+            let followed = questions::mark_of(session, &sight).and_then(|mark| follow(session, mark));
+            let followed = followed.map(|playback| playback.to_bytes()).unwrap_or_default();
+            Answer::Seen(Picture { followed, ..questions::look(session, &sight)? })
         }
+        Question::Play { scenario } => Answer::Played(play(&scenario).map_err(|error| error.to_string())?),
         Question::CheckHistory { file_name, text, model, initial, failed_cas_compared } => {
             questions::check(&text, model.as_deref(), &initial, failed_cas_compared)
                 .map_err(|error| format!("{file_name}: {error}"))?
@@ -126,6 +131,15 @@ async fn teach(job: Vec<u8>) {
         load_grading().await.map_err(|_| "Grading could not be loaded. Is there a connection?".to_string());
     let answer = work.and_then(|work| work(&job)).map_or_else(FromWorker::Refused, FromWorker::Told);
     post(&js_sys::global().unchecked_into(), &answer);
+}
+
+/// The player stays for the next press.
+fn play(scenario: &str) -> Result<Vec<u8>, ScenarioError> {
+    thread_local! {
+        static PLAYER: RefCell<ScriptPlayer> = RefCell::default();
+    }
+    let scenario = scenario::parse(scenario)?;
+    Ok(PLAYER.with_borrow_mut(|player| by_hand::play(player, scenario))?.to_bytes())
 }
 
 /// Does a job of a search. The rig stays for the next job of the same quest.

@@ -20,6 +20,7 @@ mod portability;
 mod released;
 mod right_size;
 mod scripting;
+mod scripts;
 mod search_commands;
 mod shrink;
 mod space_time;

@@ -76,7 +76,8 @@ pub fn judge(outcome: Outcome, idempotent: bool) -> Verdict {
     match outcome {
         Outcome::Ok => Verdict::Final,
         Outcome::Failed(Cause::StaleMap) => Verdict::Redirect,
-        Outcome::Failed(Cause::RowLocked | Cause::DeadlinePassed | Cause::ConditionFailed) => Verdict::Final,
+        Outcome::Failed(Cause::RowLocked | Cause::DeadlinePassed) => Verdict::Final,
+        Outcome::Failed(cause) if cause.is_rejection() => Verdict::Final,
         Outcome::Failed(_) => Verdict::Retry,
         Outcome::Unknown(_) if idempotent => Verdict::Retry,
         Outcome::Unknown(_) => Verdict::Final,

@@ -82,8 +82,13 @@ impl RowCache {
 
     /// Whether a row is there that is not too old. It does not count as used.
     pub fn has(&self, key: KeyId, now: SimTime) -> bool {
-        let is_fresh = |kept: &Kept| kept.expires > now;
-        self.is_on() && self.order.contains(key) && self.kept.get(key).is_some_and(is_fresh)
+        self.peek(key, now).is_some()
+    }
+
+    /// That row.
+    pub fn peek(&self, key: KeyId, now: SimTime) -> Option<Cell> {
+        let kept = self.kept.get(key).filter(|_| self.is_on() && self.order.contains(key))?;
+        (kept.expires > now).then_some(kept.cell)
     }
 
     pub fn put(&mut self, key: KeyId, cell: Cell, now: SimTime) {

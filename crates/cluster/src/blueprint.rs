@@ -2,12 +2,13 @@
 
 use super::records::Records;
 use super::resolve::Directory;
+use faultline_engine::NodeId;
 use faultline_measure::cost::Tariff;
 use faultline_ring::token_ring::TokenRing;
 use faultline_scenario::design::{Content, Design};
 use faultline_scenario::names::{Post, Seat};
 use faultline_scenario::prices::PriceSheet;
-use faultline_scenario::schema::{DiskSection, MachineSection};
+use faultline_scenario::schema::{DiskSection, MachineSection, VersionsMode};
 use faultline_service::settings::ServiceSettings;
 use faultline_sql::shard_map::ShardMap;
 use faultline_workload::generator::Traffic;
@@ -40,6 +41,17 @@ impl Blueprint {
     /// The ring that a row belongs to, if it belongs to one.
     pub fn ring_of(&self, key: KeyId) -> Option<usize> {
         self.records.of(key).filter(|part| matches!(self.design.parts[*part].content, Content::Ring(_)))
+    }
+
+    /// Whether a row is a counter of a ring.
+    pub fn has_counters(&self, key: KeyId) -> bool {
+        let store = self.records.of(key).map(|part| &self.design.parts[part].content);
+        matches!(store, Some(Content::Ring(ring)) if matches!(ring.versions, VersionsMode::GCounter | VersionsMode::PnCounter))
+    }
+
+    /// The part of the design that a node belongs to.
+    pub fn part_of(&self, node: NodeId) -> usize {
+        usize::from(self.directory.seats[node.index()].part)
     }
 
     /// The machine of a node; clients, the backup store and the object store have none that is paid for.

@@ -6,6 +6,7 @@ use super::blueprint::{machine_of, start_ms_of};
 use super::callers;
 use super::ring_settings::ring_settings;
 use super::role::Role;
+use super::script::with_keys_of;
 use super::service_settings::service_settings;
 use super::sql_settings::sql_settings;
 use super::ways::client_settings;
@@ -68,7 +69,7 @@ pub fn traffic(scenario: &Scenario, recording: Option<Rc<Recording>>) -> Rc<Traf
         }
     };
     let shares: Vec<f64> = workload.data.values().map(|data| data.share).collect();
-    let data = Kinds::new(&shares);
+    let (keys, data) = with_keys_of(scenario, keys, Kinds::new(&shares));
     Rc::new(Traffic { keys, data, source, clients: workload.clients, counts: workload.counts })
 }
 

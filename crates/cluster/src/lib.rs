@@ -5,7 +5,7 @@
 //! fault names, [`run`] is one cluster, made from its [`blueprint`]; [`records`] says which store
 //! a row belongs to, [`watcher`] listens
 //! to its nodes, [`incidents`] counts what needed hands, [`tap`] keeps what travels in it
-//! for a while, and [`errand`] says it in words.
+//! for a while, and [`errand`] says it in words. A [`script`] sends single requests, and watches their rows.
 //!
 //! What no node can see is looked at from outside: [`replicas`], which nodes are [`busy`], the [`outage`]s that users notice, what a service has
 //! [`counted`], [`losses`] of a ring and of a cache that writes [`behind`], where stores have [`diverged`], and [`truth`],
@@ -36,6 +36,7 @@ pub mod resolve;
 mod ring_settings;
 pub mod root_cause;
 pub mod run;
+pub mod script;
 mod service_settings;
 mod sql_settings;
 pub mod tap;

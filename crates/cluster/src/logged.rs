@@ -70,7 +70,7 @@ impl ClusterRun {
                 for entry in broker.committed_entries(partition).chain(uncommitted) {
                     for (event, offset) in entry.stored.batch.events.iter().zip(entry.stored.base..) {
                         if offset >= from {
-                            let content = Versioned { value: event.value, version: offset + 1 };
+                            let content = event.written_blindly(offset + 1);
                             logged.waiting.insert(event.key, content);
                         }
                     }

@@ -88,6 +88,16 @@ impl Records {
         (!self.later.is_empty()).then(|| WritesBehind::new(keys, self.data.clone(), self.later))
     }
 
+    /// Whether writes to a row are taken before its store has them.
+    pub fn is_taken_before(&self, key: KeyId) -> bool {
+        self.later.has(self.data.of(key))
+    }
+
+    /// Whether a part is a store of a row: it has the last word on it, or is to have the same.
+    pub fn stores(&self, part: usize, key: KeyId) -> bool {
+        self.of(key) == Some(part) || self.copies(key).contains(&part)
+    }
+
     /// Whether all that a part has the last word on is taken before.
     pub fn is_written_later(&self, part: usize) -> bool {
         let mut own = self.of_kind.iter().enumerate().filter(|(_, record)| **record == Some(part));

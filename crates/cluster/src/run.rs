@@ -10,6 +10,7 @@ use super::outage::{Causes, Outage};
 use super::records::Records;
 use super::resolve::Directory;
 use super::role::Role;
+use super::script::Runner;
 use super::tap::{OpenTap, Tap, Wanted};
 use super::unattended::Unattended;
 use super::watcher::{Notable, Watcher};
@@ -27,6 +28,7 @@ use faultline_scenario::design::Design;
 use faultline_scenario::fault::{FaultSpec, Undertaking};
 use faultline_scenario::prices::PriceSheet;
 use faultline_scenario::schema::{ClusterSection, GossipPeers, Scenario, VersionsMode};
+use faultline_scenario::script::Script;
 use faultline_sql::config_service::ConfigService;
 use faultline_sql::shard_map::ShardMap;
 use faultline_workload::generator::Traffic;
@@ -44,7 +46,7 @@ pub struct Bucket {
 }
 
 /// What the recorder has to know of a cluster's rows.
-fn rows(blueprint: &Blueprint) -> Rows {
+fn rows(scenario: &Scenario, blueprint: &Blueprint) -> Rows {
     let Blueprint { records, design, .. } = blueprint;
     match design.record_ring() {
         _ if records.shards() > 0 && records.has_rings(design) => Rows::OfShardsAndRings(records.shards()),
@@ -52,7 +54,9 @@ fn rows(blueprint: &Blueprint) -> Rows {
         Some(ring) => match ring.versions {
             VersionsMode::GCounter | VersionsMode::PnCounter => Rows::Counters,
             VersionsMode::Siblings => Rows::Siblings,
-            _ if blueprint.traffic.counts => Rows::BuiltUpon,
+            _ if blueprint.traffic.counts || scenario.script.as_ref().is_some_and(Script::only_adds) => {
+                Rows::BuiltUpon
+            }
             _ => Rows::Overwritten,
         },
     }
@@ -91,7 +95,9 @@ pub struct ClusterRun {
     pub(super) views_compared: SimTime,
     pub(super) convergence: Convergence,
     /// While it is looked at what travels.
-    tap: Option<OpenTap>,
+    pub(super) tap: Option<OpenTap>,
+    /// The script that is played, or the rows that are watched. It is taken out while it acts.
+    pub(super) runner: Option<Box<Runner>>,
     /// The trace hash that was last heard of it, if another worker simulates it. This copy then stands still.
     pub elsewhere: Option<u64>,
 }
@@ -130,12 +136,14 @@ impl ClusterRun {
             Some(service) => Recorder::of_service(service),
             None => {
                 let later = blueprint.records.written_later(traffic.keys.len());
-                Recorder::new(traffic.keys.len(), rows(&blueprint), later)
+                Recorder::new(traffic.keys.len(), rows(scenario, &blueprint), later)
             }
         };
         if traffic.has_requests() && blueprint.service.is_none() {
             recorder.look_for_unseen();
         }
+        let runner =
+            scenario.script.as_ref().map(|script| Box::new(Runner::of_script(scenario, script, &blueprint)));
         ClusterRun {
             name: Rc::from(blueprint.design.name.as_str()),
             world,
@@ -161,6 +169,7 @@ impl ClusterRun {
             views_compared: SimTime::ZERO,
             convergence: Convergence::default(),
             tap: None,
+            runner,
             elsewhere: None,
         }
     }
@@ -306,12 +315,8 @@ impl ClusterRun {
         while self.is_here() {
             let bucket_ends = SimTime(self.bucket.0 * (self.buckets.len() as u64 + 1));
             let upto = until.min(bucket_ends);
-            let ClusterRun { world, watcher, tap, .. } = self;
-            match tap {
-                None => world.run_until(upto, &mut |now, node, output| watcher.output(now, node, output)),
-                Some(tap) => {
-                    tap.run_until(world, upto, |now, node, output| watcher.output(now, node, output))
-                }
+            if !self.with_runner(|runner, run| runner.run_until(run, upto)) {
+                self.run_world_until(upto);
             }
             if upto < bucket_ends {
                 return;
@@ -323,9 +328,21 @@ impl ClusterRun {
         }
     }
 
+    pub(super) fn run_world_until(&mut self, until: SimTime) {
+        let ClusterRun { world, watcher, tap, .. } = self;
+        match tap {
+            None => world.run_until(until, &mut |now, node, output| watcher.output(now, node, output)),
+            Some(tap) => tap.run_until(world, until, |now, node, output| watcher.output(now, node, output)),
+        }
+    }
+
     /// Processes one event, if it is not later than `limit`; returns its time.
     pub fn step(&mut self, limit: SimTime) -> Option<SimTime> {
         let next = self.world.next_event_time().filter(|next| *next <= limit)?;
+        if self.runner.is_some() {
+            self.run_until(next);
+            return Some(next);
+        }
         let bucket_ends = SimTime(self.bucket.0 * (self.buckets.len() as u64 + 1));
         if next > bucket_ends {
             self.run_until(bucket_ends);
@@ -495,7 +512,9 @@ impl ClusterRun {
             self.losses.is_due = true;
         }
         let ClusterRun { world, watcher, .. } = self;
-        world.begin_fault(kind, &mut |now, node, output| watcher.output(now, node, output))
+        let id = world.begin_fault(kind, &mut |now, node, output| watcher.output(now, node, output));
+        self.with_runner(Runner::notice_fault);
+        id
     }
 
     /// Ends a fault; what it touched, unless it has ended before.
@@ -505,6 +524,7 @@ impl ClusterRun {
         if touched.is_some() && self.watcher.blueprint.service.is_none() {
             self.convergence.begins(self.world.now(), self.goals());
         }
+        self.with_runner(Runner::notice_fault);
         touched
     }
 

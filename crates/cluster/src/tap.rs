@@ -96,6 +96,11 @@ impl OpenTap {
         self.tap.run_until(world, until, &mut observe);
     }
 
+    /// Processes one event.
+    pub fn step(&mut self, world: &mut World<Role>, observe: &mut dyn FnMut(SimTime, NodeId, Output)) {
+        self.tap.step(world, observe);
+    }
+
     /// What was kept.
     pub fn close(mut self, world: &World<Role>) -> Tap {
         self.tap.close(world);
@@ -112,19 +117,23 @@ impl Tap {
         observe: &mut dyn FnMut(SimTime, NodeId, Output),
     ) {
         while world.next_event_time().is_some_and(|time| time <= until) {
-            let arrival = self.next_arrival(world);
-            let is_stopped = arrival.as_ref().is_some_and(|journey| journey.is_stopped);
-            arrival.into_iter().for_each(|journey| self.keep(journey));
-            let stopped = world.network().traffic().stopped;
-            world.step(&mut |now, node, output| {
-                self.hear(now, &output);
-                observe(now, node, output);
-            });
-            if !is_stopped {
-                self.keep_stopped(world, world.network().traffic().stopped - stopped);
-            }
+            self.step(world, observe);
         }
         world.run_until(until, &mut |now, node, output| observe(now, node, output));
+    }
+
+    fn step(&mut self, world: &mut World<Role>, observe: &mut dyn FnMut(SimTime, NodeId, Output)) {
+        let arrival = self.next_arrival(world);
+        let is_stopped = arrival.as_ref().is_some_and(|journey| journey.is_stopped);
+        arrival.into_iter().for_each(|journey| self.keep(journey));
+        let stopped = world.network().traffic().stopped;
+        world.step(&mut |now, node, output| {
+            self.hear(now, &output);
+            observe(now, node, output);
+        });
+        if !is_stopped {
+            self.keep_stopped(world, world.network().traffic().stopped - stopped);
+        }
     }
 
     /// Takes in what had not ended.

@@ -178,7 +178,7 @@ impl Watcher {
     }
 
     fn part_of(&self, node: NodeId) -> usize {
-        usize::from(self.blueprint.directory.seats[node.index()].part)
+        self.blueprint.part_of(node)
     }
 
     /// Whether a node is one of a database that has the last word on nothing.
@@ -232,6 +232,7 @@ impl Watcher {
             Output::Client(ClientEvent::Basis { id, key, value, is_first }) => {
                 self.recorder.basis(key, id.0, value, is_first);
             }
+            Output::Client(ClientEvent::Returned { .. }) => {}
             Output::Client(ClientEvent::Saw { value, .. }) => self.recorder.saw(value),
             Output::Client(ClientEvent::Completed(done)) => {
                 if done.outcome.is_failure() {

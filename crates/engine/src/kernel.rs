@@ -36,11 +36,16 @@ pub struct Kernel<P: Process> {
     pub(super) outputs: Vec<(NodeId, P::Output)>,
     pub(super) events: u64,
     pub(super) done: Vec<P::Token>,
+    /// Sender, receiver and a copy of each message that was sent, while somebody asks for that.
+    pub(super) sends: Option<Vec<(NodeId, NodeId, P::Message)>>,
 }
 
 impl<P: Process> Kernel<P> {
     #[inline]
     pub(super) fn send(&mut self, from: NodeId, to: NodeId, message: P::Message) {
+        if self.sends.is_some() {
+            self.record_send(from, to, &message);
+        }
         let link = self.network.link(from, to);
         let tally = &mut self.network.links[link].tally;
         *tally = tally.plus(message.tally());
@@ -70,6 +75,11 @@ impl<P: Process> Kernel<P> {
             trip.arrives = self.network.in_order(link, trip.arrives);
         }
         self.queue.push(trip.arrives, Event::Arrive { from, to, sent: trip.leaves, message });
+    }
+
+    #[cold]
+    fn record_send(&mut self, from: NodeId, to: NodeId, message: &P::Message) {
+        self.sends.get_or_insert_default().push((from, to, message.clone()));
     }
 
     /// What loss, delay and duplication make of the trip of a message.

@@ -185,6 +185,11 @@ impl<'a, P: Process> Context<'a, P> {
         self.kernel.submit_work(self.id, self.body, token.into(), duration);
     }
 
+    /// Puts a record on the disk at no cost: the disk had it when the run began.
+    pub fn disk_preload(&mut self, record: impl Into<<P::Disk as DiskImage>::Record>) {
+        self.body.disk.image.apply(record.into());
+    }
+
     /// Appends a record to the disk's first file; durable after the next fsync of it.
     #[inline]
     pub fn disk_append(&mut self, record: impl Into<<P::Disk as DiskImage>::Record>) {

@@ -131,12 +131,17 @@ impl<E> EventQueue<E> {
 
     /// Takes out the events that `is_gone` names, in no particular but deterministic order. It rebuilds the whole heap.
     pub fn remove_where(&mut self, is_gone: impl Fn(SimTime, &E) -> bool) -> Vec<E> {
+        self.take_where(is_gone).into_iter().map(|(_, event)| event).collect()
+    }
+
+    /// The same, each with its time and its rank among the events of that time.
+    pub fn take_where(&mut self, is_gone: impl Fn(SimTime, &E) -> bool) -> Vec<((SimTime, u64), E)> {
         let mut gone = Vec::new();
         for key in std::mem::take(&mut self.heap) {
             let slot = (key.order & (PENDING_EVENTS_MAX as u64 - 1)) as usize;
             if let Some(event) = self.slab[slot].take_if(|event| is_gone(SimTime(key.time), event)) {
                 self.free.push(slot as u32);
-                gone.push(event);
+                gone.push(((SimTime(key.time), key.order), event));
             } else {
                 self.heap.push(key);
                 self.sift_up(self.heap.len() - 1);

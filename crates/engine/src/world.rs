@@ -5,6 +5,7 @@
 
 mod connections;
 mod faults;
+mod interception;
 
 use super::disk::Disk;
 use super::event::{DiskRequest, Event, RunningJob};
@@ -74,6 +75,7 @@ impl<P: Process> World<P> {
             outputs: Vec::new(),
             events: 0,
             done: Vec::new(),
+            sends: None,
         };
         let nodes: Vec<Node<P>> = nodes.into_iter().map(|(spec, pair)| Node::new(seed, spec, pair)).collect();
         for index in 0..nodes.len() {

@@ -2,9 +2,9 @@
 //!
 //! Packing is the simulator's own business: what an event weighs on a wire or a disk is its `bytes`.
 
-use faultline_workload::operation::{KeyId, OperationId, OperationKind, Request};
+use faultline_workload::operation::{KeyId, Operand, OperationId, OperationKind, Precondition, Request};
 
-/// Events in their order. A view takes about 18 bytes here, and 40 as a [`Request`].
+/// Events in their order. A view takes about 19 bytes here, and 48 as a [`Request`].
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Events {
     count: u32,
@@ -12,7 +12,7 @@ pub struct Events {
 }
 
 /// An event as numbers that are mostly small, of which postcard writes only the digits.
-type Packed = (OperationKind, (u32, u64), [KeyId; 2], u16, u32, [u64; 2]);
+type Packed = (OperationKind, (u32, u64), [KeyId; 2], u16, u32, [u64; 2], Option<Operand>);
 
 /// Room for an ordinary event, so that packing seldom has to grow its buffer.
 const USUAL_BYTES: usize = 24;
@@ -49,12 +49,16 @@ impl FromIterator<Request> for Events {
     }
 }
 
-/// Most events end at their key, and have their own number as their value.
-fn packed(Request { id, kind, key, end, rows, bytes, after, value }: Request) -> Packed {
-    (kind, (id.client(), id.number()), [key, end ^ key], rows, bytes, [after, value ^ id.0])
+/// Most events end at their key, have their own number as their value, and the operand of generated traffic. None has a
+/// precondition: nobody waits for the answer of its store.
+fn packed(Request { id, kind, key, end, rows, bytes, after, value, operand, .. }: Request) -> Packed {
+    let operand = Some(operand).filter(|operand| *operand != Operand::generated(id, kind));
+    (kind, (id.client(), id.number()), [key, end ^ key], rows, bytes, [after, value ^ id.0], operand)
 }
 
-fn unpacked((kind, (client, number), [key, end], rows, bytes, [after, value]): Packed) -> Request {
+fn unpacked((kind, (client, number), [key, end], rows, bytes, [after, value], operand): Packed) -> Request {
     let id = OperationId::new(client, number);
-    Request { id, kind, key, end: end ^ key, rows, bytes, after, value: value ^ id.0 }
+    let (operand, precondition) =
+        (operand.unwrap_or_else(|| Operand::generated(id, kind)), Precondition::None);
+    Request { id, kind, key, end: end ^ key, rows, bytes, after, value: value ^ id.0, operand, precondition }
 }

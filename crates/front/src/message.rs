@@ -3,7 +3,9 @@
 use faultline_engine::{NodeId, Process, SimTime, Transport};
 use faultline_event_log::message::LogHost;
 use faultline_workload::heartbeat::Heartbeat;
-use faultline_workload::operation::{Cell, HEADER_BYTES, KeyId, OperationId, Request, Response, Versioned};
+use faultline_workload::operation::{
+    Cell, HEADER_BYTES, KeyId, OperationId, Request, Response, Selected, Versioned,
+};
 use faultline_workload::steps::{Stepped, Steps};
 
 /// Anything that travels between them, ordinary requests and answers aside.
@@ -198,6 +200,7 @@ pub trait FrontHost:
                      + From<Request>
                      + From<Heartbeat>
                      + From<Response>
+                     + From<Selected>
                      + From<Steps>
                      + From<Stepped>,
         Timer: From<FrontTimer>,
@@ -213,6 +216,7 @@ impl<P> FrontHost for P where
                          + From<Request>
                          + From<Heartbeat>
                          + From<Response>
+                         + From<Selected>
                          + From<Steps>
                          + From<Stepped>,
             Timer: From<FrontTimer>,

@@ -17,9 +17,7 @@ use faultline_call::pool::{Admission, ConnectionPool};
 use faultline_engine::lru::LruList;
 use faultline_engine::table::Table;
 use faultline_engine::{Context, NodeId, PagedVec, PendingTable, SimTime, Ticket};
-use faultline_workload::operation::{
-    Cause, Cell, KeyId, OperationId, Request, Response, ServedBy, Versioned,
-};
+use faultline_workload::operation::{Cause, Cell, KeyId, OperationId, Request, Response, ServedBy};
 use faultline_workload::route::{Route, Topology};
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -35,7 +33,7 @@ struct Held {
 
 impl Held {
     fn cell(&self) -> Cell {
-        let content = Versioned { value: self.request.value, version: self.version };
+        let content = self.request.written_blindly(self.version);
         Cell { content, bytes: self.request.bytes, count: 0 }
     }
 }
@@ -154,7 +152,7 @@ impl WriteBehind {
         *place = Some(Held { request, version, due });
         self.last_version = version;
         self.taken += 1;
-        let content = Versioned { value: request.value, version };
+        let content = request.written_blindly(version);
         ctx.output(FrontEvent::Taken { key: request.key, content });
         ctx.send(from, Response { served_by: ServedBy::Cache, ..Response::ok(request.id, content, 0) });
     }

@@ -22,7 +22,7 @@ pub(super) fn hash(blocks: &[Block], figures: &Written, asked: &Written) -> u64 
             let seed = figure.get("seed").map(Value::to_string).unwrap_or_default();
             Some(format!("predict:{}:{choices}{number}{}{seed}", prediction.id, run(figure)))
         }
-        Block::Task(task) => {
+        Block::Task(task) if !task.is_practice => {
             let (own, figure) = (named(asked, &task.id), named(figures, &task.figure));
             let goal = fields(own, &["reached", "survives"]);
             Some(format!("task:{}:{goal}{}{}", task.id, run(figure), offers(figure)))
@@ -34,7 +34,24 @@ pub(super) fn hash(blocks: &[Block], figures: &Written, asked: &Written) -> u64 
 }
 
 fn run(figure: &Value) -> String {
-    fields(figure, &["scenario", "changes", "until_ms"])
+    let (script, named) = (&figure["script"], fields(figure, &["scenario", "changes", "until_ms"]));
+    if figure["design"].is_null() && script.is_null() {
+        return named;
+    }
+    // A caption is prose.
+    let step = |step: &Value| match step.as_object() {
+        Some(step) => step
+            .iter()
+            .filter(|(field, _)| *field != "say")
+            .map(|(field, value)| format!("{field}{value}"))
+            .collect(),
+        None => step.to_string(),
+    };
+    let steps: String = entries(script, "steps").map(step).collect();
+    named
+        + &fields(figure, &["design", "requests"])
+        + &fields(script, &["rows", "clients", "watch", "start_ms", "traffic"])
+        + &steps
 }
 
 fn offers(figure: &Value) -> u64 {

@@ -86,11 +86,14 @@ pub fn examine(lesson: &Lesson, scenarios: Scenarios, jobs: usize, seed: Option<
     });
     let asked = claims.iter().map(|claim| claim.of.as_str());
     let asked = asked.chain(lesson.predictions().map(|prediction| prediction.figure.as_str()));
-    let asked: Vec<&str> = asked.chain(lesson.tasks().map(|task| task.figure.as_str())).collect();
-    for figure in lesson.figures().filter(|figure| asked.contains(&figure.id.as_str())) {
+    let asked: Vec<&str> = asked.chain(lesson.all_tasks().map(|task| task.figure.as_str())).collect();
+    let says_something = |live: &&LiveFigure| {
+        asked.contains(&live.id.as_str()) || live.figure.script.is_some() || !live.figure.measures.is_empty()
+    };
+    for figure in lesson.figures().filter(says_something) {
         examiner.plan(figure.id.clone(), figure, &Attempt::default(), figure.line);
     }
-    for task in lesson.tasks() {
+    for task in lesson.all_tasks() {
         let figure = lesson.figure(&task.figure).expect("a lesson that parses has the figures that it names");
         examiner.plan(task.id.clone(), figure, &task.solution, task.line);
         if let Some(naive) = &task.naive {
@@ -107,6 +110,10 @@ pub fn examine(lesson: &Lesson, scenarios: Scenarios, jobs: usize, seed: Option<
             findings.extend(judge(claim, outcome));
         }
     }
+    for live in lesson.figures() {
+        let found = outcomes.get(&live.id).into_iter().flat_map(|outcome| of_figure(live, outcome));
+        findings.extend(found.map(|what| Finding { line: live.line, what }));
+    }
     for prediction in lesson.predictions() {
         let Some(outcome) = outcomes.get(&prediction.figure) else { continue };
         let what = match ask_every_choice(prediction, &outcome.report)
@@ -118,7 +125,7 @@ pub fn examine(lesson: &Lesson, scenarios: Scenarios, jobs: usize, seed: Option<
         };
         findings.push(Finding { line: prediction.line, what });
     }
-    for task in lesson.tasks() {
+    for task in lesson.all_tasks() {
         findings.extend(held(task, &outcomes));
         for number in 1..=task.also.len() {
             if let Some(outcome) = outcomes.get(&other_way(task, number)) {
@@ -128,6 +135,15 @@ pub fn examine(lesson: &Lesson, scenarios: Scenarios, jobs: usize, seed: Option<
     }
     findings.sort_by_key(|finding| finding.line);
     findings
+}
+
+/// Measures that cannot be asked of a figure's run, and steps that do not get what they expect.
+fn of_figure(live: &LiveFigure, outcome: &Outcome) -> Vec<What> {
+    let measures = live.figure.measures.iter();
+    let errors = measures.filter_map(|measure| {
+        Expression::parse(&measure.value).and_then(|value| value.number(&outcome.report)).err()
+    });
+    errors.map(unusable).chain(outcome.unmet.iter().map(|unmet| What::Flaw(unmet.to_string()))).collect()
 }
 
 /// Grading stops at the first choice that holds, but a student's run can come to the later ones.
@@ -225,8 +241,11 @@ impl Examiner {
     /// Whether a figure can be run, and shows and offers what there is.
     fn figure(&mut self, live: &LiveFigure, scenarios: Scenarios, switches: &Value) {
         let figure = &live.figure;
-        let scenario = match scenarios(&figure.scenario) {
+        let scenario = match figure.base(scenarios) {
             Ok(scenario) => scenario,
+            Err(problem) if figure.scenario.is_empty() && figure.design.is_some() => {
+                return self.wrong(live.line, Problem::Fields(problem));
+            }
             Err(problem) => return self.wrong(live.line, Problem::field("scenario", problem)),
         };
         let applied = match figure.applied_to(&scenario) {

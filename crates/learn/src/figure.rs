@@ -3,6 +3,8 @@
 //!
 //! One new idea per figure: what is not listed is neither shown nor offered. It is data, so that whoever writes a text writes no code.
 
+mod scripted;
+
 use faultline_report::chart::Measure;
 use faultline_scenario::design::Design;
 use faultline_scenario::document::Step;
@@ -11,6 +13,7 @@ use faultline_scenario::fault::FaultSpec;
 use faultline_scenario::kind::Kind;
 use faultline_scenario::limits::DURATION_MS_MAX;
 use faultline_scenario::parse::{fault_names, from_tree};
+use faultline_scenario::script::Script;
 use faultline_scenario::validate::validate_command;
 use faultline_scenario::{Scenario, ScenarioError};
 use faultline_session::driver::{SPEED_MAX, SPEED_MIN};
@@ -33,8 +36,18 @@ const OF_COUNTING: [&str; 6] =
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Figure {
-    /// A scenario of the site, by name.
+    /// A scenario of the site, by name; empty if it has a `design`.
+    #[serde(default)]
     pub scenario: String,
+    /// One drawn design, or a list of them, in place of a scenario.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub design: Option<Value>,
+    /// Makes it a figure by hand: single requests in place of the scenario's traffic and faults.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub script: Option<Script>,
+    /// By hand: the verbs that are offered; `read` and `write` without it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub requests: Option<Vec<String>>,
     /// What is different here, by path as sweeps write them: `clusters.gossip_ring.r`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub changes: BTreeMap<String, Value>,
@@ -61,6 +74,9 @@ pub struct Figure {
     /// Words under the figures that are shown above a cluster, such as `stale reads`; all without it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub figures: Vec<String>,
+    /// Further numbers that are shown: any that the run's report has.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub measures: Vec<Measured>,
     /// Titles of the charts that are shown, if charts are.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub charts: Vec<String>,
@@ -95,6 +111,17 @@ pub struct Action {
     /// Simulated; until it is lifted without it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub for_ms: Option<f64>,
+}
+
+/// A number of the report with its words: `{"label": "median read", "value": "[Ring].latency_ms.read.p50", "unit": "ms"}`.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Measured {
+    pub label: String,
+    /// An expression.
+    pub value: String,
+    #[serde(default)]
+    pub unit: String,
 }
 
 /// A part of the picture of a run.
@@ -160,6 +187,10 @@ impl Figure {
     pub fn of(scenario: &str) -> Figure {
         Figure {
             scenario: scenario.to_string(),
+            design: None,
+            script: None,
+            requests: None,
+            measures: Vec::new(),
             changes: BTreeMap::new(),
             seed: None,
             until_ms: None,
@@ -179,7 +210,13 @@ impl Figure {
         }
     }
 
-    /// The scenario that it runs, made from the one that it names.
+    /// Whether its reader may begin this fault.
+    pub fn offers_fault(&self, fault: &FaultSpec) -> bool {
+        self.faults.iter().any(|offered| offered == fault.name())
+            || self.actions.iter().any(|offered| offered.fault == *fault)
+    }
+
+    /// The scenario that it runs, made from its [base](Figure::base).
     pub fn applied_to(&self, scenario: &Scenario) -> Result<Scenario, FigureError> {
         if self.changes.len() > CHANGES_MAX {
             return Err(FigureError::TooManyChanges(self.changes.len()));
@@ -214,7 +251,16 @@ impl Figure {
                 most,
             }));
         }
-        errors.extend(unknown("faults", "fault", &self.faults, &fault_names()));
+        match self.script {
+            None => errors.extend(unknown("faults", "fault", &self.faults, &fault_names())),
+            Some(_) => errors.extend(unknown(
+                "faults",
+                "fault by hand",
+                &self.faults,
+                &faultline_by_hand::edit::FAULTS,
+            )),
+        }
+        errors.extend(self.unknown_requests());
         for action in &self.actions {
             let error = validate_command(scenario, &action.fault, action.for_ms).err();
             errors.extend(error.map(|error| FigureError::Action { label: action.label.clone(), error }));

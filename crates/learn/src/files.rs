@@ -32,7 +32,9 @@ pub struct Files<'a> {
 impl Lesson {
     pub fn files(&self) -> Files<'_> {
         let mut files = Files { images: BTreeSet::new(), scenarios: BTreeSet::new() };
-        files.scenarios.extend(self.figures().map(|live| live.figure.scenario.as_str()));
+        files
+            .scenarios
+            .extend(self.figures().map(|live| live.figure.scenario.as_str()).filter(|name| !name.is_empty()));
         self.inlines(&mut |part| match part {
             Inline::Image(image) => files.images.extend([image.file.as_str()]),
             Inline::Link { to, .. } => files.scenarios.extend(to.scenario()),

@@ -152,7 +152,7 @@ impl Given {
         }
     }
 
-    /// The switches that were set, and the faults that were begun.
+    /// The switches that were set, the faults that were begun, and the moves that were made by hand.
     fn done(run: &TaskRun) -> Given {
         let changes = run.changes.iter().map(|(path, value)| match value.is_null() {
             true => format!("{path} = off"),
@@ -164,7 +164,13 @@ impl Given {
             }
             _ => None,
         });
-        Given::Text(changes.chain(faults).collect::<Vec<String>>().join(", "))
+        let moves = run
+            .steps
+            .iter()
+            .flatten()
+            .filter(|step| step.action.is_move())
+            .map(|step| step.action.describe());
+        Given::Text(changes.chain(faults).chain(moves).collect::<Vec<String>>().join(", "))
     }
 }
 
@@ -268,18 +274,24 @@ fn trial(
     run: Option<(&str, &TaskRun)>,
 ) -> Result<Trial, Refusal> {
     let figure = &lesson.figure(figure).expect("a lesson that parses has the figures that it names").figure;
-    let scenario = scenarios(&figure.scenario).map_err(Refusal::Lesson)?;
+    let scenario = figure.base(scenarios).map_err(Refusal::Lesson)?;
     let (changes, commands) =
         run.map(|(_, run)| (run.changes.clone(), run.commands.clone())).unwrap_or_default();
-    Trial::new(figure, &scenario, seed, &changes, commands).map_err(|error| {
-        let Some((task, _)) = run else { return Refusal::Lesson(error.to_string()) };
-        let task = task.to_string();
-        // What a figure offers, its lesson says, which is the same. Its scenario may have changed with the simulator.
-        let is_of_lesson = matches!(error, TrialError::Switch(_) | TrialError::Fault(_));
-        if is_of_lesson || hand_in.behaviour == BEHAVIOUR {
-            Refusal::Impossible { task, error }
-        } else {
-            Refusal::Gone { task, error, made_with: hand_in.behaviour }
-        }
-    })
+    let steps = run.and_then(|(_, run)| run.steps.as_deref());
+    Trial::new(figure, &scenario, seed, &changes, commands)
+        .and_then(|trial| trial.with_steps(figure, steps))
+        .map_err(|error| {
+            let Some((task, _)) = run else { return Refusal::Lesson(error.to_string()) };
+            let task = task.to_string();
+            // What a figure offers, its lesson says, which is the same. Its scenario may have changed with the simulator.
+            let is_of_lesson = matches!(
+                error,
+                TrialError::Switch(_) | TrialError::Fault(_) | TrialError::Step(_) | TrialError::NoScript
+            );
+            if is_of_lesson || hand_in.behaviour == BEHAVIOUR {
+                Refusal::Impossible { task, error }
+            } else {
+                Refusal::Gone { task, error, made_with: hand_in.behaviour }
+            }
+        })
 }

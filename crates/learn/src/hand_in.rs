@@ -16,6 +16,7 @@ use faultline_engine::random::{bytes_hash, mix, name_hash};
 use faultline_report::run_report::hash_digits;
 use faultline_scenario::document::{parse_tree, read};
 use faultline_scenario::parse::reworded;
+use faultline_scenario::script::Step;
 use faultline_session::behaviour::{BEHAVIOUR, FIRST_BEHAVIOUR};
 use faultline_session::command::{COMMANDS_MAX, LoggedCommand};
 use serde::{Deserialize, Serialize};
@@ -79,6 +80,9 @@ pub struct TaskRun {
     pub changes: BTreeMap<String, Value>,
     #[serde(default)]
     pub commands: Vec<LoggedCommand>,
+    /// Of a figure by hand: the steps of its script.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub steps: Option<Vec<Step>>,
     /// How far it had run, and its trace hash there, 16 hexadecimal digits.
     pub at: SimTime,
     pub trace_hash: String,

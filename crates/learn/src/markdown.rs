@@ -7,7 +7,7 @@ use super::formula::{Formula, with_prices_escaped};
 use super::lesson::{BLOCK_KINDS, NESTING_MAX};
 use super::mistake::{Mistake, Problem};
 use super::notation::Notation;
-use super::text::{Address, Inline, Text, words};
+use super::text::{Address, Colour, Inline, Text, words};
 use super::unread;
 use faultline_report::expression::Expression;
 use faultline_scenario::error::UnknownName;
@@ -333,6 +333,9 @@ impl<'a> Reader<'a, '_> {
         if to.eq_ignore_ascii_case("glossary") {
             let term = if title.is_empty() { words(&text) } else { title.to_string() };
             return Some(Inline::Term { text, term, line: self.line });
+        }
+        if let Some(colour) = Colour::named(to) {
+            return Some(Inline::Coloured { text, colour });
         }
         let address = match to.strip_prefix('#') {
             Some(page) if page.starts_with('/') => Address::Page(to.to_string()),

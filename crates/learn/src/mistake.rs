@@ -43,7 +43,7 @@ pub enum Problem {
     #[error("{what} cannot be shown; {instead}")]
     NotShown { what: &'static str, instead: &'static str },
     #[error(
-        "a link to `{0}` leads nowhere; it must begin with https:// or #/, or name a lesson (`quorums.md`)"
+        "a link to `{0}` leads nowhere; it must begin with https:// or #/, or name a lesson (`quorums.md`) or a colour (`client-1`, `design-1`, `initial`)"
     )]
     Link(String),
     #[error(

@@ -6,6 +6,7 @@ use faultline_engine::{SimDuration, SimTime};
 use faultline_report::expression::{Expression, ExpressionError};
 use faultline_scenario::Scenario;
 use faultline_scenario::fault::ScheduledFault;
+use faultline_scenario::script::Step;
 use faultline_search::{Attack, Quest, QuestError, find};
 use faultline_session::command::{Command, LoggedCommand};
 use serde::{Deserialize, Serialize};
@@ -35,6 +36,8 @@ pub struct Task {
     pub naive: Option<Attempt>,
     /// Points that it is worth.
     pub weight: f64,
+    /// Whether it is left out of hand-ins and grades.
+    pub is_practice: bool,
     pub line: usize,
 }
 
@@ -48,6 +51,9 @@ pub struct Attempt {
     /// Faults that were begun.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub faults: Vec<ScheduledFault>,
+    /// Of a figure by hand: all steps, in place of its own.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub steps: Option<Vec<Step>>,
 }
 
 impl Attempt {

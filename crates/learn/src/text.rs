@@ -48,10 +48,39 @@ pub enum Inline {
         term: String,
         line: usize,
     },
+    /// Words in the colour of a thing of the figures.
+    Coloured {
+        text: Vec<Inline>,
+        colour: Colour,
+    },
     /// Something that is true of a run.
     Claim(Claim),
     Image(Image),
     Formula(Formula),
+}
+
+/// A thing that has a colour in figures.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Colour {
+    /// A client of a script and the values that it writes, from 0.
+    Client(u8),
+    /// A design of a scenario, from 0.
+    Design(u8),
+    /// The values that the rows have at the start.
+    Initial,
+}
+
+impl Colour {
+    /// Of what a link leads to: `client-1` to `client-4`, `design-1` to `design-4`, or `initial`.
+    pub fn named(name: &str) -> Option<Colour> {
+        let numbered = |thing: &str| {
+            name.strip_prefix(thing)?.parse::<u8>().ok()?.checked_sub(1).filter(|index| *index < 4)
+        };
+        let (client, design) =
+            (numbered("client-").map(Colour::Client), numbered("design-").map(Colour::Design));
+        client.or(design).or((name == "initial").then_some(Colour::Initial))
+    }
 }
 
 /// Where a link leads.
@@ -86,7 +115,9 @@ fn add_words(line: &[Inline], text: &mut String) {
         match part {
             Inline::Plain(words) | Inline::Code(words) => text.push_str(words),
             Inline::Emphasis(inner) | Inline::Strong(inner) => add_words(inner, text),
-            Inline::Link { text: inner, .. } | Inline::Term { text: inner, .. } => add_words(inner, text),
+            Inline::Link { text: inner, .. }
+            | Inline::Term { text: inner, .. }
+            | Inline::Coloured { text: inner, .. } => add_words(inner, text),
             Inline::Claim(claim) => text.push_str(&claim.text),
             Inline::Image(image) => text.push_str(&image.alt),
             Inline::Formula(formula) => text.push_str(&formula.tex),
@@ -116,7 +147,9 @@ pub fn change_claims(line: &mut [Inline], change: &mut impl FnMut(&mut Claim)) {
         match part {
             Inline::Claim(claim) => change(claim),
             Inline::Emphasis(inner) | Inline::Strong(inner) => change_claims(inner, change),
-            Inline::Link { text, .. } | Inline::Term { text, .. } => change_claims(text, change),
+            Inline::Link { text, .. } | Inline::Term { text, .. } | Inline::Coloured { text, .. } => {
+                change_claims(text, change)
+            }
             Inline::Plain(_) | Inline::Code(_) | Inline::Image(_) | Inline::Formula(_) | Inline::Break => {}
         }
     }
@@ -128,7 +161,9 @@ pub fn parts<'a>(line: &'a [Inline], see: &mut impl FnMut(&'a Inline)) {
         see(part);
         match part {
             Inline::Emphasis(inner) | Inline::Strong(inner) => parts(inner, see),
-            Inline::Link { text, .. } | Inline::Term { text, .. } => parts(text, see),
+            Inline::Link { text, .. } | Inline::Term { text, .. } | Inline::Coloured { text, .. } => {
+                parts(text, see)
+            }
             Inline::Plain(_)
             | Inline::Code(_)
             | Inline::Image(_)

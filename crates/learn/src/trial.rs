@@ -4,9 +4,12 @@ use super::figure::{Figure, FigureError, steps_to};
 use super::task::Attempt;
 use faultline_engine::{SimDuration, SimTime};
 use faultline_report::run_report::RunReport;
+use faultline_report::script::{Unmet, unmet};
 use faultline_scenario::Scenario;
 use faultline_scenario::document::Step;
 use faultline_scenario::error::UnknownName;
+use faultline_scenario::script;
+use faultline_scenario::validate::validate;
 use faultline_session::Session;
 use faultline_session::command::{Command, LoggedCommand};
 use faultline_session::link::{LinkError, ShareLink};
@@ -26,6 +29,10 @@ pub enum TrialError {
     Switch(Box<UnknownName>),
     #[error("the figure does not offer this fault: {0}")]
     Fault(Box<UnknownName>),
+    #[error("the figure does not offer this step: {0}")]
+    Step(Box<UnknownName>),
+    #[error("the figure has no `script`, so there are no steps to take")]
+    NoScript,
 }
 
 /// What is run: all that makes a run, of a figure with what was done to it.
@@ -44,6 +51,8 @@ pub struct Outcome {
     pub trace_hash: u64,
     /// The scenario that was run.
     pub scenario: Scenario,
+    /// Steps of its script that did not get what they expect.
+    pub unmet: Vec<Unmet>,
 }
 
 impl Trial {
@@ -61,8 +70,13 @@ impl Trial {
         let changed = Figure { changes: changes.clone(), ..figure.clone() };
         let scenario = changed.applied_to(&scenario)?;
         let end_ms = figure.until_ms.unwrap_or(scenario.duration_ms).min(scenario.duration_ms);
-        let end = SimTime::ZERO + SimDuration::from_ms_f64(end_ms);
-        let seed = seed.or(figure.seed).unwrap_or(scenario.seed);
+        let end = if scenario.script.is_some() {
+            SimTime::MAX
+        } else {
+            SimTime::ZERO + SimDuration::from_ms_f64(end_ms)
+        };
+        // Steps count messages in the order in which they arrive, and another seed has another order.
+        let seed = seed.filter(|_| scenario.script.is_none()).or(figure.seed).unwrap_or(scenario.seed);
         let run = ShareLink { scenario, seed, commands, trace_hash: None, at: None };
         run.validate()?;
         Ok(Trial { run, end })
@@ -75,7 +89,24 @@ impl Trial {
         seed: Option<u64>,
         attempt: &Attempt,
     ) -> Result<Trial, TrialError> {
-        Trial::new(figure, scenario, seed, &attempt.changes, attempt.commands())
+        Trial::new(figure, scenario, seed, &attempt.changes, attempt.commands())?
+            .with_steps(figure, attempt.steps.as_deref())
+    }
+
+    /// The same with these steps in place of the figure's own, if there are any. What the figure does not offer is refused.
+    pub fn with_steps(
+        mut self,
+        figure: &Figure,
+        steps: Option<&[script::Step]>,
+    ) -> Result<Trial, TrialError> {
+        let Some(steps) = steps else { return Ok(self) };
+        let own = self.run.scenario.script.as_mut().ok_or(TrialError::NoScript)?;
+        if let Some(unknown) = figure.not_offered(own, steps) {
+            return Err(TrialError::Step(Box::new(unknown)));
+        }
+        *own = own.with_steps(steps.to_vec());
+        validate(&self.run.scenario).map_err(FigureError::from)?;
+        Ok(self)
     }
 
     /// What is run, for whoever runs it elsewhere.
@@ -83,7 +114,7 @@ impl Trial {
         &self.run
     }
 
-    /// Where it counts.
+    /// Where it counts. A run with a script counts at its own end, which comes earlier than this.
     pub fn end(&self) -> SimTime {
         self.end
     }
@@ -102,6 +133,7 @@ impl Trial {
             report: serde_json::to_value(report).expect("a report is JSON"),
             trace_hash,
             scenario: self.run.scenario.clone(),
+            unmet: unmet(&session),
         }
     }
 }
@@ -128,8 +160,7 @@ fn offers(
     }
     for logged in commands {
         if let Command::Begin { fault, .. } = &logged.command
-            && !figure.faults.iter().any(|offered| offered == fault.name())
-            && !figure.actions.iter().any(|offered| offered.fault == *fault)
+            && !figure.offers_fault(fault)
         {
             let unknown = UnknownName::new("fault", fault.name(), figure.faults.clone());
             return Err(TrialError::Fault(Box::new(unknown)));

@@ -31,5 +31,8 @@ pub fn describe(cause: Cause) -> &'static str {
         Cause::ConnectionReset => text!("said.cause.connection_reset"),
         Cause::NoBackend => text!("said.cause.no_backend"),
         Cause::NotEnoughReplicas => text!("said.cause.not_enough_replicas"),
+        Cause::NoSuchRow => text!("said.cause.no_such_row"),
+        Cause::DuplicateKey => text!("said.cause.duplicate_key"),
+        Cause::OutOfRange => text!("said.cause.out_of_range"),
     }
 }

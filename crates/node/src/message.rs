@@ -17,10 +17,10 @@ use faultline_service::worker::WorkerControl;
 use faultline_sql::event::{Admin, SqlEvent, SqlTimer, SqlToken};
 use faultline_sql::message::SqlMessage;
 use faultline_sql::record::{BackupDisk, ConfigDisk, MySqlDisk, SqlRecord};
-use faultline_workload::client::ClientTimer;
+use faultline_workload::client::{ClientTimer, ScriptedRequest};
 use faultline_workload::client_event::{ClientControl, ClientEvent};
 use faultline_workload::heartbeat::Heartbeat;
-use faultline_workload::operation::{Got, HEADER_BYTES, Put, Request, Response, Selected};
+use faultline_workload::operation::{Got, HEADER_BYTES, KeyId, Number, Put, Request, Response, Selected};
 use faultline_workload::route::Topology;
 use faultline_workload::steps::{Stepped, Steps};
 use std::rc::Rc;
@@ -42,7 +42,7 @@ pub enum Message {
     /// From a client to a service, and back: a request of several steps.
     Steps(Steps),
     Stepped(Stepped),
-    /// To a service that asked for rows.
+    /// To a service or a client that asked for rows.
     Selected(Selected),
     Sql(SqlMessage),
     Ring(RingMessage),
@@ -205,6 +205,13 @@ pub enum Timer {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Control {
     Client(ClientControl),
+    /// A script has a client send a request.
+    Scripted(ScriptedRequest),
+    /// A store has this row when the run begins.
+    Load {
+        key: KeyId,
+        number: Number,
+    },
     Admin(Admin),
     Ring(RingAdmin),
     Workers(WorkerControl),

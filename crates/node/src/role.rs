@@ -219,7 +219,10 @@ impl Process for Role {
     fn awaits(&self, message: &Message) -> bool {
         let is_answer = match message {
             Message::Refused(_) | Message::Reset => return true,
-            Message::Response(_) | Message::Stepped(_) | Message::Heartbeat(Heartbeat::Reply) => true,
+            Message::Response(_)
+            | Message::Stepped(_)
+            | Message::Selected(_)
+            | Message::Heartbeat(Heartbeat::Reply) => true,
             Message::Front(message) => message.is_answer(),
             Message::Log(message) => message.is_answer(),
             _ => false,
@@ -261,6 +264,10 @@ impl Process for Role {
     fn on_control(&mut self, control: Control, ctx: &mut Context<Self>) {
         match (self, control) {
             (Role::Client(client), Control::Client(control)) => client.on_control(control, ctx),
+            (Role::Client(client), Control::Scripted(request)) => client.on_scripted(request, ctx),
+            (Role::MySql(server), Control::Load { key, number }) => server.load(key, number, ctx),
+            (Role::Ring(node), Control::Load { key, number }) => node.load(key, number, ctx),
+            (Role::ObjectStore(store), Control::Load { key, number }) => store.load(key, number),
             (Role::Config(config), Control::Admin(admin)) => config.on_admin(admin, ctx),
             (Role::MySql(server), Control::Admin(admin)) => server.on_admin(admin, ctx),
             (Role::Ring(node), Control::Ring(admin)) => node.on_admin(admin, ctx),

@@ -78,8 +78,19 @@ pub fn draw_later(part: &'static str, name: &'static str, load: fn() -> Loading,
 }
 
 /// Parts with a style sheet of their own, `static/<part>.css`.
-const STYLED: &[&str] =
-    &["board", "breaking", "finder", "first", "guided", "interview", "learn", "on_call", "print", "teach"];
+const STYLED: &[&str] = &[
+    "board",
+    "breaking",
+    "by_hand",
+    "finder",
+    "first",
+    "guided",
+    "interview",
+    "learn",
+    "on_call",
+    "print",
+    "teach",
+];
 
 /// Asks for the style sheet of a part, if it has one that was not asked for yet. What it returns ends when that is there, or could
 /// not be loaded.

@@ -1,5 +1,7 @@
 //! What the address bar says: the part after `#`.
 
+use faultline_session::packed::BY_HAND;
+
 const FIRST: &str = "/first";
 const SIZING: &str = "/right-size";
 const INTERVIEW: &str = "/interview";
@@ -40,6 +42,8 @@ pub enum Route {
     OnCall(String),
     /// `#/traffic/<link>`: the run of a link, in which recorded traffic takes the place of its clients.
     Traffic(String),
+    /// `#/by-hand/<link>`: requests by hand, in the designs of a link.
+    ByHand(String),
     /// Anything else is somebody's run.
     Link(String),
 }
@@ -78,6 +82,9 @@ impl Route {
         }
         if let Some(link) = hash.strip_prefix(TRAFFIC) {
             return Route::Traffic(link.to_string());
+        }
+        if let Some(link) = hash.strip_prefix(BY_HAND) {
+            return Route::ByHand(link.to_string());
         }
         if let Some(name) = hash.strip_prefix(CHALLENGE) {
             return Route::Challenge(name.to_string());

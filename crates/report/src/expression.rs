@@ -341,7 +341,7 @@ impl Figure {
 }
 
 /// Of a cluster's report: groups that stand there only where the cluster has such a part.
-const OPTIONAL_GROUPS: [&str; 3] = ["service", "storage", "errant"];
+const OPTIONAL_GROUPS: [&str; 4] = ["service", "storage", "errant", "script"];
 
 struct Parser<'a> {
     text: &'a str,

@@ -1,6 +1,6 @@
 //! What a run says when it ends, and its plots.
 //!
-//! Begin with [`run_report`], the object that `--json` prints; [`truth`], [`service`] and [`storage`] are parts of it. [`table`],
+//! Begin with [`run_report`], the object that `--json` prints; [`truth`], [`script`], [`service`] and [`storage`] are parts of it. [`table`],
 //! [`markdown`], [`page`] and [`plots`] write it for people, and [`files`] lists all that can be saved. [`promises`], [`bound`] and
 //! [`verdict`] judge a run. [`outcome`], [`expression`] and [`sentence`] let lessons and interviews ask about one, and [`questions`]
 //! lets the page. [`space_time`] draws the evidence for one violation.
@@ -26,6 +26,7 @@ pub mod promises;
 pub mod questions;
 pub mod root_causes;
 pub mod run_report;
+pub mod script;
 pub mod sentence;
 pub mod series_file;
 pub mod service;

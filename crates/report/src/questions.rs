@@ -16,6 +16,7 @@ use faultline_session::layout::layout;
 use faultline_session::lookback::{Stretch, Wanted};
 use faultline_session::question::{Answer, Picture, Sight};
 use faultline_session::sharing;
+use faultline_session::state::Mark;
 use faultline_session::titles::Titles;
 use faultline_texts::text;
 
@@ -27,10 +28,8 @@ pub fn look(session: &Session, sight: &Sight) -> Result<Picture, String> {
     let number = usize::from(sight.cluster()).min(session.clusters().len() - 1);
     let titles = Titles::of(&layout(session), Some(number as u8));
     match *sight {
-        Sight::Mark { cluster, at_ns } => {
-            let mut marks = session.state().marks().iter();
-            let mark = marks.find(|mark| mark.at_ns == at_ns && mark.cluster == cluster);
-            let mark = mark.ok_or_else(|| text!("evidence.gone").to_string())?;
+        Sight::Mark { .. } => {
+            let mark = mark_of(session, sight).ok_or_else(|| text!("evidence.gone").to_string())?;
             let told = titled(
                 of_run::look(session, of_run::stretch_of(mark, session.end()), Some(&mark.violation)),
                 &titles,
@@ -72,6 +71,12 @@ pub fn look(session: &Session, sight: &Sight) -> Result<Picture, String> {
             Ok(Picture { sentence: titles.put_into(&picture.sentence), ..picture })
         }
     }
+}
+
+/// The violation that is to be looked at, if it is one and the run still has it.
+pub fn mark_of<'a>(session: &'a Session, sight: &Sight) -> Option<&'a Mark> {
+    let mut marks = session.state().marks().iter().map(|mark| &**mark);
+    marks.find(|mark| *sight == Sight::Mark { cluster: mark.cluster, at_ns: mark.at_ns })
 }
 
 /// The same with nodes called as the page calls them.

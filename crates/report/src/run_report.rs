@@ -5,6 +5,7 @@
 //! there was none of is `null`, never 0: a latency of nothing is not fast.
 
 use super::root_causes::{RootCauseReport, root_causes};
+use super::script::ScriptReport;
 use super::service::ServiceReport;
 use super::storage::StorageReport;
 use super::truth::{LedgerReport, SessionsReport};
@@ -152,6 +153,9 @@ pub struct ClusterReport {
     /// Of a counting service in front of the cluster.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub service: Option<ServiceReport>,
+    /// What came of the scenario's script.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub script: Option<ScriptReport>,
     /// None where there are no replicas that lag.
     pub replication_lag_ms_max: Option<f64>,
     /// Who owns what of a ring as it is at the end; none without one.
@@ -426,6 +430,7 @@ impl ClusterReport {
             false_convictions: run.blueprint().design.ring().is_some().then(|| run.false_convictions()),
             storage: StorageReport::of(run),
             service: ServiceReport::of(run, session.now()),
+            script: ScriptReport::of(run),
             replication_lag_ms_max: summary.replication_lag_ms_max,
             ownership: ownership(run),
             cost: cost(summary.cost, run.split(session.now())),

@@ -9,14 +9,18 @@
 //! replicas increments its own shard, and the others get the shard.
 
 use faultline_engine::random::mix;
-use faultline_workload::version_vector::Actor;
+use faultline_workload::operation::Number;
+use faultline_workload::version_vector::{Actor, INITIAL_ACTOR};
 
 /// What one actor has added and taken away.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
 struct Shard {
     actor: Actor,
+    /// How often, each way. Checkers go by these.
     added: u32,
     taken: u32,
+    /// What all of that comes to. A script can add more than one at a time.
+    sum: i64,
 }
 
 /// The state of one counter at one replica. Restarts of its replicas add an entry each.
@@ -34,31 +38,50 @@ impl Counter {
         let place = match self.shards.binary_search_by_key(&actor, |shard| shard.actor) {
             Ok(place) => place,
             Err(place) => {
-                self.shards.insert(place, Shard { actor, added: 0, taken: 0 });
+                self.shards.insert(place, Shard { actor, ..Shard::default() });
                 place
             }
         };
         &mut self.shards[place]
     }
 
-    fn of(&self, actor: Actor) -> (u32, u32) {
-        match self.shards.binary_search_by_key(&actor, |shard| shard.actor) {
-            Ok(place) => (self.shards[place].added, self.shards[place].taken),
-            Err(_) => (0, 0),
-        }
+    fn of(&self, actor: Actor) -> Option<&Shard> {
+        self.shards.binary_search_by_key(&actor, |shard| shard.actor).ok().map(|place| &self.shards[place])
     }
 
     /// The actor adds one, or takes one away.
     pub fn count(&mut self, actor: Actor, takes: bool) {
+        self.change(actor, if takes { -1 } else { 1 });
+    }
+
+    /// The actor adds an amount in one operation.
+    pub fn change(&mut self, actor: Actor, amount: Number) {
         let shard = self.entry(actor);
-        shard.added += u32::from(!takes);
-        shard.taken += u32::from(takes);
+        shard.added += u32::from(amount >= 0);
+        shard.taken += u32::from(amount < 0);
+        shard.sum += i64::from(amount);
+    }
+
+    /// A counter that is there when a run begins.
+    pub fn initial(number: Number) -> Counter {
+        Counter { shards: vec![Shard { actor: INITIAL_ACTOR, sum: number.into(), ..Shard::default() }] }
+    }
+
+    /// What each actor's changes come to.
+    pub fn sums(&self) -> impl Iterator<Item = (Actor, i64)> + '_ {
+        self.shards.iter().map(|shard| (shard.actor, shard.sum))
+    }
+
+    /// The value that people see. It stops at the ends of its range.
+    pub fn number(&self) -> Number {
+        self.sums().map(|(_, sum)| sum).sum::<i64>().clamp(Number::MIN.into(), Number::MAX.into()) as Number
     }
 
     /// The actor adds so many.
     pub fn add(&mut self, actor: Actor, amount: u32) {
         let shard = self.entry(actor);
         shard.added = shard.added.saturating_add(amount);
+        shard.sum += i64::from(amount);
     }
 
     /// What is sent to the other replicas: the actor's own entry.
@@ -68,16 +91,17 @@ impl Counter {
 
     pub fn lacks(&self, other: &Counter) -> bool {
         other.shards.iter().any(|shard| {
-            let (added, taken) = self.of(shard.actor);
-            shard.added > added || shard.taken > taken
+            self.of(shard.actor).is_none_or(|own| shard.added > own.added || shard.taken > own.taken)
         })
     }
 
     pub fn merge(&mut self, other: &Counter) {
         for shard in &other.shards {
             let own = self.entry(shard.actor);
-            own.added = own.added.max(shard.added);
-            own.taken = own.taken.max(shard.taken);
+            // One actor's entries follow each other: the later one has at least as much of both.
+            if shard.added >= own.added && shard.taken >= own.taken {
+                *own = *shard;
+            }
         }
     }
 

@@ -76,6 +76,12 @@ impl Hints {
         true
     }
 
+    /// What is kept of a key, and for which replica.
+    pub fn of(&self, key: KeyId) -> impl Iterator<Item = (u16, &Row)> {
+        let rows = (0..).zip(&self.kept).filter_map(move |(owner, kept)| Some((owner, kept.rows.get(key)?)));
+        rows.filter(|(_, row)| !row.is_empty())
+    }
+
     /// Adds what is kept of a key for anybody.
     pub fn merge_into(&self, key: KeyId, row: &mut Row) {
         let kept = self.kept.iter().filter(|kept| !kept.keys.is_empty());

@@ -61,7 +61,11 @@ impl Row {
             Row::Register(cell) => *cell,
             Row::Siblings(siblings) => siblings.newest(),
             Row::Counter(counter) => Cell {
-                content: Versioned { value: counter.value() as u64, version: counter.changes() },
+                content: Versioned {
+                    value: counter.value() as u64,
+                    version: counter.changes(),
+                    number: Some(counter.number()),
+                },
                 bytes: counter.bytes(),
                 count: 0,
             },

@@ -18,6 +18,18 @@ pub fn json_schema() -> Value {
     add_ranges(&mut schema, &Scenario::described(), &mut known);
     let description = "Where an editor finds this schema. Faultline does not read it.";
     schema["properties"]["$schema"] = serde_json::json!({"type": "string", "description": description});
+    // A script says how long its run is, and needs no traffic.
+    for (holder, optional) in
+        [("", ["duration_ms", "workload"].as_slice()), ("/$defs/WorkloadSection", &["rate_per_s"])]
+    {
+        if let Some(required) =
+            schema.pointer_mut(&format!("{holder}/required")).and_then(Value::as_array_mut)
+        {
+            required.retain(|field| !optional.iter().any(|optional| field == optional));
+        }
+    }
+    schema["if"] = serde_json::json!({"required": ["script"]});
+    schema["else"] = serde_json::json!({"required": ["duration_ms", "workload"], "properties": {"workload": {"required": ["rate_per_s"]}}});
     schema
 }
 

@@ -5,7 +5,7 @@
 //! stands at its field, [`limits`] has what several share. [`parse::parse`] reads a file and [`validate`]
 //! checks what settings have to do with each other; what is wrong is an [`error::ScenarioError`]. [`names`]
 //! says what the nodes are called that faults name, [`prices`] what machines cost, [`requests`] reads what requests are made of, and [`alike`] tells a design that runs otherwise from one that is only drawn otherwise.
-//! [`draft`] keeps what is drawn and does not run yet. [`file_checker`] checks the other JSON files, such as challenges.
+//! A [`script`] sends single requests. [`draft`] keeps what is drawn and does not run yet. [`file_checker`] checks the other JSON files, such as challenges.
 
 pub mod alike;
 mod cost_schema;
@@ -32,6 +32,7 @@ pub mod promise;
 pub mod requests;
 mod ring_schema;
 pub mod schema;
+pub mod script;
 mod service_schema;
 pub mod service_tables;
 #[cfg(not(target_arch = "wasm32"))]

@@ -16,6 +16,7 @@ use super::error::{ScenarioError, UnknownName, shortened};
 use super::limits::TEXT_BYTES_MAX;
 use super::moved::to_present;
 use super::schema::{SCENARIO_VERSION, Scenario};
+use super::script;
 use super::simplest::written_out;
 use super::validate::validate;
 use serde::de::DeserializeOwned;
@@ -49,6 +50,8 @@ pub fn from_tree(tree: &Value, json: Option<&str>) -> Result<Scenario, ScenarioE
     if let Some(present) = to_present(tree) {
         return from_tree(&present, None);
     }
+    let completed = script::completed(tree);
+    let tree = completed.as_ref().unwrap_or(tree);
     let written_out = written_out(tree);
     let tree = written_out.as_ref().unwrap_or(tree);
     let mut scenario: Scenario = read_closed(tree).map_err(|error| reworded(&error, json, tree))?;

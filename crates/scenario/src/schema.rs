@@ -13,6 +13,7 @@ pub use super::membership_schema::*;
 use super::names::{Seat, zone_of};
 use super::promise::Promise;
 pub use super::ring_schema::*;
+use super::script::{Label, Script};
 pub use super::service_schema::*;
 pub use super::sql_schema::*;
 use faultline_engine::{Distribution, Encryption, SimDuration};
@@ -102,12 +103,21 @@ pub struct Scenario {
     /// What it takes to build and to run a cluster.
     #[serde(default)]
     pub effort: EffortSection,
+    /// Single requests, faults and decisions about messages, in a fixed order. With a script, `duration_ms` and `workload`
+    /// may be left out, and the run lasts at least until the last step has settled.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub script: Option<Script>,
     /// What is drawn on the board and does not run yet; it changes nothing in a run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub draft: Option<Draft>,
 }
 
 impl Scenario {
+    /// Whether one of its designs is a counting service.
+    pub fn counts_views(&self) -> bool {
+        self.clusters.iter().any(|cluster| Design::of(cluster).service().is_some())
+    }
+
     /// The region of a zone, as an index; a zone that no region names is in the first one.
     pub fn region_of_zone(&self, zone: u8) -> u8 {
         let name = &self.zones[usize::from(zone)];
@@ -267,6 +277,12 @@ impl WorkloadSection {
     pub fn kinds_of_data(&self) -> impl Iterator<Item = &str> + Clone {
         let only = self.data.is_empty().then_some("");
         self.data.keys().map(String::as_str).chain(only)
+    }
+
+    /// The number of the kind of data that a script's key is of: `photos` for `photos` and `photos/7`, else the first.
+    pub fn kind_of(&self, key: &Label) -> usize {
+        let name = key.to_string();
+        self.kinds_of_data().position(|kind| name.split('/').next() == Some(kind)).unwrap_or(0)
     }
 }
 

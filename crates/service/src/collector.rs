@@ -111,5 +111,5 @@ fn answer<P: ServiceHost>(event: &Request, viewer: NodeId, fate: Fate, ctx: &mut
 /// What a viewer is told: the sub-count that its view went to, and where it is in the log.
 fn written(event: &Request, offset: Option<u64>) -> Response {
     let version = offset.map_or(0, |offset| offset + 1);
-    Response::ok(event.id, Versioned { value: event.value, version }, 0)
+    Response::ok(event.id, Versioned::of(event.value, version), 0)
 }

@@ -19,7 +19,7 @@ use super::settings::ObjectStoreSpeed;
 use super::view::{DEVICES, VIEW_BYTES, View};
 use super::worker::checkpoint::Checkpoint;
 use faultline_engine::{Context, NodeId, PagedVec, PendingTable, SimDuration, Stream};
-use faultline_workload::operation::{Cell, KeyId, Request, Response, ServedBy, Versioned};
+use faultline_workload::operation::{Cell, KeyId, Number, Request, Response, ServedBy, Versioned};
 use faultline_workload::tally::Tally;
 use std::rc::Rc;
 
@@ -154,6 +154,14 @@ impl ObjectStore {
         self.rows.get(key as usize).copied().unwrap_or_default()
     }
 
+    /// Takes a row that is there when the run begins.
+    pub fn load(&mut self, key: KeyId, number: Number) {
+        if let Some(row) = self.rows.get_mut(key as usize) {
+            row.content = Versioned::initial(number);
+            self.last_version = row.content.version;
+        }
+    }
+
     /// Somebody gets, puts or deletes a row.
     pub fn on_request<P: ServiceHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
         if request.is_write()
@@ -161,7 +169,7 @@ impl ObjectStore {
         {
             self.last_version += 1;
             self.puts += u64::from(!request.is_delete());
-            let content = Versioned { value: request.value, version: self.last_version };
+            let content = request.written(row.content.number, self.last_version);
             let bytes = if request.is_delete() { 0 } else { request.bytes };
             *row = Cell { content, bytes, count: 0 };
         }

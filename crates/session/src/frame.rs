@@ -29,6 +29,8 @@ pub struct Layout {
     pub bucket_ns: u64,
     pub clusters: Vec<ClusterLayout>,
     pub price_sheet: String,
+    /// Whether its scenario has a script, which another page shows.
+    pub has_script: bool,
 }
 
 /// One cluster's nodes and fixed links.

@@ -38,6 +38,7 @@ pub fn layout(session: &Session) -> Layout {
         bucket_ns: session.bucket().0,
         clusters,
         price_sheet: format!("{}, {}", session.prices().title, session.prices().date),
+        has_script: scenario.script.is_some(),
     }
 }
 

@@ -12,7 +12,7 @@ use super::behaviour::{BEHAVIOUR, FIRST_BEHAVIOUR};
 use super::command::{COMMANDS_MAX, Command, LoggedCommand};
 pub use super::packed::{LINK_CHARS_MAX, UNPACKED_BYTES_MAX};
 use super::packed::{Unpacked, VERSION, pack_as_made, unpack};
-use faultline_engine::{SimDuration, SimTime};
+use faultline_engine::SimTime;
 use faultline_scenario::document;
 use faultline_scenario::validate::validate_command;
 use faultline_scenario::{self as scenario, Scenario, ScenarioError};
@@ -133,7 +133,7 @@ impl ShareLink {
 
     /// Whether it can be run: commands in order, within the run, and of faults that are there.
     pub fn validate(&self) -> Result<(), LinkError> {
-        let end = SimTime::ZERO + SimDuration::from_ms_f64(self.scenario.duration_ms);
+        let end = super::run::latest_end(&self.scenario);
         if let Some(at) = self.at.filter(|at| *at > end) {
             return Err(LinkError::After { at, end });
         }

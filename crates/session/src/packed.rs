@@ -28,6 +28,9 @@ pub const LINK_CHARS_MAX: usize = 64 << 10;
 /// Most bytes that a link may unpack to.
 pub const UNPACKED_BYTES_MAX: usize = 1 << 20;
 
+/// What stands before a link in the address of the page on which requests are sent by hand.
+pub const BY_HAND: &str = "/by-hand/";
+
 pub(super) const VERSION: &str = "1";
 const COMPRESSION_LEVEL: u8 = 9;
 const CHECKSUM_BYTES: usize = 4;
@@ -62,7 +65,7 @@ pub fn unpack(link: &str) -> Result<Unpacked, LinkError> {
     if link.len() > LINK_CHARS_MAX {
         return Err(LinkError::TooLong { chars: link.len() });
     }
-    let (link, _) = without_moment(link.trim().trim_start_matches('#'));
+    let (link, _) = without_moment(link.trim().trim_start_matches('#').trim_start_matches(BY_HAND));
     let (version, text) = link.split_once('.').ok_or(LinkError::NotALink)?;
     if version != VERSION {
         // A short number is a version that is yet to come; anything else was never a link.

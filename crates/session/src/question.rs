@@ -32,6 +32,8 @@ pub enum Question {
     Attempt { challenge: String, design: String },
     /// Does a `learn::grades::job::Job` for the teacher's page, and tells its `Done` in place of an [`Answer`].
     Teach(Vec<u8>),
+    /// Plays the script of a scenario, which is JSON.
+    Play { scenario: String },
 }
 
 /// From the worker to the page.
@@ -54,6 +56,8 @@ pub enum Answer {
         runs: u32,
         verdict: Option<Result<String, String>>,
     },
+    /// A `by_hand::playback::Playback` as bytes.
+    Played(Vec<u8>),
 }
 
 /// What is to be looked at.
@@ -100,6 +104,8 @@ pub struct Picture {
     pub from_ns: u64,
     /// What it takes to look for a smaller run: this one as a share link, and what is broken in it.
     pub search: Option<(String, Broken)>,
+    /// The row of a violation, message by message: a `by_hand::playback::Playback` as bytes, or nothing.
+    pub followed: Vec<u8>,
 }
 
 /// A search for a smaller run.

@@ -5,6 +5,9 @@
 //! future; the one that was there stays, and can be returned to.
 
 pub(super) mod following;
+mod scripted;
+
+pub use scripted::{ScriptPlayer, latest_end};
 
 use super::checkpoints::Checkpoints;
 use super::command::{COMMANDS_MAX, Command, LoggedCommand};
@@ -92,11 +95,27 @@ pub struct Session {
 impl Session {
     /// Opens a run at time zero. `seed` in place of the scenario's; `commands` of a
     /// shared run; `recording` in place of generated traffic, and then the run lasts
-    /// until a second after its last operation.
+    /// until a second after its last operation. A scenario's script is played once here, to find its end.
     ///
     /// # Errors
     /// If the scenario or a command is not valid.
     pub fn open(
+        scenario: Scenario,
+        seed: Option<u64>,
+        commands: Vec<LoggedCommand>,
+        recording: Option<Rc<Recording>>,
+    ) -> Result<Session, ScenarioError> {
+        let mut session = Session::prepare(scenario, seed, commands, recording)?;
+        if session.scenario.script.is_some() {
+            let mut state = session.state.clone();
+            scripted::run_until_settled(&mut state, &session.scenario, session.script());
+            session.set_end(state.now.max(session.end));
+        }
+        Ok(session)
+    }
+
+    /// The same, without regard to when a script ends.
+    fn prepare(
         scenario: Scenario,
         seed: Option<u64>,
         commands: Vec<LoggedCommand>,
@@ -114,7 +133,11 @@ impl Session {
             end = SimTime(last.at_ns) + SimDuration::from_ms(1_000);
         }
         let prices = PriceSheet::of(&scenario);
-        let bucket = bucket_for(end);
+        let bucket = bucket_for(if scenario.script.is_some() {
+            end.max(scripted::expected_end(&scenario))
+        } else {
+            end
+        });
         let recorded = recording.is_some();
         let traffic = traffic(&scenario, recording);
         let cluster = |section| ClusterRun::new(&scenario, section, &traffic, &prices, seed, bucket);

@@ -3,6 +3,7 @@
 use super::Session;
 use faultline_scenario::error::UnknownName;
 use faultline_scenario::names::Post;
+use faultline_scenario::script::Action;
 use faultline_texts::text;
 use std::collections::BTreeSet;
 
@@ -14,14 +15,17 @@ pub fn warnings(session: &Session) -> Vec<String> {
     let servers: BTreeSet<&String> =
         nodes.filter(|(seat, _)| !matches!(seat.post, Post::Client(_))).map(|(_, name)| name).collect();
     let mut warnings = Vec::new();
-    for scheduled in session.script().faults() {
-        let named = scheduled.fault.selectors().into_iter().flat_map(|selector| &selector.nodes);
+    let steps = session.scenario().script.iter().flat_map(|script| &script.steps);
+    let scripted = steps
+        .filter_map(|step| if let Action::Do { fault, .. } = &step.action { Some(&**fault) } else { None });
+    for fault in session.script().faults().iter().map(|scheduled| &scheduled.fault).chain(scripted) {
+        let named = fault.selectors().into_iter().flat_map(|selector| &selector.nodes);
         for name in named.filter(|name| !known.contains(name)) {
             let mut unknown = UnknownName::new("node", name, servers.iter().copied().cloned().collect());
             // People leave out the role: `app-2` for `app-service-2`.
             let alike = servers.iter().chain(&known).find(|own| has_words(own, name));
             unknown.nearest = alike.copied().cloned().or(unknown.nearest);
-            warnings.push(text!("said.unknown_node", fault = scheduled.fault.describe(), unknown));
+            warnings.push(text!("said.unknown_node", fault = fault.describe(), unknown));
         }
     }
     warnings

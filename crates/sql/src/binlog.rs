@@ -112,7 +112,7 @@ impl Entry {
 
 /// What a transaction carries that makes the schema change of a number; a rebuild writes so many rows anew.
 pub fn schema_cell(number: u64, rows: u32) -> Cell {
-    Cell { content: Versioned { value: number, version: 0 }, bytes: 0, count: rows }
+    Cell { content: Versioned::of(number, 0), bytes: 0, count: rows }
 }
 
 /// Where an epoch starts: after the transaction with number `base`.

@@ -5,7 +5,7 @@ use super::config_service::agreement::Agreement;
 use super::shard_map::{KeyRange, ShardEntry, ShardMap};
 use super::tables::Outline;
 use faultline_engine::{NodeId, SimDuration, SimTime, Ticket, Transport};
-use faultline_workload::operation::{Cell, HEADER_BYTES, KeyId, Request, Response};
+use faultline_workload::operation::{Cell, HEADER_BYTES, KeyId, Number, Request, Response};
 use std::rc::Rc;
 
 /// How much time a query has left when it is sent; [`Remaining::UNLIMITED`] if nobody says.
@@ -28,6 +28,7 @@ pub struct Row {
     pub count: u32,
     pub bytes: u32,
     pub value: u64,
+    pub number: Option<Number>,
 }
 
 /// A MySQL server's answer to a health check.

@@ -1,6 +1,6 @@
 //! What a client can be told from outside, and what it reports.
 
-use super::operation::{KeyId, OperationId, OperationKind, Outcome, ServedBy, Versioned};
+use super::operation::{KeyId, Number, OperationId, OperationKind, Outcome, ServedBy, Versioned};
 use super::probe::Probe;
 use faultline_engine::{NodeId, SimDuration, SimTime};
 
@@ -35,6 +35,12 @@ pub enum ClientEvent {
     Saw {
         id: OperationId,
         value: u64,
+    },
+    /// An operation of a script is about to complete with several values: this is one of its rows, or of its siblings.
+    Returned {
+        id: OperationId,
+        key: KeyId,
+        number: Option<Number>,
     },
     Completed(Completed),
     /// A step of a request is over, and is not all of it.
@@ -82,6 +88,9 @@ impl ClientEvent {
                 id.0 ^ value.rotate_left(23) ^ u64::from(*is_first) << 60 ^ 1 << 59
             }
             ClientEvent::Saw { id, value } => id.0 ^ value.rotate_left(23) ^ 1 << 58,
+            ClientEvent::Returned { id, key, number } => {
+                id.0 ^ u64::from(*key) << 32 ^ number.unwrap_or(0) as u64 ^ 1 << 54
+            }
             ClientEvent::Shown { after } => after.0 ^ 1 << 57,
             ClientEvent::Completed(done) => done.word(),
             ClientEvent::Step(done) => done.word() ^ 1 << 55,

@@ -11,6 +11,8 @@ use faultline_engine::random::mix;
 pub struct Kinds {
     /// Where each kind ends among all hashes; the last one has the rest.
     ends: Vec<u32>,
+    /// The first key of a script, and the kind of each of its keys.
+    scripted: (KeyId, Vec<usize>),
 }
 
 /// Keeps kinds apart from the letters that keys begin with, which come from their numbers too.
@@ -26,13 +28,25 @@ impl Kinds {
             sum += share;
             (sum / all * HASHES) as u32
         };
-        Kinds { ends: shares.iter().take(shares.len().saturating_sub(1)).map(end).collect() }
+        Kinds {
+            ends: shares.iter().take(shares.len().saturating_sub(1)).map(end).collect(),
+            ..Kinds::default()
+        }
+    }
+
+    /// The same, where the keys from `first` on are of the kinds that a script says.
+    pub fn with_scripted(self, first: KeyId, kinds: Vec<usize>) -> Kinds {
+        Kinds { scripted: (first, kinds), ..self }
     }
 
     /// The number of a row's kind.
     pub fn of(&self, key: KeyId) -> usize {
         if self.ends.is_empty() {
             return 0;
+        }
+        let (first, kinds) = &self.scripted;
+        if let Some(kind) = key.checked_sub(*first).and_then(|index| kinds.get(index as usize)) {
+            return *kind;
         }
         let hash = (mix(u64::from(key) ^ SALT) >> 32) as u32;
         self.ends.partition_point(|end| *end <= hash)

@@ -159,7 +159,7 @@ impl Generator {
         let Source::Generated(generated) = &traffic.source else { return None };
         let requests = generated.requests.as_ref()?;
         let row = self.next_row(generated, hot_share);
-        Some(requests.request(self.kinds.unit(), id, row, (traffic.keys.len(), &traffic.data)))
+        Some(requests.request(self.kinds.unit(), id, row, (traffic.keys.drawn(), &traffic.data)))
     }
 
     /// A key, and the size of what is written to it.
@@ -219,7 +219,7 @@ fn query(id: OperationId, kind: OperationKind, key: KeyId, rows: u16, keys: &Key
         }
         OperationKind::Top => request.rows = rows,
         OperationKind::Join => {
-            let referred = (keys.len() as u64 / ROWS_PER_REFERRED).max(1);
+            let referred = (keys.drawn() as u64 / ROWS_PER_REFERRED).max(1);
             request.end = (mix(u64::from(key)) % referred) as KeyId;
         }
         _ => {}

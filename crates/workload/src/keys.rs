@@ -13,6 +13,8 @@ use std::rc::Rc;
 #[derive(Clone)]
 pub struct KeySpace {
     names: Names,
+    /// The names of the last keys, which only a script uses.
+    scripted: Rc<[String]>,
     /// By key: the beginning of its name, by which it is ordered.
     prefixes: Rc<[u64]>,
     tokens: Rc<[i64]>,
@@ -60,7 +62,16 @@ impl KeySpace {
         KeySpace::new(Names::Grouped(groups), next as usize)
     }
 
+    /// The same keys, and after them more with these names.
+    pub fn with_scripted(&self, scripted: Vec<String>) -> KeySpace {
+        KeySpace::of(self.names.clone(), self.drawn(), scripted)
+    }
+
     fn new(names: Names, count: usize) -> KeySpace {
+        KeySpace::of(names, count, Vec::new())
+    }
+
+    fn of(names: Names, count: usize, scripted: Vec<String>) -> KeySpace {
         let mut prefixes = Vec::with_capacity(count);
         let mut tokens = Vec::with_capacity(count);
         let mut stand = |name: &str, rows: usize| {
@@ -71,6 +82,8 @@ impl KeySpace {
             Names::Grouped(groups) => groups.iter().for_each(|group| stand(&group.name, group.rows as usize)),
             names => (0..count as u32).for_each(|key| stand(&name_of(names, key), 1)),
         }
+        scripted.iter().for_each(|name| stand(name, 1));
+        let count = prefixes.len();
         let order = places_by(count, |key| prefixes[key]);
         let mut ranks = vec![0; count];
         for (rank, key) in order.iter().enumerate() {
@@ -78,6 +91,7 @@ impl KeySpace {
         }
         KeySpace {
             names,
+            scripted: scripted.into(),
             prefixes: prefixes.into(),
             tokens: tokens.into(),
             order: order.into(),
@@ -104,8 +118,28 @@ impl KeySpace {
         self.prefixes.is_empty()
     }
 
+    /// How many keys traffic draws from: all but those of a script.
+    pub fn drawn(&self) -> usize {
+        self.len() - self.scripted.len()
+    }
+
     pub fn name(&self, key: KeyId) -> String {
-        name_of(&self.names, key)
+        match (key as usize).checked_sub(self.drawn()) {
+            Some(index) => self.scripted[index].clone(),
+            None => name_of(&self.names, key),
+        }
+    }
+
+    /// The key with this name.
+    pub fn find(&self, name: &str) -> Option<KeyId> {
+        let drawn = match &self.names {
+            Names::Generated => name.get(1..).and_then(|digits| digits.parse().ok()),
+            Names::Recorded(names) => names.iter().position(|known| known == name),
+            Names::Grouped(_) => None,
+        };
+        let drawn = drawn.filter(|key| *key < self.drawn() && self.name(*key as KeyId) == name);
+        let scripted = || Some(self.drawn() + self.scripted.iter().position(|known| known == name)?);
+        drawn.or_else(scripted).map(|key| key as KeyId)
     }
 
     /// The beginning of its name as a number: four characters from its first letter on, in capitals.

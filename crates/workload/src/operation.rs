@@ -1,6 +1,7 @@
 //! Operations: what a client asks for and what it is told.
 
 use super::version_vector::VersionVector;
+use faultline_engine::random::mix;
 use serde::{Deserialize, Serialize};
 use std::rc::Rc;
 
@@ -56,10 +57,12 @@ pub enum OperationKind {
     Select,
     /// The groups of rows with the highest counts; asked by services of a SQL cluster.
     SelectTop,
+    /// The rows of a range of keys with their values, from all shards; asked by scripts.
+    Range,
 }
 
 impl OperationKind {
-    pub const ALL: [OperationKind; 13] = [
+    pub const ALL: [OperationKind; 14] = [
         OperationKind::Read,
         OperationKind::Write,
         OperationKind::Scan,
@@ -73,6 +76,7 @@ impl OperationKind {
         OperationKind::Replace,
         OperationKind::Select,
         OperationKind::SelectTop,
+        OperationKind::Range,
     ];
 
     /// Whether it changes a row.
@@ -83,13 +87,13 @@ impl OperationKind {
 
     /// Whether it is answered by rows, and in a SQL cluster by several shards.
     pub fn has_rows(self) -> bool {
-        use OperationKind::{Scan, Select, SelectTop, Top};
-        matches!(self, Scan | Top | Select | SelectTop)
+        use OperationKind::{Range, Scan, Select, SelectTop, Top};
+        matches!(self, Scan | Top | Select | SelectTop | Range)
     }
 
     /// Whether whoever asks wants the rows themselves.
     pub fn is_select(self) -> bool {
-        matches!(self, OperationKind::Select | OperationKind::SelectTop)
+        matches!(self, OperationKind::Select | OperationKind::SelectTop | OperationKind::Range)
     }
 
     /// Whether what it makes of a row depends on what is there.
@@ -113,12 +117,59 @@ impl OperationKind {
             OperationKind::Replace => "replace",
             OperationKind::Select => "select",
             OperationKind::SelectTop => "select top",
+            OperationKind::Range => "range",
         }
     }
 }
 
 /// A key, by its place in the [`KeySpace`](super::keys::KeySpace).
 pub type KeyId = u32;
+
+/// The value of a row: a whole number, as SQL's `INT`.
+pub type Number = i32;
+
+/// What a write does with the value of its row.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Operand {
+    Set(Number),
+    Add(Number),
+    /// The row has no value afterwards. Reads have this too.
+    None,
+}
+
+impl Operand {
+    /// That of generated traffic: a write sets three digits that follow from its identity, and a count goes by one.
+    #[inline]
+    pub fn generated(id: OperationId, kind: OperationKind) -> Operand {
+        match kind {
+            OperationKind::Write | OperationKind::Replace => Operand::Set(100 + (mix(id.0) % 900) as Number),
+            OperationKind::Increment => Operand::Add(1),
+            OperationKind::Decrement => Operand::Add(-1),
+            _ => Operand::None,
+        }
+    }
+
+    /// The value that it makes of a row. A sum stops at the ends of the range.
+    #[inline]
+    pub fn applied_to(self, before: Option<Number>) -> Option<Number> {
+        match self {
+            Operand::Set(number) => Some(number),
+            Operand::Add(amount) => Some(before.unwrap_or(0).saturating_add(amount)),
+            Operand::None => None,
+        }
+    }
+}
+
+/// What a write requires of its row.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Precondition {
+    /// Nothing: it creates the row if there is none (an upsert).
+    None,
+    /// `UPDATE` and `DELETE`.
+    RowExists,
+    /// `INSERT`.
+    RowIsAbsent,
+}
 
 /// What a client sends.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -138,14 +189,17 @@ pub struct Request {
     /// Of a write to a ring whose callers stamp writes: the time stamp, in microseconds.
     /// Of a select of the highest counts: rows of a group, and how many of them are added up ([`Request::top`]).
     pub after: u64,
-    /// What is written, or added: a client's is its own number.
+    /// The identity of a write, which is a client's own number; or the tally that a counting service writes or adds.
     pub value: u64,
+    pub operand: Operand,
+    pub precondition: Precondition,
 }
 
 impl Request {
     /// Of one row.
     pub fn point(id: OperationId, kind: OperationKind, key: KeyId, bytes: u32) -> Request {
-        Request { id, kind, key, end: key, rows: 1, bytes, after: 0, value: id.0 }
+        let (operand, precondition) = (Operand::generated(id, kind), Precondition::None);
+        Request { id, kind, key, end: key, rows: 1, bytes, after: 0, value: id.0, operand, precondition }
     }
 
     /// All rows of a range, which are one group's.
@@ -180,6 +234,31 @@ impl Request {
     pub fn is_delete(&self) -> bool {
         self.kind == OperationKind::Delete
     }
+
+    /// Why it cannot be done to a row with this value, or to none.
+    #[inline]
+    pub fn rejection(&self, before: Option<Number>) -> Option<Cause> {
+        match (self.precondition, before, self.operand) {
+            (Precondition::RowExists, None, _) => Some(Cause::NoSuchRow),
+            (Precondition::RowIsAbsent, Some(_), _) => Some(Cause::DuplicateKey),
+            (_, Some(number), Operand::Add(amount)) => {
+                number.checked_add(amount).is_none().then_some(Cause::OutOfRange)
+            }
+            _ => None,
+        }
+    }
+
+    /// What it makes of a row with this value, as a version.
+    #[inline]
+    pub fn written(&self, before: Option<Number>, version: u64) -> Versioned {
+        Versioned { value: self.value, version, number: self.operand.applied_to(before) }
+    }
+
+    /// The same where the row is not looked at: what an addition comes to is not known.
+    pub fn written_blindly(&self, version: u64) -> Versioned {
+        let number = if let Operand::Set(number) = self.operand { Some(number) } else { None };
+        Versioned { value: self.value, version, number }
+    }
 }
 
 /// A write to a ring that keeps siblings, with the context of what its client had read.
@@ -194,13 +273,12 @@ pub struct Put {
 pub struct Got {
     /// As any answer, with the sibling that was written last.
     pub response: Response,
-    /// The value of each.
-    pub values: Rc<Vec<u64>>,
+    pub siblings: Rc<Vec<Versioned>>,
     /// For the write that replaces them.
     pub context: Rc<VersionVector>,
 }
 
-/// What a service gets for a select.
+/// The answer to a select or a range.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Selected {
     pub response: Response,
@@ -213,6 +291,7 @@ pub struct Selected {
 pub struct SelectedRow {
     pub key: KeyId,
     pub value: u64,
+    pub number: Option<Number>,
     pub bytes: u32,
 }
 
@@ -226,9 +305,22 @@ pub struct Versioned {
     /// The [`OperationId`] of the write, as a number; zero if there was none. In a ring of counters the count.
     pub value: u64,
     pub version: u64,
+    /// The value that people see; none without a row. Checkers go by the two above.
+    #[serde(skip)]
+    pub number: Option<Number>,
 }
 
 impl Versioned {
+    /// Without a value that people see.
+    pub fn of(value: u64, version: u64) -> Versioned {
+        Versioned { value, version, number: None }
+    }
+
+    /// A row that is there when a run begins. No operation wrote it, and every write is newer.
+    pub fn initial(number: Number) -> Versioned {
+        Versioned { value: 0, version: 1, number: Some(number) }
+    }
+
     /// Later in the cluster's order; equal versions are ordered by value.
     pub fn is_newer_than(&self, other: &Versioned) -> bool {
         (self.version, self.value) > (other.version, other.value)
@@ -313,10 +405,16 @@ pub enum Cause {
     NoBackend,
     /// Fewer replicas of a partition of a log are in sync than a write needs.
     NotEnoughReplicas,
+    /// An update or a delete matched no row.
+    NoSuchRow,
+    /// An insert found its row there already.
+    DuplicateKey,
+    /// A sum does not fit into a row.
+    OutOfRange,
 }
 
 impl Cause {
-    pub const ALL: [Cause; 25] = [
+    pub const ALL: [Cause; 28] = [
         Cause::TimedOut,
         Cause::Overloaded,
         Cause::ClientBusy,
@@ -342,11 +440,14 @@ impl Cause {
         Cause::ConnectionReset,
         Cause::NoBackend,
         Cause::NotEnoughReplicas,
+        Cause::NoSuchRow,
+        Cause::DuplicateKey,
+        Cause::OutOfRange,
     ];
 
     /// Whether the system says no on purpose. That is an answer; shedding load is a failure.
     pub fn is_rejection(self) -> bool {
-        self == Cause::ConditionFailed
+        matches!(self, Cause::ConditionFailed | Cause::NoSuchRow | Cause::DuplicateKey | Cause::OutOfRange)
     }
 }
 

@@ -8,6 +8,9 @@
 /// the same name twice.
 pub type Actor = u64;
 
+/// Stands for whoever wrote the rows that are there when a run begins. No node has this name.
+pub const INITIAL_ACTOR: Actor = Actor::MAX;
+
 /// Of each actor, in ascending order, how many of its dots have been seen.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct VersionVector(Vec<(Actor, u32)>);

@@ -25,6 +25,7 @@ mod questions;
 mod right_size;
 mod run;
 mod scenarios;
+mod script;
 mod shrink;
 mod site;
 mod sweep;
@@ -82,6 +83,8 @@ enum Command {
     },
     /// Runs a scenario and prints what came of it.
     Run(RunOptions),
+    /// Plays the script of a scenario: prints each step with its answer, and what every copy then holds.
+    Script(script::ScriptOptions),
     /// Looks for the fewest faults that break a promise of a design.
     Break(breaking::BreakOptions),
     /// Runs a scenario with every combination of some values and seeds; prints a row of CSV for each.
@@ -470,6 +473,7 @@ pub fn main() -> ExitCode {
         Command::Completions { shell } => manual::completions(shell),
         Command::Man { out } => manual::man(out.as_deref()),
         Command::Run(options) => run::run(&options),
+        Command::Script(options) => script::script(&options),
         Command::Break(options) => breaking::run(&options),
         Command::Sweep(options) => sweep::sweep(&options),
         Command::RightSize(options) => right_size::right_size(&options),

@@ -17,6 +17,7 @@ use faultline::scenario::{self, Scenario, ScenarioError};
 use faultline::session::Session;
 use faultline::session::behaviour::remark_on;
 use faultline::session::link::{LinkError, ShareLink};
+use faultline::session::packed::BY_HAND;
 use faultline::session::unknown_names;
 use faultline::workload::recorded::{self, Recording, SkippedFor, SkippedLine};
 use std::cell::RefCell;
@@ -121,7 +122,7 @@ fn saved(path: &Path) -> Result<Saved, Unusable> {
     let Opened { kind, text } = recognise(bytes.clone());
     match kind {
         FileKind::Run => Ok(Saved::Run(Box::new(ShareLink::from_json(&text)))),
-        FileKind::Address(link) if !link.starts_with('/') => {
+        FileKind::Address(link) if !link.starts_with('/') || link.starts_with(BY_HAND) => {
             Ok(Saved::Run(Box::new(ShareLink::decode_as_made(&link))))
         }
         _ if bytes.len() > TEXT_BYTES_MAX => {
@@ -187,12 +188,18 @@ pub fn run(asked: &str) -> Result<ShareLink, Unusable> {
 
 /// A run that is over, and the one cluster of it that is asked for, if one is.
 pub fn finished_run(which: &WhichRun) -> Result<(Session, Option<usize>), Unusable> {
+    let (mut session, cluster) = opened_run(which)?;
+    session.run_until(session.end());
+    Ok((session, cluster))
+}
+
+/// The same before it has run.
+pub fn opened_run(which: &WhichRun) -> Result<(Session, Option<usize>), Unusable> {
     let ShareLink { scenario, seed, commands, .. } = run(&which.scenario)?;
     let cluster = which.cluster.as_deref().map(|name| cluster_of(&scenario, Some(name))).transpose()?;
-    let mut session = Session::open(scenario, Some(which.seed.unwrap_or(seed)), commands, None)
+    let session = Session::open(scenario, Some(which.seed.unwrap_or(seed)), commands, None)
         .map_err(|error| Unusable::Options { error })?;
     unknown_names::warnings(&session).iter().for_each(|warning| eprintln!("{warning}"));
-    session.run_until(session.end());
     Ok((session, cluster))
 }
 

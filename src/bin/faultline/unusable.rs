@@ -14,6 +14,8 @@ use thiserror::Error;
 /// Why nothing was run, or its results could not be written.
 #[derive(Debug, Error)]
 pub enum Unusable {
+    #[error("{}", super::script::MISSING)]
+    NoScript,
     #[error("{unknown}")]
     NoSuchScenario { unknown: Box<UnknownName> },
     #[error("{unknown}; nor is there a file of this name")]

@@ -52,7 +52,7 @@ fn an_operation_of_a_run_is_a_call_with_the_same_outcome() {
         invoked: SimTime(10),
         completed: Some(SimTime(20)),
         outcome,
-        result: Versioned { value: 5, version: 1 },
+        result: Versioned::of(5, 1),
         endpoint: NodeId(0),
         served_by: ServedBy::Nodes,
         shard: 0,
@@ -196,7 +196,7 @@ fn a_read_is_stale_by_what_was_acknowledged_before_it_began() {
     assert_eq!(writes.newest(7).map(|newest| newest.version), Some(3));
     assert_eq!((writes.newest(6), writes.key_count()), (None, 8));
     assert!(writes.has(7, OperationId::new(1, 20).0) && !writes.has(7, 5) && !writes.has(6, 5));
-    let second = Versioned { value: OperationId::new(1, 20).0, version: 2 };
+    let second = Versioned::of(OperationId::new(1, 20).0, 2);
     assert_eq!(writes.newer_than(7, &second).map(|newer| newer.version).collect::<Vec<_>>(), [3]);
 }
 
@@ -348,7 +348,7 @@ fn accepted(number: u64, key: u32, version: u64) -> Operation {
         invoked: SimTime(number),
         completed: Some(SimTime(number + 1)),
         outcome: Outcome::Ok,
-        result: Versioned { value: number, version },
+        result: Versioned::of(number, version),
         endpoint: NodeId(0),
         served_by: ServedBy::Nodes,
         shard: 0,

@@ -13,7 +13,7 @@ pub fn done(client: u32, at: u64, kind: OperationKind, key: KeyId, value: u64, v
         key,
         invoked: SimTime(at),
         outcome: Outcome::Ok,
-        result: Versioned { value, version },
+        result: Versioned::of(value, version),
         endpoint: NodeId(0),
         served_by: ServedBy::Nodes,
         shard: 0,

@@ -64,7 +64,7 @@ impl Collector {
 }
 
 fn written(event: &Request, version: u64) -> Response {
-    Response::ok(event.id, Versioned { value: 0, version }, 0)
+    Response::ok(event.id, Versioned::of(0, version), 0)
 }
 
 fn answer(event: &Request, viewer: NodeId, fate: Fate, ctx: &mut Context<Part>) {
@@ -1236,7 +1236,8 @@ proptest::proptest! {
     fn events_come_out_of_a_batch_as_they_went_in(drawn in proptest::prelude::any::<Vec<([u64; 3], [u32; 3], u16, bool)>>()) {
         let event = |([id, after, value], [key, end, bytes], rows, adds): ([u64; 3], [u32; 3], u16, bool)| {
             let kind = if adds { OperationKind::Add } else { OperationKind::Select };
-            Request { id: OperationId(id), kind, key, end, rows, bytes, after, value }
+            let usual = Request { end, rows, after, value, ..Request::point(OperationId(id), kind, key, bytes) };
+            if rows % 2 == 0 { usual } else { Request { operand: faultline_workload::operation::Operand::Set(end as i32), ..usual } }
         };
         let events: Vec<Request> = drawn.into_iter().map(event).collect();
         let packed: faultline_event_log::events::Events = events.iter().copied().collect();

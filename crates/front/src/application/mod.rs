@@ -38,7 +38,7 @@ use faultline_engine::table::Table;
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, Stream, Ticket};
 use faultline_event_log::producer::Producer;
 use faultline_workload::operation::{
-    Cause, Cell, KeyId, OperationId, OperationKind, Outcome, Request, Response, ServedBy,
+    Cause, Cell, KeyId, OperationId, OperationKind, Outcome, Request, Response, Selected, ServedBy,
 };
 use faultline_workload::route::{Route, Topology};
 use std::rc::Rc;
@@ -91,6 +91,8 @@ pub struct Application {
     tasks: Table<Task>,
     courses: Courses,
     backlog: Backlog,
+    /// The answer that is being handled, if it has rows.
+    selected: Option<Selected>,
     called: Vec<Called>,
     publisher: Option<Producer>,
     calls: PendingTable<OperationId>,
@@ -126,6 +128,7 @@ impl Application {
             tasks: Table::default(),
             courses: Courses::default(),
             backlog: Backlog::default(),
+            selected: None,
             called: settings.callees.iter().enumerate().map(called).collect(),
             calls: PendingTable::new(settings.timeout, settings.in_flight_max),
             look_ups: PendingTable::new(settings.cache_timeout, settings.in_flight_max),
@@ -305,6 +308,14 @@ impl Application {
         }
     }
 
+    /// The rows of a range have come. They go on with the answer, if it ends its request.
+    pub fn on_selected<P: FrontHost>(&mut self, from: NodeId, selected: Selected, ctx: &mut Context<P>) {
+        let response = selected.response;
+        self.selected = Some(selected);
+        self.on_response(from, response, ctx);
+        self.selected = None;
+    }
+
     pub fn on_response<P: FrontHost>(&mut self, from: NodeId, response: Response, ctx: &mut Context<P>) {
         let id = response.id;
         let Some(task) = self.tasks.get(id.0) else { return };
@@ -416,7 +427,10 @@ impl Application {
     fn finish<P: FrontHost>(&mut self, id: OperationId, response: Response, ctx: &mut Context<P>) {
         let Some(task) = self.tasks.remove(id.0) else { return };
         match self.courses.ended(OperationId(id.0 - u64::from(task.place)), response) {
-            None => ctx.send(task.client, response),
+            None => match self.selected.take_if(|selected| selected.response.id == id) {
+                Some(selected) => ctx.send(task.client, selected),
+                None => ctx.send(task.client, response),
+            },
             Some(Next::Answer(client, stepped)) => ctx.send(client, stepped),
             Some(Next::Step(request, seen)) => {
                 if let Some(seen) = seen {

@@ -62,5 +62,5 @@ impl Application {
 
 /// What a row has become by an event, and its place among all writes to it: events of a row are in one partition.
 pub(crate) fn logged(event: &Request, offset: u64) -> Versioned {
-    Versioned { value: event.value, version: offset + 1 }
+    event.written_blindly(offset + 1)
 }

@@ -31,7 +31,7 @@ use super::settings::{BalancerSettings, Balancing};
 use backend::Backend;
 use faultline_engine::table::Table;
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, SimTime, Stream, Ticket};
-use faultline_workload::operation::{Cause, OperationId, Outcome, Request, Response};
+use faultline_workload::operation::{Cause, OperationId, Outcome, Request, Response, Selected};
 use faultline_workload::steps::{Stepped, Steps};
 use std::rc::Rc;
 
@@ -190,6 +190,12 @@ impl Balancer {
     pub fn on_response<P: FrontHost>(&mut self, from: NodeId, response: Response, ctx: &mut Context<P>) {
         if let Some(client) = self.answered(from, response.id) {
             ctx.send(client, response);
+        }
+    }
+
+    pub fn on_selected<P: FrontHost>(&mut self, from: NodeId, selected: Selected, ctx: &mut Context<P>) {
+        if let Some(client) = self.answered(from, selected.response.id) {
+            ctx.send(client, selected);
         }
     }
 

@@ -230,7 +230,7 @@ fn is_won_by(lesson: &Lesson, task: &Task, switch: &str, value: Value) -> bool {
         value => BTreeMap::from([(switch.to_string(), value)]),
     };
     let figure = &lesson.figure(&task.figure).expect("a task has a figure").figure;
-    let scenario = PRESETS(&figure.scenario).expect("it is bundled");
+    let scenario = figure.base(PRESETS).expect("it is bundled");
     let trial = Trial::new(figure, &scenario, None, &changes, Vec::new());
     let outcome = trial.unwrap_or_else(|error| panic!("{changes:?}: {error}")).outcome(None);
     let is_won = task.is_reached(&outcome.report).expect("it can be asked")
@@ -282,4 +282,21 @@ fn all_content_every_switch_of_a_task_wins_and_loses_as_it_is_listed() {
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
     assert_eq!(rows, TRIED.len(), "a row names a switch that no task offers");
+}
+
+#[test]
+fn every_topic_of_the_search_leads_to_something_that_is_there() {
+    let topics: Vec<Value> =
+        serde_json::from_str(include_str!("../../../../static/topics.json")).expect("a list");
+    for to in topics.iter().map(|topic| topic["to"].as_str().expect("an address")) {
+        let is_there = match to[1..].split_once('/') {
+            Some(("learn", name)) => lessons::find(name).is_some(),
+            Some(("s", name)) => presets::find(name).is_some(),
+            Some(("challenge", name)) => {
+                include_str!("../../../../static/challenges/index.json").contains(&format!("\"{name}\""))
+            }
+            _ => ["/build", "/interview", "/on-call"].contains(&to),
+        };
+        assert!(is_there, "there is no {to}");
+    }
 }

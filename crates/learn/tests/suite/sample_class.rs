@@ -34,9 +34,10 @@ pub fn with_task(mut hand_in: HandIn) -> HandIn {
     let scenario = Source::default().scenario(&figure.scenario).expect("it is bundled");
     let trial = Trial::of(figure, &scenario, Some(hand_in.seed), &task.solution).expect("it can be run");
     let (changes, trace_hash) = (task.solution.changes.clone(), hash_digits(trial.outcome(None).trace_hash));
-    hand_in
-        .tasks
-        .insert(task.id.clone(), TaskRun { changes, commands: Vec::new(), at: trial.end(), trace_hash });
+    hand_in.tasks.insert(
+        task.id.clone(),
+        TaskRun { changes, commands: Vec::new(), steps: None, at: trial.end(), trace_hash },
+    );
     hand_in
 }
 

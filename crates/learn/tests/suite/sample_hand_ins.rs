@@ -51,7 +51,7 @@ pub fn hand_in(student: &str, crash_ms: u64) -> HandIn {
     let trial = Trial::new(figure, &scenario, Some(hand_in.seed), &changes, commands.clone());
     let at = SimTime::from_ms(900);
     let trace_hash = hash_digits(trial.expect("it can be run").outcome(Some(at)).trace_hash);
-    hand_in.tasks.insert(task.id.clone(), TaskRun { changes, commands, at, trace_hash });
+    hand_in.tasks.insert(task.id.clone(), TaskRun { changes, commands, steps: None, at, trace_hash });
     hand_in
 }
 

@@ -84,7 +84,7 @@ fn an_update_is_lost_if_nothing_that_is_left_builds_upon_it() {
     }
     let left = |value| {
         move |key| {
-            let content = Versioned { value: if key == 7 { value } else { 0 }, version: 1 };
+            let content = Versioned::of(if key == 7 { value } else { 0 }, 1);
             Row::Register(Cell { content, ..Cell::default() })
         }
     };
@@ -116,7 +116,7 @@ fn updates(all: &[(u64, &[u64])]) -> UpdateLedger {
 /// What is left of row 7, and nothing of the others.
 fn left(value: u64) -> impl Fn(KeyId) -> Row {
     move |key| {
-        let content = Versioned { value: if key == 7 { value } else { 0 }, version: 1 };
+        let content = Versioned::of(if key == 7 { value } else { 0 }, 1);
         Row::Register(Cell { content, ..Cell::default() })
     }
 }

@@ -70,11 +70,13 @@ pub(super) fn deliver(role: &mut Role, from: NodeId, message: Message, ctx: &mut
             Role::LoadBalancer(balancer) => balancer.on_stepped(from, stepped, ctx),
             _ => {}
         },
-        Message::Selected(selected) => {
-            if let Role::Reader(reader) = role {
-                reader.on_selected(&selected, ctx);
-            }
-        }
+        Message::Selected(selected) => match role {
+            Role::Reader(reader) => reader.on_selected(&selected, ctx),
+            Role::Client(client) => client.on_selected(&selected, ctx),
+            Role::LoadBalancer(balancer) => balancer.on_selected(from, selected, ctx),
+            Role::Service(service) => service.on_selected(from, selected, ctx),
+            _ => {}
+        },
         Message::Sql(message) => on_sql_message(role, from, message, ctx),
         Message::Ring(message) => {
             if let Role::Ring(node) = role {

@@ -5,6 +5,7 @@ use crate::finder::Finder;
 use crate::later::later;
 use crate::opening;
 use crate::route::{self, Route};
+use faultline_session::packed::BY_HAND;
 use faultline_session::protocol::ToWorker;
 use faultline_texts::text;
 use std::cell::RefCell;
@@ -85,8 +86,11 @@ impl App {
 
     /// With the link of the run that is open, unless it can't have one: it replays traffic, which has its own address.
     pub(super) fn go_on(&mut self, then: Then, link: Option<String>) -> bool {
-        let is_left =
-            self.page == Page::Playground && !self.is_interviewed && !matches!(then, Then::TakePicture);
+        let comes_back_by_itself = matches!(then, Then::ByHand { .. }) && Route::current().keeps_board();
+        let is_left = self.page == Page::Playground
+            && !self.is_interviewed
+            && !matches!(then, Then::TakePicture)
+            && !comes_back_by_itself;
         if let Some(link) = link.as_ref().filter(|_| is_left) {
             route::replace_with_link(link);
         }
@@ -103,6 +107,13 @@ impl App {
                 self.said = Some(said);
                 self.files += 1;
                 hash
+            }
+            Then::ByHand { has_script } => {
+                let Some(link) = link else { return self.refuse(text!("hand.no-link").to_string()) };
+                if has_script {
+                    route::replace_with_link(&format!("{BY_HAND}{link}"));
+                }
+                format!("{BY_HAND}{link}")
             }
             Then::Replay(first) => route::traffic_over(&match (link, Route::current()) {
                 (Some(link), _) | (None, Route::Traffic(link)) => link,

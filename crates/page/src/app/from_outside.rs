@@ -157,6 +157,10 @@ impl App {
                 self.show_page(Page::Learn);
                 self.learn = path.into();
             }
+            Route::ByHand(link) => {
+                self.show_page(Page::ByHand);
+                self.by_hand = (link.into(), self.by_hand.1.wrapping_add(1));
+            }
             Route::Interview(path) => {
                 self.show_page(Page::Interview);
                 self.interview = path.into();

@@ -1,6 +1,6 @@
 //! What the worker says.
 
-use super::{App, Clip, Page, Popup};
+use super::{App, Clip, Page, Popup, Then};
 use crate::route::{self, Route};
 use crate::running::Running;
 use crate::shared::Shared;
@@ -80,7 +80,12 @@ impl App {
         }
         self.choose_board(&layout, is_new);
         self.inspected = None;
+        let has_script = layout.has_script;
         self.player.opened(layout);
+        if has_script {
+            self.opens_at = None;
+            return self.leave_for(Then::ByHand { has_script });
+        }
         self.arrives_at = self.opens_at.take();
         if let Some((time_ns, _)) = self.arrives_at {
             self.tell(ToWorker::Seek { time_ns });

@@ -103,6 +103,8 @@ pub enum Message {
     },
     /// Replays recorded traffic in place of the clients of the run that is open.
     Replay(Replay),
+    /// Goes to the page on which requests are sent by hand, with the run as it stands.
+    SendByHand,
     /// Opens the search for anything.
     Find,
     /// Shows the run large, for a projector, or no longer.
@@ -265,6 +267,7 @@ pub enum Page {
     Learn,
     Challenges,
     Practise,
+    ByHand,
 }
 
 /// What the next share link of the run is for, if not for the clipboard: to come back to what is open now.
@@ -277,6 +280,10 @@ enum Then {
     },
     /// With a link for where no run is open.
     Replay(String),
+    /// Requests by hand. A run that has a script is shown only there, so Back does not lead to it.
+    ByHand {
+        has_script: bool,
+    },
 }
 
 pub struct App {
@@ -329,6 +336,8 @@ pub struct App {
     is_interviewed: bool,
     /// Which lesson the address names.
     learn: AttrValue,
+    /// The link that requests are sent by hand in, and how many such addresses were opened.
+    by_hand: (AttrValue, u32),
     /// The challenge that is played.
     challenge: Option<AttrValue>,
     popup: Option<(Popup, Anchor)>,
@@ -399,6 +408,7 @@ impl Component for App {
             interview: AttrValue::default(),
             is_interviewed: false,
             learn: AttrValue::default(),
+            by_hand: Default::default(),
             challenge: None,
             popup: None,
             told: None,
@@ -455,6 +465,7 @@ impl Component for App {
                 self.to_replay = Some(replay);
                 false
             }
+            Message::SendByHand => self.leave_for(Then::ByHand { has_script: false }),
             Message::Find => self.find(),
             Message::Present(is_presented) => self.present(is_presented),
             Message::ShowPanel(panel) => self.show_panel(panel),

@@ -17,6 +17,7 @@ use serde_json::Value;
 use std::rc::Rc;
 
 pub use row::{SettingRows, focus};
+pub use scope::Scope;
 pub use state::{Change, Design};
 pub use switch::{Place as SwitchPlace, Switch};
 

@@ -8,11 +8,14 @@ mod panel;
 mod smaller;
 
 use super::site;
+use crate::by_hand::FollowedWrite;
 use crate::download::download;
+use crate::later::later;
 use crate::playground::marked;
 use crate::share_bar::share_bar;
 use faultline_session::question::Picture;
 use faultline_texts::text;
+use std::rc::Rc;
 use yew::prelude::*;
 
 pub use history::HistoryPanel;
@@ -34,6 +37,12 @@ pub fn show(picture: &Picture, legend: &'static str) -> Html {
         <>
             <link rel="stylesheet" href={site::address(STYLE)} />
             if !picture.sentence.is_empty() { <p class="evidence-sentence" role="status">{ marked(&picture.sentence) }</p> }
+            if !picture.followed.is_empty() {
+                <section key={picture.from_ns} class="followed" aria-label={text!("hand.follow")}>
+                    <h3>{ text!("hand.follow") }</h3>
+                    { later!(by_hand, FollowedWrite { playback: Rc::new(picture.followed.clone()) }) }
+                </section>
+            }
             if !picture.svg.is_empty() {
                 // Scrollable regions must be reachable by keyboard.
                 <div class="scroll drawing" tabindex="0" role="group" aria-label={text!("evidence.drawing")}>{ drawing }</div>

@@ -37,6 +37,7 @@ pub fn start(root: Element) {
                 on_report: yew::Callback::noop(),
                 reports_on_the_way: false,
                 on_still: None,
+                is_in_task: false,
             };
             yew::Renderer::<LiveFigure>::with_root_and_props(root, props).render();
         }

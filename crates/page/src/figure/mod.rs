@@ -15,8 +15,10 @@ mod sight;
 mod view;
 
 use super::app::Message;
+use super::by_hand::ByHandFigure;
 use super::design::{self, Change, Design};
 use super::faults::{Draft, Kind};
+use super::later::later;
 use super::player::{Player, now_ms};
 use super::run::Run;
 use super::shared::Shared;
@@ -24,8 +26,10 @@ use super::{gallery, instance, site, theme};
 use faultline_engine::SimDuration;
 use faultline_learn::figure::Figure;
 use faultline_quantity::typed::Typed;
+use faultline_report::expression::Expression;
 use faultline_scenario::fault::{FaultSpec, Selector};
-use faultline_scenario::{document, parse};
+use faultline_scenario::script::Step;
+use faultline_scenario::{Scenario, document, parse};
 use faultline_session::command::{Command, LoggedCommand};
 use faultline_session::frame::{FaultFrame, Frame, Layout};
 use faultline_session::protocol::{FromWorker, Standing, ToWorker};
@@ -34,20 +38,21 @@ use faultline_texts::text;
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use serde_json::Value;
-use sight::Sight;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use web_sys::Element;
 use yew::prelude::*;
 
 pub use embed::start as start_embedded;
+pub use sight::Sight;
+pub use view::Switches;
 
 /// Real milliseconds after which the worker of a figure that nobody sees is ended.
 const UNSEEN_MS: u32 = 60_000;
 /// Real milliseconds from one report of a playing run to the next.
 const REPORT_MS: f64 = 1_000.0;
 
-#[derive(Properties, PartialEq)]
+#[derive(Clone, Properties, PartialEq)]
 pub struct Props {
     pub figure: Rc<Figure>,
     /// A share link, to be played in place of the scenario that the figure names.
@@ -68,6 +73,18 @@ pub struct Props {
     /// Makes it a still for paper: it runs to its end at once, seen or not, and offers nothing. Hears the run, or none if it failed.
     #[prop_or_default]
     pub on_still: Option<Callback<Option<Rc<Came>>>>,
+    /// Whether it stands within a task, and leaves out all but its numbers and controls.
+    #[prop_or_default]
+    pub is_in_task: bool,
+}
+
+/// Draws a figure: one with traffic, or one by hand.
+#[component]
+pub fn LiveFigure(props: &Props) -> Html {
+    match props.figure.script {
+        Some(_) => later!(by_hand, ByHandFigure { props: Rc::new(props.clone()) }),
+        None => html! { <WithTraffic ..props.clone() /> },
+    }
 }
 
 /// What came of a run until now, and what its reader did to it.
@@ -77,6 +94,8 @@ pub struct Came {
     pub scenario: String,
     /// Settings that are not as the figure has them, by the paths of its switches.
     pub changes: BTreeMap<String, Value>,
+    /// The steps of a figure by hand, unless they are its own.
+    pub steps: Option<Vec<Step>>,
 }
 
 /// What can happen to a figure.
@@ -85,7 +104,7 @@ pub enum FigureMessage {
     /// Nobody has seen it for long.
     Forgotten,
     /// The texts of the interface and the scenario are there.
-    Read(Result<String, String>),
+    Read(Box<Result<Option<Scenario>, String>>),
     Heard(FromWorker),
     Failed(String),
     /// The last frame was drawn; the next may come.
@@ -109,7 +128,7 @@ struct Kept {
     time_ns: u64,
 }
 
-pub struct LiveFigure {
+pub struct WithTraffic {
     send: Callback<FigureMessage>,
     /// What the parts of the playground ask by: one and the same, or each would be drawn anew with every frame.
     ask: Callback<Message>,
@@ -133,17 +152,19 @@ pub struct LiveFigure {
     kept: Option<Kept>,
     /// Of the run as it is, for the playground.
     link: Option<String>,
+    /// The values of the figure's measures, by the last report.
+    measured: Vec<Option<f64>>,
     problem: Option<String>,
     _on_theme: EventListener,
 }
 
-impl Component for LiveFigure {
+impl Component for WithTraffic {
     type Message = FigureMessage;
     type Properties = Props;
 
     fn create(context: &Context<Self>) -> Self {
         let send = context.link().callback(|message| message);
-        LiveFigure {
+        WithTraffic {
             ask: send.reform(FigureMessage::Asked),
             change: send.reform(FigureMessage::Design),
             element: NodeRef::default(),
@@ -159,6 +180,7 @@ impl Component for LiveFigure {
             reported_ms: 0.0,
             kept: None,
             link: None,
+            measured: Vec::new(),
             problem: None,
             _on_theme: theme::on_change(send.reform(|()| FigureMessage::ThemeChanged)),
             send,
@@ -199,7 +221,7 @@ impl Component for LiveFigure {
         match message {
             FigureMessage::Seen(is_seen) => self.see(props, is_seen),
             FigureMessage::Forgotten => self.player.stop(),
-            FigureMessage::Read(scenario) => self.open(props, scenario),
+            FigureMessage::Read(scenario) => self.open(props, *scenario),
             FigureMessage::Heard(said) => self.hear(props, said),
             FigureMessage::Failed(details) => {
                 self.player.stop();
@@ -234,7 +256,7 @@ impl Component for LiveFigure {
     }
 }
 
-impl LiveFigure {
+impl WithTraffic {
     fn see(&mut self, props: &Props, is_seen: bool) {
         if self.is_seen == is_seen {
             return;
@@ -292,10 +314,11 @@ impl LiveFigure {
             self.play_on(props);
         } else if !self.is_reading {
             self.is_reading = true;
-            let (send, name) = (self.send.clone(), props.figure.scenario.clone());
+            let (send, figure) = (self.send.clone(), props.figure.clone());
             let is_linked = props.link.is_some();
             yew::platform::spawn_local(async move {
-                send.emit(FigureMessage::Read(read(&name, is_linked).await));
+                let base = if is_linked { Ok(None) } else { read_base(&figure).await.map(Some) };
+                send.emit(FigureMessage::Read(Box::new(base)));
             });
         }
         if !props.figure.switches.is_empty() && self.design.switches.is_none() {
@@ -306,7 +329,7 @@ impl LiveFigure {
         }
     }
 
-    fn open(&mut self, props: &Props, scenario: Result<String, String>) {
+    fn open(&mut self, props: &Props, scenario: Result<Option<Scenario>, String>) {
         self.is_reading = false;
         self.plays_on |= props.figure.plays && !theme::wants_little_motion();
         let play = self.is_seen && self.is_to_play(props);
@@ -314,10 +337,8 @@ impl LiveFigure {
             return self.player.tell(ToWorker::OpenLink { link: link.to_string(), play });
         }
         let figure = &props.figure;
-        let applied = scenario.and_then(|text| {
-            let scenario = parse(&text).map_err(|error| error.to_string())?;
-            figure.applied_to(&scenario).map_err(|error| error.to_string())
-        });
+        let Some(base) = scenario.transpose() else { return };
+        let applied = base.and_then(|base| figure.applied_to(&base).map_err(|error| error.to_string()));
         match applied {
             Ok(scenario) => {
                 let scenario = serde_json::to_string(&scenario).unwrap_or_default();
@@ -352,11 +373,13 @@ impl LiveFigure {
                     commands: standing.commands.clone(),
                     time_ns: standing.time_ns,
                 });
-                let changes = self.changes(&props.figure);
+                let changes = changes(&self.design, &props.figure);
+                self.measured = measured(&props.figure, &standing.report);
                 let came = Rc::new(Came {
                     standing: *standing,
                     scenario: self.design.running_text.to_string(),
                     changes,
+                    steps: None,
                 });
                 if let Some(on_still) = &props.on_still {
                     self.player.stop();
@@ -386,6 +409,7 @@ impl LiveFigure {
         self.player.hidden = Rc::new(hidden.collect());
         self.player.opened(layout);
         self.reported = (0, 0);
+        self.measured.clear();
         self.problem = None;
         self.player.tell(ToWorker::Share);
         if let Some(time_ns) = self.still_ns(props) {
@@ -412,25 +436,12 @@ impl LiveFigure {
         }
         let (has_begun, is_at_rest) = (frame.time_ns > 0, !frame.playing);
         let moment = (frame.time_ns, frame.trace_hash);
-        let is_due = props.reports_on_the_way && now_ms() - self.reported_ms >= REPORT_MS;
+        let is_due = (props.reports_on_the_way || !props.figure.measures.is_empty())
+            && now_ms() - self.reported_ms >= REPORT_MS;
         if self.player.show(frame) && has_begun && (is_at_rest || is_due) && moment != self.reported {
             (self.reported, self.reported_ms) = (moment, now_ms());
             self.player.tell(ToWorker::Standing);
         }
-    }
-
-    /// Switches that stand otherwise than the figure has them.
-    fn changes(&self, figure: &Figure) -> BTreeMap<String, Value> {
-        let Design { running, as_opened, .. } = &*self.design;
-        let changed = |path: &String| {
-            let steps = resolve(running, path).ok()?;
-            let [value, opened] =
-                [running, as_opened].map(|tree| document::at(tree, &steps).cloned().unwrap_or_default());
-            // A flag that is off may be left out.
-            let value = if value.is_null() && opened.is_boolean() { false.into() } else { value };
-            (value != opened).then(|| (path.clone(), value))
-        };
-        figure.switches.iter().filter_map(changed).collect()
     }
 
     /// What the parts of the playground ask for, as far as a figure can offer it.
@@ -509,13 +520,39 @@ fn until_ns(props: &Props) -> Option<u64> {
     props.figure.until_ms.map(|ms| SimDuration::from_ms_f64(ms).0)
 }
 
-/// The scenario of a figure, if it names one.
-async fn read(name: &str, is_linked: bool) -> Result<String, String> {
-    if is_linked {
-        return Ok(String::new());
-    }
-    if !gallery::is_name(name) {
-        return Err(text!("figure.no_scenario", name));
-    }
-    site::read(&gallery::file_of(name)).await
+/// The scenario that a figure's changes are made to.
+pub async fn read_base(figure: &Figure) -> Result<Scenario, String> {
+    let text = match figure.scenario.as_str() {
+        "" => String::new(),
+        name if gallery::is_name(name) => site::read(&gallery::file_of(name)).await?,
+        name => return Err(text!("figure.no_scenario", name)),
+    };
+    figure.base(|_| parse(&text).map_err(|error| error.to_string()))
+}
+
+/// Switches that stand otherwise than the figure has them.
+pub fn changes(design: &Design, figure: &Figure) -> BTreeMap<String, Value> {
+    let Design { running, as_opened, .. } = design;
+    let changed = |path: &String| {
+        let steps = resolve(running, path).ok()?;
+        let [value, opened] =
+            [running, as_opened].map(|tree| document::at(tree, &steps).cloned().unwrap_or_default());
+        // A flag that is off may be left out.
+        let value = if value.is_null() && opened.is_boolean() { false.into() } else { value };
+        (value != opened).then(|| (path.clone(), value))
+    };
+    figure.switches.iter().filter_map(changed).collect()
+}
+
+fn measured(figure: &Figure, report: &str) -> Vec<Option<f64>> {
+    let report = if figure.measures.is_empty() {
+        Value::Null
+    } else {
+        document::parse_tree(report).unwrap_or_default()
+    };
+    figure
+        .measures
+        .iter()
+        .map(|measure| Expression::parse(&measure.value).ok()?.number(&report).ok()?)
+        .collect()
 }

@@ -1,17 +1,19 @@
 //! How a live figure looks: the parts that are listed, then what can be done, then what it says of itself.
 
-use super::{FigureMessage, LiveFigure, Props};
+use super::{FigureMessage, Props, WithTraffic};
 use crate::app::Message;
 use crate::design::{Change, Design, SettingRows};
 use crate::faults::Kind;
 use crate::icon::icon;
+use crate::learn::measured;
 use crate::number;
 use crate::picture::{Picture, Viewport};
 use crate::playground::{Announcer, Charts, FigureRow, Speed, Story, Timeline, marks, reached};
 use crate::run::{ClusterNow, Run};
 use crate::shared::Shared;
 use crate::view::{View, draw};
-use faultline_learn::figure::{Control, Part};
+use faultline_learn::figure::{Control, Measured, Part};
+use faultline_learn::notation::Notation;
 use faultline_session::frame::ClusterLayout;
 use faultline_session::protocol::ToWorker;
 use faultline_sweep::path::{resolve, written};
@@ -20,13 +22,13 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 use yew::prelude::*;
 
-impl LiveFigure {
+impl WithTraffic {
     pub(super) fn draw(&self, props: &Props) -> Html {
         let run = self.player.run.as_ref();
         html! {
             <figure ref={self.element.clone()} class="live">
-                if let Some(run) = run { { self.parts(props, run) } }
-                else { <div class="live-waiting"></div> }
+                if let Some(run) = run { { self.parts(props, run) }{ self.measures(props) } }
+                else if !props.is_in_task { <div class="live-waiting"></div> }
                 if let Some(problem) = &self.problem { <p class="live-problem" role="alert">{ problem.clone() }</p> }
                 if let Some(run) = run {
                     if let Some(what) = &props.waits_for { <p class="live-waits" role="status">{ what.clone() }</p> }
@@ -35,7 +37,7 @@ impl LiveFigure {
                     }
                     else { { self.controls(props, run) } }
                 }
-                <figcaption>
+                <figcaption hidden={props.is_in_task}>
                     if !props.figure.caption.is_empty() { <p>{ props.figure.caption.clone() }</p> }
                     { props.children.clone() }
                     if let Some(run) = run.filter(|_| props.on_still.is_none()) { { self.about(props, run) } }
@@ -45,7 +47,18 @@ impl LiveFigure {
     }
 
     fn shows(&self, props: &Props, part: Part) -> bool {
-        props.figure.show.contains(&part)
+        props.figure.show.contains(&part) && (!props.is_in_task || part == Part::Figures)
+    }
+
+    fn measures(&self, props: &Props) -> Html {
+        let measure = |(index, measure): (usize, &Measured)| {
+            let value = self.measured.get(index).copied().flatten();
+            let value = value
+                .map_or_else(|| "–".to_string(), |value| measured(value, &measure.unit, Notation::default()));
+            html! { <div><dt>{ measure.label.clone() }</dt><dd>{ value }</dd></div> }
+        };
+        let measures = &props.figure.measures;
+        html! { if !measures.is_empty() { <dl class="measures">{ for measures.iter().enumerate().map(measure) }</dl> } }
     }
 
     fn parts(&self, props: &Props, run: &Run) -> Html {
@@ -239,10 +252,10 @@ impl LiveFigure {
 
 /// The settings that are offered. A view of its own: what somebody types must not be drawn over.
 #[derive(PartialEq)]
-struct Switches {
-    design: Shared<Design>,
-    paths: Vec<String>,
-    send: Callback<Change>,
+pub struct Switches {
+    pub design: Shared<Design>,
+    pub paths: Vec<String>,
+    pub send: Callback<Change>,
 }
 
 impl View for Switches {

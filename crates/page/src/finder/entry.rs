@@ -14,6 +14,8 @@ pub struct Entry {
     pub about: String,
     /// Other words under which it is found.
     also: String,
+    /// Of a topic: its title and synonyms, each [`plain`].
+    terms: Vec<String>,
     pub to: To,
 }
 
@@ -25,6 +27,8 @@ pub enum To {
     Fault(Kind),
     /// The search for what breaks the design.
     Breaking,
+    /// Requests by hand.
+    ByHand,
     /// The setting of this title.
     Setting,
 }
@@ -38,6 +42,7 @@ impl Entry {
             title: face.title.to_string(),
             about,
             also: face.name.replace('_', " "),
+            terms: Vec::new(),
             to: To::Fault(kind),
         }
     }
@@ -54,35 +59,60 @@ impl Entry {
             Value::Array(words) => words.iter().filter_map(Value::as_str).collect::<Vec<_>>().join(" "),
             _ => string(also),
         };
-        Entry { kind, title: string(title), about: string(about), also, to: to(value) }
+        Entry { kind, title: string(title), about: string(about), also, terms: Vec::new(), to: to(value) }
+    }
+
+    /// Of an entry of `static/topics.json`: a term of the lectures, with the place that shows it.
+    fn topic(value: &Value) -> Entry {
+        let to = value["to"].as_str().unwrap_or("/learn");
+        let kind = match to.split('/').nth(1) {
+            _ if value["is_covered"] == false => text!("finder.not-covered"),
+            Some("learn") => text!("finder.lesson"),
+            Some("s") => text!("finder.scenario"),
+            Some("challenge") => text!("finder.challenge"),
+            _ => text!("finder.page"),
+        };
+        let terms = value["also"].as_array().into_iter().flatten().chain([&value["title"]]);
+        Entry {
+            terms: terms.filter_map(Value::as_str).map(plain).collect(),
+            ..Entry::listed(kind, value, ["title", "about", "also"], |_| To::Page(to.to_string()))
+        }
     }
 
     /// How badly it fits the words that somebody typed, in small letters; none if it lacks one.
     fn misfit(&self, wanted: &str) -> Option<u8> {
         let title = self.title.to_ascii_lowercase();
         let has_all = |text: &str| wanted.split_whitespace().all(|word| text.contains(word));
+        let term = plain(wanted);
+        let has_word = |own: &String| term.len() > 2 && format!(" {own}").contains(&format!(" {term}"));
         match () {
-            () if title.starts_with(wanted) => Some(0),
-            () if has_all(&title) => Some(1),
-            () if has_all(&format!(
-                "{title} {} {}",
-                self.also.to_ascii_lowercase(),
-                self.about.to_ascii_lowercase()
-            )) =>
-            {
-                Some(2)
-            }
+            // Without a word, the pages come first.
+            () if wanted.is_empty() => Some(0),
+            () if self.terms.contains(&term) => Some(0),
+            () if title.starts_with(wanted) => Some(1),
+            () if has_all(&title) || self.terms.iter().any(has_word) => Some(2),
+            () if has_all(&format!("{title} {} {}", self.also, self.about).to_ascii_lowercase()) => Some(3),
             () => None,
         }
     }
 }
 
-/// All that have the words, the best first.
+/// A term without regard to case, punctuation and a plural s.
+fn plain(term: &str) -> String {
+    let term = term.to_ascii_lowercase();
+    let words = term
+        .split(|sign: char| sign.is_ascii() && !sign.is_ascii_alphanumeric())
+        .filter(|word| !word.is_empty());
+    words.map(|word| word.strip_suffix('s').unwrap_or(word)).collect::<Vec<_>>().join(" ")
+}
+
+/// All that have the words, the best first. Of those that fit alike, lessons come first.
 pub fn found<'a>(entries: &'a [Entry], wanted: &str) -> Vec<&'a Entry> {
     let wanted = wanted.trim().to_ascii_lowercase();
     let mut found: Vec<_> =
         entries.iter().filter_map(|entry| Some((entry.misfit(&wanted)?, entry))).collect();
-    found.sort_by_key(|(misfit, _)| *misfit);
+    found
+        .sort_by_key(|(misfit, entry)| (*misfit, !wanted.is_empty() && entry.kind != text!("finder.lesson")));
     found.into_iter().map(|(_, entry)| entry).collect()
 }
 
@@ -93,6 +123,7 @@ pub fn pages(has_run: bool) -> Vec<Entry> {
         title: title.to_string(),
         about: String::new(),
         also: String::new(),
+        terms: Vec::new(),
         to: To::Page(address.to_string()),
     };
     let mut pages = vec![
@@ -109,6 +140,11 @@ pub fn pages(has_run: bool) -> Vec<Entry> {
     if has_run {
         let about = text!("cluster.right-size-about").to_string();
         pages.push(Entry { about, ..page(text!("cluster.right-size"), "/right-size") });
+        pages.push(Entry {
+            about: text!("hand.about").to_string(),
+            to: To::ByHand,
+            ..page(text!("hand.send"), "")
+        });
         pages.push(Entry {
             about: text!("break.about").to_string(),
             to: To::Breaking,
@@ -135,6 +171,7 @@ pub async fn read() -> Vec<Entry> {
             title: card.title,
             about: card.question,
             also: format!("{} {} {}", card.group, card.things_to_try.join(" "), card.faults.join(" ")),
+            terms: Vec::new(),
             to: To::Page(format!("/s/{}", card.name)),
         })
         .collect();
@@ -146,6 +183,7 @@ pub async fn read() -> Vec<Entry> {
             named("learn"),
         ));
     }
+    entries.extend(listed("static/topics.json").await.iter().map(Entry::topic));
     for entry in listed("static/challenges/index.json").await {
         entries.push(Entry::listed(
             text!("finder.challenge"),

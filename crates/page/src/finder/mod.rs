@@ -96,7 +96,7 @@ impl Component for Search {
         let found = self.found();
         let option = |(at, entry): (usize, &&Entry)| {
             html! {
-                <li key={format!("{}{}", entry.kind, entry.title)} id={option_id(at)} role="option" aria-selected={(at == self.at).to_string()}
+                <li key={at} id={option_id(at)} role="option" aria-selected={(at == self.at).to_string()}
                     onclick={link.callback(move |_: MouseEvent| Act::Go(at))}>
                     <b>{ entry.title.clone() }</b><small>{ entry.kind }</small>
                     if !entry.about.is_empty() { <p>{ entry.about.clone() }</p> }
@@ -161,6 +161,7 @@ impl Search {
                 route::go_to(address);
             }
             To::Fault(kind) => send.emit(Message::OpenPopup(Popup::Fault(*kind), None)),
+            To::ByHand => send.emit(Message::SendByHand),
             To::Breaking => send.emit(Message::OpenPopup(Popup::Breaking, None)),
             // The board looks for it in the design that is open.
             To::Setting => {

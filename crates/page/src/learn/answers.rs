@@ -57,5 +57,6 @@ fn steps(attempt: &Attempt, design: &Design) -> Vec<String> {
             None => text!("print.fault", fault, begin),
         }
     });
-    changes.chain(faults).collect()
+    let by_hand = attempt.steps.iter().flatten().map(|step| step.action.describe());
+    changes.chain(faults).chain(by_hand).collect()
 }

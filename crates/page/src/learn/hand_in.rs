@@ -7,8 +7,7 @@ use super::open::Open;
 use super::progress::{self, Reached};
 use super::state::Message;
 use crate::download::download;
-use crate::gallery;
-use crate::site;
+use crate::figure::read_base;
 use crate::worker_link::WorkerLink;
 use faultline_engine::SimTime;
 use faultline_learn::hand_in::{HandIn, STUDENT_CHARS_MAX, TaskRun, seed_of};
@@ -16,7 +15,6 @@ use faultline_learn::lesson::Lesson;
 use faultline_learn::trial::Trial;
 use faultline_report::run_report::hash_digits;
 use faultline_scenario::document::parse_tree;
-use faultline_scenario::parse;
 use faultline_session::protocol::{FromWorker, Standing, ToWorker};
 use faultline_texts::text;
 use std::collections::BTreeMap;
@@ -128,7 +126,7 @@ impl Open {
         let Saving::Running(Some(runner)) = &mut self.hand_in.saving else { return false };
         match said {
             Rerun::Heard(FromWorker::Frame(frame)) => {
-                runner.hear_time(frame.time_ns);
+                runner.hear_time(frame.time_ns, frame.finished);
                 return false;
             }
             Rerun::Heard(FromWorker::Standing(standing)) => {
@@ -166,9 +164,9 @@ async fn jobs(lesson: Rc<Lesson>, tasks: BTreeMap<String, Reached>, seed: u64) -
     for (id, how) in tasks {
         let task = lesson.tasks().find(|task| task.id == id);
         let Some(live) = task.and_then(|task| lesson.figure(&task.figure)) else { continue };
-        let text = site::read(&gallery::file_of(&live.figure.scenario)).await?;
-        let scenario = parse(&text).map_err(|error| error.to_string())?;
-        let trial = Trial::new(&live.figure, &scenario, Some(seed), &how.changes, how.commands.clone());
+        let scenario = read_base(&live.figure).await?;
+        let trial = Trial::new(&live.figure, &scenario, Some(seed), &how.changes, how.commands.clone())
+            .and_then(|trial| trial.with_steps(&live.figure, how.steps.as_deref()));
         jobs.push(Job { task: id, how, trial: trial.map_err(|error| error.to_string())? });
     }
     Ok(jobs)
@@ -190,8 +188,8 @@ impl Runner {
         true
     }
 
-    fn hear_time(&mut self, time_ns: u64) {
-        let is_there = self.jobs.last().is_some_and(|job| time_ns >= job.trial.end().0);
+    fn hear_time(&mut self, time_ns: u64, is_finished: bool) {
+        let is_there = is_finished || self.jobs.last().is_some_and(|job| time_ns >= job.trial.end().0);
         if is_there && !self.has_asked {
             self.has_asked = true;
             self.worker.send(ToWorker::Standing);
@@ -210,6 +208,7 @@ impl Runner {
         let run = TaskRun {
             changes: job.how.changes,
             commands: job.how.commands,
+            steps: job.how.steps,
             at: SimTime(standing.time_ns),
             trace_hash: hash_digits(standing.trace_hash),
         };

@@ -16,7 +16,6 @@ use faultline_learn::task::Task;
 use faultline_learn::text::words;
 use faultline_learn::trial::Trial;
 use faultline_report::run_report::hash_digits;
-use faultline_scenario as scenario;
 use faultline_session::link::ShareLink;
 use faultline_texts::text;
 use yew::prelude::*;
@@ -63,10 +62,10 @@ pub async fn panel(text: &str, send: &Callback<Message>) -> Result<Html, String>
 /// Where the page runs what a task was reached with.
 async fn address(hand_in: &HandIn, lesson: &Lesson, task: &Task, run: &TaskRun) -> Result<String, String> {
     let figure = &lesson.figure(&task.figure).ok_or_else(String::new)?.figure;
-    let scenario = site::read(&gallery::file_of(&figure.scenario)).await?;
-    let scenario = scenario::parse(&scenario).map_err(|error| error.to_string())?;
+    let scenario = crate::figure::read_base(figure).await?;
     let (changes, commands) = (&run.changes, run.commands.clone());
-    let trial = Trial::new(figure, &scenario, Some(hand_in.seed), changes, commands);
+    let trial = Trial::new(figure, &scenario, Some(hand_in.seed), changes, commands)
+        .and_then(|trial| trial.with_steps(figure, run.steps.as_deref()));
     let run_again = trial.map_err(|error| error.to_string())?.run().clone();
     let link = ShareLink { at: Some(run.at), ..run_again };
     link.encode_as_made(hand_in.behaviour).map_err(|error| error.to_string())

@@ -49,15 +49,25 @@ impl Learn {
         let place = entries.iter().position(|entry| entry.name() == open.name);
         // What explains a run would give the answer away, until somebody has said what they expect.
         let mut waits = false;
+        let mut folded = 0..0;
         let blocks = lesson.blocks.iter().enumerate().filter_map(|(place, block)| {
             let waited = waits;
+            if let Block::Task(task) = block
+                && open.progress.reached(task).is_none()
+            {
+                folded = lesson.answer_to(place);
+            }
             match block {
+                Block::Text(_) if folded.contains(&place) => {
+                    return (place == folded.start)
+                        .then(|| (place, self.folded(&lesson.blocks[folded.clone()]), false));
+                }
                 Block::Figure(written) => waits = open.waits(&written.id),
                 Block::Text(_) if waited => return None,
                 _ => waits = false,
             }
             let hint = matches!(block, Block::Figure(_)) && waits;
-            Some((place, block, hint))
+            Some((place, self.block(open, place, block), hint))
         });
         html! {
             <main class="lesson" lang={lesson.language.clone()} key={format!("{} {}", open.name, self.round)}>
@@ -76,7 +86,7 @@ impl Learn {
                 // In a list of their own, by their keys: figures go on when a text comes before them.
                 <>{ for blocks.map(|(place, block, hint)| html! {
                     <key={place}>
-                        { self.block(open, place, block) }
+                        { block }
                         if hint { <p class="kind">{ icon("predict") }{ text!("learn.first_answer") }</p> }
                     </>
                 }) }</>
@@ -84,6 +94,14 @@ impl Learn {
                 { neighbours(entries, place) }
             </main>
         }
+    }
+
+    /// The text that discusses a task which is not reached yet.
+    fn folded(&self, blocks: &[Block]) -> Html {
+        let texts = blocks.iter().filter_map(|block| {
+            if let Block::Text(text) = block { Some(part(text, &self.send)) } else { None }
+        });
+        html! { <details class="after-task"><summary>{ text!("learn.after_task") }</summary>{ for texts }</details> }
     }
 
     fn block(&self, open: &Open, place: usize, block: &Block) -> Html {
@@ -95,7 +113,10 @@ impl Learn {
                 None => Html::default(),
             },
             Block::Predict(asked) => prediction(open, asked, send),
-            Block::Task(asked) => task(open, asked, send),
+            Block::Task(asked) => {
+                let is_below = matches!(&open.lesson.blocks[..place], [.., Block::Figure(written)] if written.id == asked.figure);
+                task(open, asked, !is_below, send)
+            }
             Block::Question(asked) => super::question::question(open, asked, send),
             Block::Hint(parts) => html! {
                 <details class="to-think">
@@ -187,7 +208,7 @@ impl Learn {
     /// The run that a claim is true of, and what it was asked.
     fn origin(&self, claim: &Claim) -> Html {
         let Reading::Open(open) = &self.reading else { return Html::default() };
-        let task = open.lesson.tasks().find(|task| task.id == claim.of);
+        let task = open.lesson.all_tasks().find(|task| task.id == claim.of);
         let figure = task.map_or(&claim.of, |task| &task.figure);
         let number = open.figures.iter().position(|live| live.id == *figure).unwrap_or_default();
         let number = (number + 1).to_string();

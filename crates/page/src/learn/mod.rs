@@ -31,6 +31,7 @@ use yew::prelude::*;
 pub use glossary::meaning;
 pub use handed_in::panel as hand_in_panel;
 pub use state::{Entry, read_entries};
+pub use words::measured;
 
 /// All of it. `path` is what stands behind `#/learn/`.
 #[derive(PartialEq)]

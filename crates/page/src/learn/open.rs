@@ -136,7 +136,7 @@ impl Open {
             time_ms: standing.time_ns as f64 / 1e6,
             is_at_end: is_at_end(standing, end_ns),
             is_past_end: end_ns.is_some_and(|end_ns| standing.time_ns > end_ns),
-            is_untouched: changes.is_empty() && standing.commands.is_empty(),
+            is_untouched: changes.is_empty() && standing.commands.is_empty() && came.steps.is_none(),
         };
         if run.is_at_end {
             let id = live.id.clone();
@@ -157,15 +157,16 @@ impl Open {
                 answered.graded = Some(Judged { is_right: graded.is_right, truth: graded.truth });
             }
         }
-        for task in lesson.tasks().filter(|task| task.figure == figure) {
+        for task in lesson.all_tasks().filter(|task| task.figure == figure) {
             let earlier = self.searches.remove(&task.id);
             if task.is_reached(&run.report) != Ok(true) {
                 continue;
             }
             let (changes, commands) = (came.changes.clone(), came.standing.commands.clone());
-            let reached = Reached { changes, commands, told: task.numbers_of(&run.report) };
+            let reached =
+                Reached { changes, commands, steps: came.steps.clone(), told: task.numbers_of(&run.report) };
             if task.survives.is_none() {
-                self.progress.tasks.insert(task.id.clone(), reached);
+                self.progress.reach(task, reached);
             } else if let Some(quest) =
                 scenario::parse(&came.scenario).ok().and_then(|scenario| task.quest(&scenario))
             {
@@ -182,7 +183,10 @@ impl Open {
     pub fn searched(&mut self, task: String, found: Result<Finding, String>) {
         let Some(search) = self.searches.get_mut(&task) else { return };
         if search.found.insert(found).as_ref().is_ok_and(Finding::has_held) {
-            self.progress.tasks.insert(task, search.reached.clone());
+            self.lesson
+                .all_tasks()
+                .filter(|asked| asked.id == task)
+                .for_each(|asked| self.progress.reach(asked, search.reached.clone()));
             self.keep();
         }
     }

@@ -5,7 +5,9 @@
 use faultline_learn::lesson::Lesson;
 use faultline_learn::prediction::Predicted;
 use faultline_learn::score::Score;
+use faultline_learn::task::Task;
 use faultline_scenario::document::{parse_tree, read};
+use faultline_scenario::script::Step;
 use faultline_session::command::LoggedCommand;
 use faultline_texts::text;
 use serde::de::DeserializeOwned;
@@ -33,6 +35,9 @@ pub struct Progress {
     pub predictions: BTreeMap<String, Answered>,
     /// By the task's name: what was done to its figure when it was last reached.
     pub tasks: BTreeMap<String, Reached>,
+    /// The same of tasks for practice, which count for nothing.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub practice: BTreeMap<String, Reached>,
     /// Free-text answers, by the question's name.
     pub answers: BTreeMap<String, Written>,
     /// How often the lesson was begun anew.
@@ -83,6 +88,8 @@ pub struct Judged {
 pub struct Reached {
     pub changes: BTreeMap<String, Value>,
     pub commands: Vec<LoggedCommand>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub steps: Option<Vec<Step>>,
     /// Numbers of that run, where what is said of it has the solution's: by their expression.
     pub told: BTreeMap<String, String>,
 }
@@ -125,12 +132,24 @@ impl Progress {
         is_weighted.then(|| text!("learn.points", points, most = points_max))
     }
 
+    /// How a task was reached, if it was.
+    pub fn reached(&self, task: &Task) -> Option<&Reached> {
+        if task.is_practice { &self.practice } else { &self.tasks }.get(&task.id)
+    }
+
+    pub fn reach(&mut self, task: &Task, reached: Reached) {
+        if task.is_practice { &mut self.practice } else { &mut self.tasks }.insert(task.id.clone(), reached);
+    }
+
     pub fn is_done(&self) -> bool {
         self.parts > 0 && self.done() >= self.parts
     }
 
     pub fn is_begun(&self) -> bool {
-        !self.predictions.is_empty() || !self.tasks.is_empty() || !self.answers.is_empty()
+        !self.predictions.is_empty()
+            || !self.practice.is_empty()
+            || !self.tasks.is_empty()
+            || !self.answers.is_empty()
     }
 }
 

@@ -142,7 +142,7 @@ impl Printed {
             hides = match block {
                 Block::Figure(written) => self.is_to_predict(written),
                 Block::Text(text) => hides && !matches!(text, Text::Heading { .. }),
-                Block::Task(_) => !self.has_answers && ends_section(&self.lesson.blocks[place + 1..]),
+                Block::Task(_) => !self.has_answers && !self.lesson.answer_to(place).is_empty(),
                 Block::Hint(_) => hides,
                 _ => false,
             };
@@ -183,7 +183,7 @@ impl Printed {
             let points = weight.to_string().replace('.', &self.lesson.notation.decimal.to_string());
             html! {
                 <div class="exercise">
-                    <p class="kind"><b>{ number.to_string() }</b>{ kind }<span>{ text!("print.points", points) }</span></p>
+                    <p class="kind"><b>{ number.to_string() }</b>{ kind }if !matches!(block, Block::Task(task) if task.is_practice) { <span>{ text!("print.points", points) }</span> }</p>
                     <p class="goal">{ words(question) }</p>
                     { content }
                 </div>
@@ -200,7 +200,8 @@ impl Printed {
     fn shows_predicted_run(&self, figure: &Figure) -> bool {
         let matters = |(path, _): &(&String, &Value)| *path != "duration_ms";
         self.lesson.figures().filter(|other| self.is_to_predict(other)).any(|other| {
-            other.figure.scenario == figure.scenario
+            (&other.figure.scenario, &other.figure.design, &other.figure.script)
+                == (&figure.scenario, &figure.design, &figure.script)
                 && other.figure.changes.iter().filter(matters).eq(figure.changes.iter().filter(matters))
         })
     }
@@ -263,13 +264,6 @@ impl Printed {
             </>
         }
     }
-}
-
-/// Whether only text and hints come before the next heading. Otherwise the text may introduce the next exercise.
-fn ends_section(following: &[Block]) -> bool {
-    let mut section =
-        following.iter().take_while(|block| !matches!(block, Block::Text(Text::Heading { .. })));
-    section.all(|block| matches!(block, Block::Text(_) | Block::Hint(_)))
 }
 
 /// On paper, words open no cards.

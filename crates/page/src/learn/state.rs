@@ -319,7 +319,7 @@ impl Learn {
 
     fn read_cards(&self, name: &str, lesson: &Lesson) {
         let mut scenarios: Vec<gallery::Listed> = Vec::new();
-        for live in lesson.figures() {
+        for live in lesson.figures().filter(|live| !live.figure.scenario.is_empty()) {
             let listed = gallery::Listed { name: live.figure.scenario.clone(), ..Default::default() };
             if !scenarios.contains(&listed) {
                 scenarios.push(listed);

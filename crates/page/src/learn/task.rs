@@ -5,6 +5,7 @@ use super::progress::Reached;
 use super::state::Message;
 use super::words::{line, measured};
 use crate::breaking::Attacked;
+use crate::figure::LiveFigure;
 use crate::icon::icon;
 use crate::later::later;
 use crate::number;
@@ -16,23 +17,30 @@ use faultline_report::expression::condition::{Asked, Condition, Relation};
 use faultline_texts::text;
 use yew::prelude::*;
 
-pub fn task(open: &Open, task: &Task, send: &Callback<Message>) -> Html {
-    let run = open.live(&task.figure).and_then(|live| live.run.as_ref());
-    let reached = open.progress.tasks.get(&task.id);
+/// One that stands `is_apart` from its figure has the figure's controls too, so that they are in sight with its result.
+pub fn task(open: &Open, task: &Task, is_apart: bool, send: &Callback<Message>) -> Html {
+    let live = open.live(&task.figure);
+    let run = live.and_then(|live| live.run.as_ref());
+    let is_by_hand = live.is_some_and(|live| live.figure.script.is_some());
+    let reached = open.progress.reached(task);
     let search = open.searches.get(&task.id);
     let goal = format!("{}-goal", task.id);
     html! {
         <section class={classes!("task", reached.map(|_| "won"))} aria-labelledby={goal.clone()}>
-            <p class="kind">{ icon("task") }{ text!("learn.task") }</p>
+            <p class="kind">{ icon("task") }{ if task.is_practice { text!("learn.practice") } else { text!("learn.task") } }</p>
             <p class="goal" id={goal}>{ line(&task.goal, send) }</p>
-            if let Some(run) = run { { so_far(task, run, open.lesson.notation) } }
+            if let Some(live) = live.filter(|_| is_apart && !is_by_hand && !open.waits(&task.figure)) {
+                <LiveFigure figure={live.figure.clone()} on_report={live.hears.clone()} reports_on_the_way=true is_in_task=true />
+            }
+            if let Some(run) = run { { so_far(task, run, is_by_hand, open.lesson.notation) } }
             if let Some(search) = search { { searched(task, search, send) } }
             // Only what it comes to is read out, not every number on the way.
             <div class="outcome" role="status">
                 if let Some(reached) = reached {
                     <p class="verdict right">{ icon("ok") }<b>{ text!("learn.reached") }</b></p>
                     if !task.done.is_empty() { <p>{ line(&of_reader(task, reached), send) }</p> }
-                } else if search.is_none_or(|search| search.found.is_some()) { <p>{ standing(run) }</p> }
+                } else if is_by_hand { <p>{ text!("learn.by_hand") }</p> }
+                else if search.is_none_or(|search| search.found.is_some()) { <p>{ standing(run) }</p> }
             </div>
         </section>
     }
@@ -79,14 +87,14 @@ fn standing(run: Option<&RunSoFar>) -> String {
 }
 
 /// Every condition, with what the run has of it.
-fn so_far(task: &Task, run: &RunSoFar, notation: Notation) -> Html {
+fn so_far(task: &Task, run: &RunSoFar, is_by_hand: bool, notation: Notation) -> Html {
     let conditions = Expression::parse(&task.reached).and_then(|reached| reached.conditions(&run.report));
     // A lesson that was checked has none that cannot be asked.
     let Ok(conditions) = conditions else { return Html::default() };
     let seconds = number::seconds((run.time_ms * 1e6) as u64);
     html! {
         <div class="so-far">
-            <p>{ text!("learn.so_far", seconds) }</p>
+            if !is_by_hand { <p>{ text!("learn.so_far", seconds) }</p> }
             <ul>{ for conditions.iter().map(|one| condition(one, notation)) }</ul>
         </div>
     }

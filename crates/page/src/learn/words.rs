@@ -8,7 +8,7 @@ use crate::later::later;
 use crate::site;
 use faultline_learn::claim::Claim;
 use faultline_learn::notation::Notation;
-use faultline_learn::text::{Address, Inline, Text};
+use faultline_learn::text::{Address, Colour, Inline, Text};
 use faultline_texts::text;
 use yew::prelude::*;
 
@@ -69,6 +69,14 @@ fn inline(part: &Inline, send: &Callback<Message>) -> Html {
         }
         Inline::Term { text, term, .. } => {
             explained("term", line(text, send), Explained::Term(term.clone()), send)
+        }
+        Inline::Coloured { text, colour } => {
+            let class = match colour {
+                Colour::Client(index) => format!("client-{}", index + 1),
+                Colour::Design(index) => format!("k{index}"),
+                Colour::Initial => "initial".to_string(),
+            };
+            html! { <b class={classes!("coloured", class)}>{ line(text, send) }</b> }
         }
         Inline::Image(image) => html! {
             <span class="image">

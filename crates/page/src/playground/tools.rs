@@ -33,6 +33,7 @@ impl View for Tools {
                     { text!("design.title") }
                     if self.changed > 0 { <b>{ self.changed }<span class="hidden">{ text!("transport.changed") }</span></b> }
                 </button>
+                <button class="to-by-hand" aria-label={text!("hand.send")} title={text!("hand.about")} onclick={press(|| Message::SendByHand)}>{ text!("hand.by-hand") }</button>
                 if self.is_own {
                     <button class="to-designs" aria-haspopup="dialog" onclick={press(|| Message::OpenPopup(Popup::Designs, None))}>{ text!("designs.title") }</button>
                 }

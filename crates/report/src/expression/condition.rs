@@ -97,6 +97,7 @@ impl Node {
         match self {
             Node::Number(number) => number.to_string(),
             Node::Figure(figure) => match (&figure.cluster, figure.words().0) {
+                (_, words) if figure.path.first().is_some_and(|group| group == "script") => words,
                 (Some(cluster), words) => format!("{words} of {cluster}"),
                 (None, words) => words,
             },
@@ -142,13 +143,21 @@ impl Figure {
     /// `latency_ms.read.p99` is `read latency p99`, in ms.
     fn words(&self) -> (String, &'static str) {
         let mut unit = "";
+        let path: Vec<&str> = self.path.iter().map(String::as_str).collect();
+        match path[..] {
+            ["script", "clients", client, figure] => {
+                return (format!("{} by {client}", figure.replace('_', " ")), unit);
+            }
+            ["script", "rows", key] => return (format!("{key} in the end"), unit),
+            _ => {}
+        }
         let mut words: Vec<&str> = Vec::new();
         for word in self.path.iter().flat_map(|step| step.split('_')) {
             match word {
                 "ms" => unit = "ms",
                 "usd" => unit = "$",
                 // The group that it stands in; what is missing there are views.
-                "service" if words.is_empty() => {}
+                "service" | "script" if words.is_empty() => {}
                 _ => words.push(word),
             }
         }

@@ -18,6 +18,7 @@
 
 use super::RingNode;
 use super::coordinator::bits;
+use super::versions::new_cell;
 use crate::commit_log::{Content, RingRecord};
 use crate::message::{RingHost, RingMessage};
 use crate::paxos::{Acceptor, ballot, ballot_time_us};
@@ -26,7 +27,7 @@ use crate::timer::{RingTimer, RingToken};
 use crate::token_ring::REPLICAS_MAX;
 use faultline_engine::{Context, NodeId, SimDuration, Ticket};
 use faultline_workload::operation::{
-    Cause, Cell, KeyId, OperationId, OperationKind, Request, Response, Versioned,
+    Cause, Cell, KeyId, OperationId, OperationKind, Precondition, Request, Response, Versioned,
 };
 
 /// The longest a proposer waits before it tries again, at first and at all.
@@ -227,22 +228,17 @@ impl RingNode {
         }
         let holds = match request.kind {
             OperationKind::Read => false,
-            kind => !kind.counts() || value == request.after,
+            kind => !kind.counts() && request.precondition == Precondition::None || value == request.after,
         };
         if !is_own && holds {
-            let content = Versioned { value: request.value, version: transaction.ballot };
-            let cell = if request.is_delete() {
-                Cell::tombstone(content)
-            } else {
-                Cell { content, bytes: request.bytes, count: 0 }
-            };
+            let cell = new_cell(&request, transaction.ballot);
             transaction.was_proposed = true;
             self.propose(ticket, cell, ctx);
         } else if !is_own && transaction.is_chosen() {
             self.answer_with(ticket, current, ctx);
         } else {
             // It is not certain that it was chosen: this makes it so.
-            let content = Versioned { value, version: transaction.ballot };
+            let content = Versioned { version: transaction.ballot, ..current.content };
             self.propose(ticket, Cell { content, ..current }, ctx);
         }
     }
@@ -319,6 +315,11 @@ impl RingNode {
     }
 
     // As an acceptor.
+
+    /// What it has accepted of a key, whether or not that is committed.
+    pub fn accepted(&self, key: KeyId) -> Option<&Row> {
+        self.acceptors.get(key).map(|acceptor| &acceptor.accepted)
+    }
 
     fn acceptor(&mut self, key: KeyId) -> &mut Acceptor {
         self.acceptors.entry(key)

@@ -139,9 +139,9 @@ impl RingNode {
                 match &read.row {
                     Row::Siblings(siblings) => {
                         let versions = siblings.versions().iter();
-                        let values = Rc::new(versions.map(|version| version.cell.content.value).collect());
                         let context = Rc::new(siblings.seen().clone());
-                        ctx.send(read.client, Got { response, values, context });
+                        let siblings = Rc::new(versions.map(|version| version.cell.content).collect());
+                        ctx.send(read.client, Got { response, siblings, context });
                     }
                     _ => ctx.send(read.client, response),
                 }

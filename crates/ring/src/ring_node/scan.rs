@@ -113,7 +113,7 @@ impl SliceRead {
                 Row::Counter(counter) => Tally::new(0, counter.value().max(0) as u64, 0).0,
                 row => row.shown().content.value,
             };
-            SelectedRow { key: keys[at], value, bytes: row.bytes() }
+            SelectedRow { key: keys[at], value, number: row.shown().content.number, bytes: row.bytes() }
         });
         selected.collect()
     }
@@ -175,7 +175,7 @@ impl RingNode {
         // Whichever comes first.
         summed.hash ^= part.hash;
         if *left == 0 {
-            let result = Versioned { value: summed.hash, version: summed.rows };
+            let result = Versioned::of(summed.hash, summed.rows);
             let response = Response::ok(*id, result, summed.bytes);
             match rows.take() {
                 Some(rows) => ctx.send(*client, Selected { response, rows: rows.into() }),

@@ -6,15 +6,18 @@
 //! for this one write.
 
 use super::RingNode;
+use crate::commit_log::{Content, RingRecord};
 use crate::counter::Counter;
 use crate::message::{RingHost, RingMessage};
 use crate::row::Row;
 use crate::settings::Versions;
 use crate::siblings::Siblings;
 use faultline_engine::{Context, NodeId};
-use faultline_workload::operation::{Cause, Cell, KeyId, OperationKind, Request, Response, Versioned};
+use faultline_workload::operation::{
+    Cause, Cell, KeyId, Number, Operand, OperationKind, Request, Response, Versioned,
+};
 use faultline_workload::tally::Tally;
-use faultline_workload::version_vector::{Actor, VersionVector};
+use faultline_workload::version_vector::{Actor, INITIAL_ACTOR, VersionVector};
 use std::rc::Rc;
 
 /// Bits of an actor that are drawn when it starts; the others are its place among the nodes.
@@ -24,6 +27,34 @@ impl RingNode {
     /// Another actor than any that this node has been before.
     pub(super) fn draw_actor<P: RingHost>(&mut self, ctx: &mut Context<P>) -> Actor {
         u64::from(self.index) << ACTOR_DRAWN_BITS | ctx.random().next_u64() >> (64 - ACTOR_DRAWN_BITS)
+    }
+
+    /// The node that an actor was, if it was one.
+    pub fn node_of(&self, actor: Actor) -> Option<NodeId> {
+        self.settings.nodes.get((actor >> ACTOR_DRAWN_BITS) as usize).copied()
+    }
+
+    /// Takes a row that is there when the run begins, if it is a replica of the key.
+    pub fn load<P: RingHost>(&mut self, key: KeyId, number: Number, ctx: &mut Context<P>) {
+        if !self.is_replica(key) {
+            return;
+        }
+        let cell = Cell { content: Versioned::initial(number), ..Cell::default() };
+        let row = match self.settings.versions {
+            Versions::LastWriteWins | Versions::CompareAndSet => Row::Register(cell),
+            Versions::Counter => Row::Counter(Rc::new(Counter::initial(number))),
+            Versions::Siblings => {
+                let mut siblings = Siblings::default();
+                siblings.put((INITIAL_ACTOR, 1), &VersionVector::default(), cell);
+                Row::Siblings(Rc::new(siblings))
+            }
+        };
+        self.keep_at_once(key, &row);
+        let content = match &self.storage {
+            Some(storage) => Content::Logged { generation: storage.store.generation(), row },
+            None => Content::Row(row),
+        };
+        ctx.disk_preload(RingRecord { key, content });
     }
 
     /// A write of a row that has actors: taken in here, or by a replica of the key.
@@ -79,7 +110,7 @@ impl RingNode {
         }
     }
 
-    fn is_replica(&self, key: KeyId) -> bool {
+    pub fn is_replica(&self, key: KeyId) -> bool {
         self.view.writers(self.settings.keys.token(key)).contains(&self.index)
     }
 
@@ -126,9 +157,10 @@ impl RingNode {
             Row::Counter(counter) if is_replica => Counter::clone(&counter),
             _ => Counter::default(),
         };
-        match request.kind {
-            OperationKind::Add => counter.add(actor, Tally(request.value).count() as u32),
-            kind => counter.count(actor, kind == OperationKind::Decrement),
+        match (request.kind, request.operand) {
+            (OperationKind::Add, _) => counter.add(actor, Tally(request.value).count() as u32),
+            (_, Operand::Add(amount)) => counter.change(actor, amount),
+            _ => counter.count(actor, false),
         }
         let own = Row::Counter(Rc::new(counter.shard(actor)));
         let whole = Row::Counter(Rc::new(counter));
@@ -139,8 +171,8 @@ impl RingNode {
     }
 }
 
-fn new_cell(request: &Request, version: u64) -> Cell {
-    let content = Versioned { value: request.value, version };
+pub(super) fn new_cell(request: &Request, version: u64) -> Cell {
+    let content = request.written(None, version);
     if request.is_delete() {
         Cell::tombstone(content)
     } else {

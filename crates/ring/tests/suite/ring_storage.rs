@@ -72,7 +72,7 @@ impl Bench {
             return false;
         }
         self.version += 1;
-        let content = Versioned { value: self.version, version: self.version };
+        let content = Versioned::of(self.version, self.version);
         let cell = if deletes { Cell::tombstone(content) } else { Cell { content, bytes, count: 0 } };
         let row = Row::Register(cell);
         self.store.merge(key, &row);

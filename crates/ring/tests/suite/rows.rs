@@ -37,7 +37,7 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
 }
 
 fn written(value: u64) -> Cell {
-    Cell { content: Versioned { value, version: value }, bytes: 10, count: 0 }
+    Cell { content: Versioned::of(value, value), bytes: 10, count: 0 }
 }
 
 fn values(row: &Siblings) -> BTreeSet<u64> {

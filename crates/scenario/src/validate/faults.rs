@@ -40,6 +40,13 @@ pub(super) fn check_command(scenario: &Scenario, spec: &FaultSpec, for_ms: Optio
     fault(&Known::of(scenario), spec.name(), spec)
 }
 
+/// A fault that stands at a path of the file.
+pub(super) fn check_at(scenario: &Scenario, path: &str, spec: &FaultSpec) -> Checked {
+    Check::all("", spec)
+        .map_err(|error| ScenarioError::from(error).moved(|field| format!("{path}.{field}")))?;
+    fault(&Known::of(scenario), &format!("{path}.{}", spec.name()), spec)
+}
+
 fn fault(known: &Known, path: &str, fault: &FaultSpec) -> Checked {
     let at = |field: &str| format!("{path}.{field}");
     match fault {

@@ -13,6 +13,7 @@ mod gossip_ring;
 mod memory;
 mod money;
 mod requests;
+mod script;
 mod service;
 mod sharded_sql;
 
@@ -51,7 +52,8 @@ pub fn validate(scenario: &Scenario) -> Checked {
             ));
         }
     }
-    faults::check_schedule(scenario)
+    faults::check_schedule(scenario)?;
+    scenario.script.as_ref().map_or(Ok(()), |script| script::check(scenario, script))
 }
 
 /// Checks a fault that a user begins while the scenario runs. The scenario itself is valid.

@@ -457,14 +457,15 @@ impl Reader {
             OperationKind::Top => {
                 let top = self.top_of(rows);
                 let first = top.first().map_or(0, |(count, _)| *count);
-                (Versioned { value: first, version: top.len() as u64 }, RANK_BYTES * top.len() as u32)
+                (Versioned::of(first, top.len() as u64), RANK_BYTES * top.len() as u32)
             }
             _ => {
                 let version = match followed(request) {
                     Some((window, sub_count)) => self.last_of(rows, request.key, window, sub_count),
                     None => 0,
                 };
-                (Versioned { value: self.views(rows), version }, ANSWER_BYTES)
+                let value = self.views(rows);
+                (Versioned { value, version, number: value.try_into().ok() }, ANSWER_BYTES)
             }
         };
         ctx.send(viewer, Response { served_by, ..Response::ok(request.id, result, bytes) });

@@ -58,6 +58,7 @@ fn draw_scenario(seed: u64) -> Scenario {
     let mut scenario = Scenario {
         version: 1,
         draft: None,
+        script: None,
         name: "swarm".to_string(),
         title: "Swarm".to_string(),
         question: String::new(),

@@ -16,7 +16,7 @@ use crate::record::{MySqlRecord, SqlRecord};
 use crate::settings::{Fencing, LogSync, Replication};
 use faultline_engine::{Context, SimDuration, SimTime};
 use faultline_workload::operation::{
-    Cause, Cell, KeyId, OperationKind, Request, Response, ServedBy, Versioned,
+    Cause, Cell, KeyId, OperationKind, Precondition, Request, Response, ServedBy, Versioned,
 };
 use faultline_workload::tally::Tally;
 use std::collections::VecDeque;
@@ -78,6 +78,11 @@ impl Pipeline {
         self.transactions.len()
     }
 
+    /// Those that are begun and not committed, in order.
+    pub fn entries(&self) -> impl Iterator<Item = &Entry> {
+        self.transactions.iter().map(|transaction| &transaction.entry)
+    }
+
     /// The last transaction that is begun and not committed.
     pub fn last(&self) -> Option<Position> {
         self.transactions.back().map(|last| last.entry.position())
@@ -114,11 +119,13 @@ impl MySql {
         }
         let key = asked.request.key;
         match self.locks.ask(key, self.settings.storage.row_queue_max as usize, ctx.monotonic()) {
-            Lock::Granted if self.has_changed(&asked.request) => {
-                self.refuse(&asked, Cause::ConditionFailed, ctx);
-                self.unlock(key, ctx);
-            }
-            Lock::Granted => self.write(asked, ctx),
+            Lock::Granted => match self.rejection(&asked.request) {
+                Some(cause) => {
+                    self.refuse(&asked, cause, ctx);
+                    self.unlock(key, ctx);
+                }
+                None => self.write(asked, ctx),
+            },
             Lock::TooMany => self.refuse(&asked, Cause::RowLocked, ctx),
             Lock::Held => match self.lock_waiters.insert(ctx.monotonic(), asked) {
                 Ok(waiter) => {
@@ -132,9 +139,15 @@ impl MySql {
         }
     }
 
-    /// Whether a row that is replaced is no longer what it was when it was read (`UPDATE … WHERE version = ?`).
-    fn has_changed(&self, request: &Request) -> bool {
-        request.kind == OperationKind::Replace && self.value_before(request.key) != request.after
+    /// Why a write cannot be done to its row as it is now. A replacement needs what was read (`UPDATE … WHERE version = ?`).
+    fn rejection(&self, request: &Request) -> Option<Cause> {
+        match (request.kind, request.precondition) {
+            (OperationKind::Replace, _) => {
+                (self.value_before(request.key) != request.after).then_some(Cause::ConditionFailed)
+            }
+            (_, Precondition::None) => None,
+            _ => request.rejection(self.row(request.key).content.number),
+        }
     }
 
     /// What is in a row; zero if there is none.
@@ -162,13 +175,14 @@ impl MySql {
     /// A transaction that has its row gets its number and goes into the redo log.
     fn write<P: SqlHost>(&mut self, asked: Asked, ctx: &mut Context<P>) {
         let request = &asked.request;
-        let (count, before) = (self.row(request.key).count, self.value_before(request.key));
+        let Cell { content, count, .. } = self.row(request.key);
+        let before = if count > 0 { content.value } else { 0 };
         let value = match request.kind {
             OperationKind::Add => Tally(before).plus(Tally(request.value)).0,
             OperationKind::Raise => request.value.max(before),
             _ => request.value,
         };
-        let content = Versioned { value, version: self.next_position().version() };
+        let content = Versioned { value, ..request.written(content.number, self.next_position().version()) };
         // A row that is deleted keeps the version of that, and counts from the start if it is written again.
         let count = match request.kind {
             OperationKind::Delete => 0,
@@ -338,9 +352,8 @@ impl MySql {
             let Some(asked) = next.and_then(|waiter| self.lock_waiters.remove(waiter)) else {
                 return;
             };
-            match self.objection(&asked, ctx.monotonic()) {
+            match self.objection(&asked, ctx.monotonic()).or_else(|| self.rejection(&asked.request)) {
                 Some(cause) => self.refuse(&asked, cause, ctx),
-                None if self.has_changed(&asked.request) => self.refuse(&asked, Cause::ConditionFailed, ctx),
                 None => return self.write(asked, ctx),
             }
         }

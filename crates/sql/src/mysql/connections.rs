@@ -191,8 +191,19 @@ impl MySql {
         response: Response,
         ctx: &mut Context<P>,
     ) {
+        let response = self.release_connection(to, response, ctx);
+        ctx.send(to, response);
+    }
+
+    /// Frees the connection of such a caller; returns its answer, which names the shard.
+    pub(super) fn release_connection<P: SqlHost>(
+        &mut self,
+        to: NodeId,
+        response: Response,
+        ctx: &Context<P>,
+    ) -> Response {
         self.connections.give_back(to, ctx.monotonic());
-        ctx.send(to, Response { shard: self.shard as u16, ..response });
+        Response { shard: self.shard as u16, ..response }
     }
 
     fn make_room_for_connections(&mut self) {

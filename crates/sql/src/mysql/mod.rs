@@ -57,7 +57,7 @@ mod schema_change;
 mod source;
 mod standing;
 
-use crate::binlog::{BINLOG_ENTRIES_MAX, Entry, EpochStart, Position};
+use crate::binlog::{BINLOG_ENTRIES_MAX, Change, Entry, EpochStart, Position};
 use crate::event::{Admin, SqlEvent, SqlHost, SqlTimer, SqlToken};
 use crate::message::SqlMessage;
 use crate::record::{MySqlDisk, MySqlRecord, SqlRecord};
@@ -71,7 +71,7 @@ use connections::Connections;
 use errant::Divergence;
 use faultline_engine::disk::File;
 use faultline_engine::{Context, Heaviest, NodeId, PagedLog, PendingTable, SimDuration, SimTime, Stream};
-use faultline_workload::operation::{Cell, OperationKind, Request};
+use faultline_workload::operation::{Cell, KeyId, Number, OperationKind, Request, Versioned};
 use locks::Locks;
 use moving::{Cleanup, Frozen, Import};
 pub use moving::{CopiedRows, Replayed};
@@ -423,6 +423,29 @@ impl MySql {
         if let Fencing::Lease(length) = self.settings.failover.fencing {
             ctx.set_timer(SimDuration(length.0 / 3), SqlTimer::Lease);
         }
+    }
+
+    /// Takes a row that is there when the run begins, if its shard has the key. All servers of the shard take the same rows, as
+    /// the first transactions of their history.
+    pub fn load<P: SqlHost>(&mut self, key: KeyId, number: Number, ctx: &mut Context<P>) {
+        if !self.range.is_some_and(|range| range.contains(self.settings.point(key))) {
+            return;
+        }
+        let position = Position { epoch: self.epoch, sequence: self.logged_to() + 1 };
+        let cell = Cell { content: Versioned::initial(number), bytes: 0, count: 1 };
+        let entry = Entry::new(position, key, Change::Write, cell, ctx.local_time());
+        self.log.push(entry);
+        self.execute(&entry);
+        self.durable = position.sequence;
+        self.pipeline = Pipeline::starting_at(position.sequence);
+        ctx.disk_preload(SqlRecord::MySql(MySqlRecord::Relay(entry)));
+    }
+
+    /// Transactions that it has and does not show yet: a primary's wait for their commit, a replica's to be applied.
+    pub fn pending(&self) -> impl Iterator<Item = &Entry> {
+        let relayed = if self.is_primary() { 0 } else { self.logged_to() };
+        let relayed = (self.executed.sequence + 1..=relayed).filter_map(|sequence| self.log.get(sequence));
+        self.pipeline.entries().chain(relayed)
     }
 
     /// Begins with what the disk has. Until recovery is over, nobody gets an answer.

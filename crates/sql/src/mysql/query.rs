@@ -4,9 +4,9 @@ use super::moving::Frozen;
 use super::{MySql, SUSPENDED_MAX};
 use crate::event::{SqlHost, SqlTimer, SqlToken};
 use crate::message::{Remaining, Row, SqlMessage};
-use crate::query_proxy::gather::standing_for;
+use crate::query_proxy::gather::answer_with_rows;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime, Ticket};
-use faultline_workload::operation::{Cause, KeyId, OperationKind, Request, Response, ServedBy};
+use faultline_workload::operation::{Cause, KeyId, OperationKind, Request, Response, ServedBy, Versioned};
 use faultline_workload::tally::Tally;
 
 /// Bytes of a name and a number.
@@ -182,8 +182,8 @@ impl MySql {
                 };
                 let response = Response { served_by, ..Response::ok(request.id, Default::default(), 0) };
                 if asked.is_direct() {
-                    self.answer_directly(asked.proxy, standing_for(response, &rows), ctx);
-                    return;
+                    let response = self.release_connection(asked.proxy, response, ctx);
+                    return answer_with_rows(asked.proxy, kind, response, &rows, ctx);
                 }
                 ctx.send(asked.proxy, SqlMessage::Rows { ticket: asked.ticket, response, rows: rows.into() });
             }
@@ -229,7 +229,7 @@ impl MySql {
         for first in groups {
             let rows = (first..first + summed).filter_map(|key| self.own_row(key));
             let sum = rows.map(|row| Tally(row.value)).fold(Tally::default(), Tally::plus);
-            let row = Row { key: first, count: 0, bytes: SUM_BYTES, value: sum.0 };
+            let row = Row { key: first, count: 0, bytes: SUM_BYTES, value: sum.0, number: None };
             if sum.count() > 0 {
                 let place = top.partition_point(|other| Tally(other.value).count() >= sum.count());
                 top.insert(place, row);
@@ -242,9 +242,10 @@ impl MySql {
     /// A row that was written and not deleted, of a key that this shard has.
     fn own_row(&self, key: KeyId) -> Option<Row> {
         let cell = self.row(key);
+        let Versioned { value, number, .. } = cell.content;
         let owned =
             cell.count > 0 && self.range.is_some_and(|range| range.contains(self.settings.point(key)));
-        owned.then_some(Row { key, count: cell.count, bytes: cell.bytes, value: cell.content.value })
+        owned.then_some(Row { key, count: cell.count, bytes: cell.bytes, value, number })
     }
 
     // Reads that wait for what the session wrote.

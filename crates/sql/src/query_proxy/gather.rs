@@ -1,10 +1,12 @@
 //! Putting the shards' answers to one query together.
 
+use crate::event::SqlHost;
 use crate::message::Row;
 use faultline_engine::order::places_by;
 use faultline_engine::random::mix;
+use faultline_engine::{Context, NodeId};
 use faultline_workload::keys::KeySpace;
-use faultline_workload::operation::{OperationKind, Request, Response, Versioned};
+use faultline_workload::operation::{OperationKind, Request, Response, Selected, SelectedRow, Versioned};
 use faultline_workload::tally::{COUNT_MAX, Tally};
 
 /// Rows that came so far.
@@ -32,10 +34,26 @@ impl Gathered {
     }
 }
 
+/// Answers a query over many rows: with the rows themselves, if it asks for them.
+pub fn answer_with_rows<P: SqlHost>(
+    to: NodeId,
+    kind: OperationKind,
+    response: Response,
+    rows: &[Row],
+    ctx: &mut Context<P>,
+) {
+    let response = standing_for(response, rows);
+    if !kind.is_select() {
+        return ctx.send(to, response);
+    }
+    let selected = |&Row { key, value, number, bytes, .. }: &Row| SelectedRow { key, value, number, bytes };
+    ctx.send(to, Selected { response, rows: rows.iter().map(selected).collect() });
+}
+
 /// The answer to whoever wants no rows, but what they amount to.
 pub fn standing_for(response: Response, rows: &[Row]) -> Response {
     let bytes = rows.iter().fold(0_u32, |sum, row| sum.saturating_add(row.bytes));
-    let result = Versioned { value: digest(rows), version: rows.len() as u64 };
+    let result = Versioned::of(digest(rows), rows.len() as u64);
     Response { result, bytes, ..response }
 }
 

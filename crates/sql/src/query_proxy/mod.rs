@@ -35,10 +35,8 @@ use buffer::ShardBuffer;
 use faultline_call::breaker::{CircuitBreaker, Passage};
 use faultline_call::retry::{RetryBudget, Verdict, backoff, judge};
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, SimTime, Stream, Ticket};
-use faultline_workload::operation::{
-    Cause, OperationKind, Outcome, Request, Response, Selected, SelectedRow, ServedBy, Versioned,
-};
-use gather::{Gathered, standing_for};
+use faultline_workload::operation::{Cause, OperationKind, Outcome, Request, Response};
+use gather::{Gathered, answer_with_rows};
 use std::rc::Rc;
 
 /// How often a query is sent on by a newer map, and the wait before the first time, doubled each time.
@@ -208,7 +206,7 @@ impl QueryProxy {
             OperationKind::Top | OperationKind::SelectTop => {
                 self.map.serving_shards().map(|shard| shard as u16).collect()
             }
-            OperationKind::Scan => self.scanned(&request),
+            OperationKind::Scan | OperationKind::Range => self.scanned(&request),
             // The rows of a group are in one shard.
             OperationKind::Select => vec![self.map.shard_of(self.settings.point(request.key)) as u16],
             _ => {
@@ -336,21 +334,20 @@ impl QueryProxy {
             return;
         };
         let request = query.request;
-        let response = match query.failure {
-            Some(outcome) => Response { outcome, ..Response::failed(request.id, Cause::TimedOut) },
-            None => {
-                let gathered = std::mem::take(&mut query.gathered);
-                let rows = gathered.finish(&request, &self.settings.keys);
-                let response = Response::ok(request.id, Versioned::default(), 0);
-                let response = standing_for(Response { served_by: ServedBy::Nodes, ..response }, &rows);
-                if request.kind.is_select() {
-                    self.answer_rows(ticket, response, &rows, ctx);
-                    return;
-                }
-                response
-            }
-        };
-        self.answer(ticket, response, ctx);
+        if let Some(outcome) = query.failure {
+            return self.answer(ticket, Response::ended(request.id, outcome), ctx);
+        }
+        let rows = std::mem::take(&mut query.gathered).finish(&request, &self.settings.keys);
+        if let Some(query) = self.queries.remove(ticket) {
+            answer_with_rows(
+                query.client,
+                request.kind,
+                Response::ended(request.id, Outcome::Ok),
+                &rows,
+                ctx,
+            );
+            self.drained(query.drains, ctx);
+        }
     }
 
     /// Decides what becomes of a part that did not succeed.
@@ -457,22 +454,6 @@ impl QueryProxy {
     fn answer<P: SqlHost>(&mut self, ticket: Ticket, response: Response, ctx: &mut Context<P>) {
         if let Some(query) = self.queries.remove(ticket) {
             ctx.send(query.client, response);
-            self.drained(query.drains, ctx);
-        }
-    }
-
-    /// Answers a service, which wants the rows themselves.
-    fn answer_rows<P: SqlHost>(
-        &mut self,
-        ticket: Ticket,
-        response: Response,
-        rows: &[Row],
-        ctx: &mut Context<P>,
-    ) {
-        if let Some(query) = self.queries.remove(ticket) {
-            let selected = |row: &Row| SelectedRow { key: row.key, value: row.value, bytes: row.bytes };
-            let rows = rows.iter().map(selected).collect();
-            ctx.send(query.client, Selected { response, rows });
             self.drained(query.drains, ctx);
         }
     }

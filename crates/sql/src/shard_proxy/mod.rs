@@ -32,7 +32,7 @@ pub use connection::AVOID_REPLICA_FOR;
 use super::event::{SqlHost, SqlTimer};
 use super::map_requests::{MAP_REFRESH, MapRequests};
 use super::message::{Remaining, Row, SqlMessage};
-use super::query_proxy::gather::standing_for;
+use super::query_proxy::gather::answer_with_rows;
 use super::settings::{ReadRouting, SqlSettings};
 use super::shard_map::{ShardEntry, ShardMap};
 use faultline_call::pool::{Admission, ConnectionPool};
@@ -403,7 +403,7 @@ impl ShardProxy {
         if let Some(asked) = self.executing.remove(ticket) {
             let response = Response { shard: self.shard as u16, ..response };
             if asked.ticket.is_outside() {
-                reply(asked.query_proxy, asked.ticket, standing_for(response, &rows), ctx);
+                answer_with_rows(asked.query_proxy, asked.request.kind, response, &rows, ctx);
             } else {
                 ctx.send(asked.query_proxy, SqlMessage::Rows { ticket: asked.ticket, response, rows });
             }

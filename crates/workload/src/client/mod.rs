@@ -19,21 +19,24 @@
 mod connection;
 mod ending;
 mod following;
+mod scripted;
 
 pub use following::{Follow, followed};
+pub use scripted::ScriptedRequest;
 
 use super::client_event::{ClientControl, ClientEvent, Completed};
 use super::client_settings::{ClientSettings, Updates};
 use super::generator::Generator;
 use super::heartbeat::Heartbeat;
 use super::operation::{
-    Cause, Got, KeyId, OperationId, OperationKind, Outcome, Put, Request, Response, Versioned,
+    Cause, Got, KeyId, Operand, OperationId, OperationKind, Outcome, Precondition, Put, Request, Response,
+    Versioned,
 };
 use super::probe::{Probe, Prober};
 use super::route::{Route, Topology};
 use super::steps::Steps;
 use faultline_engine::{Context, NodeId, PendingTable, Process, SimDuration, SimTime, Ticket};
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
 /// Writes on a condition that one operation tries at most.
@@ -86,6 +89,8 @@ struct Waiting {
     is_reading: bool,
     /// Writes so far.
     tries: u8,
+    /// Whether a script asked for it.
+    is_scripted: bool,
 }
 
 /// One client process.
@@ -106,6 +111,8 @@ pub struct Client {
     /// Writes that are followed.
     followed: usize,
     poison_shares: Vec<f64>,
+    /// By key: what a script has read last from a ring that keeps siblings, and has not written over.
+    contexts: BTreeMap<KeyId, Got>,
     next_number: u64,
     load_factors: Vec<f64>,
     hot_shares: Vec<f64>,
@@ -134,6 +141,7 @@ impl Client {
             poison_shares: Vec::new(),
             settings,
             generator,
+            contexts: BTreeMap::new(),
             next_number: 1,
             load_factors: Vec::new(),
             hot_shares: Vec::new(),
@@ -224,8 +232,10 @@ impl Client {
         };
         let has_changed = response.outcome == Outcome::Failed(Cause::ConditionFailed);
         if waiting.is_reading && response.outcome.is_ok() || has_changed && waiting.tries < TRIES_MAX {
-            self.write_back(ticket, response.result.value, got, ctx);
-            return;
+            match waiting.request.rejection(response.result.number) {
+                Some(cause) => response.outcome = Outcome::Failed(cause),
+                None => return self.write_back(ticket, response.result, got, ctx),
+            }
         }
         if let (true, Some(cause)) = (waiting.is_reading, response.outcome.cause()) {
             // It has not begun to write.
@@ -242,8 +252,11 @@ impl Client {
             return;
         }
         if let Some(got) = got {
-            for value in got.values.iter().filter(|value| **value != response.result.value) {
-                ctx.output(ClientEvent::Saw { id: response.id, value: *value });
+            for sibling in got.siblings.iter().filter(|sibling| sibling.value != response.result.value) {
+                ctx.output(ClientEvent::Saw { id: response.id, value: sibling.value });
+            }
+            if waiting.is_scripted && !waiting.request.is_write() {
+                self.keep_context(waiting.request.key, got, ctx);
             }
         }
         if self.settings.sends_session && response.outcome.is_ok() && waiting.request.is_write() {
@@ -282,7 +295,7 @@ impl Client {
     fn write_back<P: ClientHost>(
         &mut self,
         ticket: Ticket,
-        seen: u64,
+        seen: Versioned,
         got: Option<&Got>,
         ctx: &mut Context<P>,
     ) {
@@ -291,19 +304,24 @@ impl Client {
         };
         waiting.is_reading = false;
         waiting.tries += 1;
-        let mut request = waiting.request;
+        let operand = waiting.request.operand.applied_to(seen.number).map_or(Operand::None, Operand::Set);
+        let mut request = Request { operand, ..waiting.request };
         let to = self.route.node(waiting.endpoint);
         let only = [seen];
-        let values: &[u64] = got.map_or(&only, |got| if got.values.is_empty() { &only } else { &got.values });
-        for (place, value) in values.iter().enumerate() {
+        let bases: &[Versioned] =
+            got.map_or(&only, |got| if got.siblings.is_empty() { &only } else { &got.siblings });
+        for (place, basis) in bases.iter().enumerate() {
             let is_first = place == 0;
-            ctx.output(ClientEvent::Basis { id: request.id, key: request.key, value: *value, is_first });
+            ctx.output(ClientEvent::Basis { id: request.id, key: request.key, value: basis.value, is_first });
         }
         match got {
             Some(got) => ctx.send(to, Put { request, context: Rc::clone(&got.context) }),
             None => {
                 if self.settings.updates == Updates::CompareAndSet {
-                    request.after = seen;
+                    request.after = seen.value;
+                } else {
+                    // The client has checked it, and the store cannot.
+                    request.precondition = Precondition::None;
                 }
                 self.route.send(waiting.endpoint, request, ctx);
             }
@@ -368,7 +386,8 @@ impl Client {
         }
     }
 
-    fn next_id(&self) -> OperationId {
+    /// That of the operation which begins next.
+    pub fn next_id(&self) -> OperationId {
         OperationId::new(self.generator.client(), self.next_number)
     }
 
@@ -389,16 +408,24 @@ impl Client {
         }
     }
 
-    /// Begins an operation that has the next number, or several.
+    /// Begins an operation of generated or recorded traffic that has the next number, or several.
     fn start<P: ClientHost>(
         &mut self,
-        mut request: Request,
+        request: Request,
         steps: Option<Steps>,
         (probe, follow): (Option<Probe>, Option<Follow>),
         ctx: &mut Context<P>,
     ) {
-        let numbers = steps.as_ref().map_or(1, |steps| steps.0.len());
-        self.next_number += numbers as u64;
+        let waiting = Waiting { steps, probe, follow, ..self.invoked(request, ctx) };
+        if let Some(ticket) = self.admit(waiting, ctx) {
+            self.send_first(ticket, ctx);
+            self.arm_time_out(ctx);
+        }
+    }
+
+    /// Reports that an operation begins, and chooses whom to ask.
+    #[inline]
+    fn invoked<P: ClientHost>(&mut self, mut request: Request, ctx: &mut Context<P>) -> Waiting {
         if self.settings.sends_session && request.kind == OperationKind::Read {
             let own = self.session.iter().rev().find(|(key, _)| *key == request.key);
             request.after = own.map_or(0, |(_, version)| *version);
@@ -414,23 +441,42 @@ impl Client {
             Updates::WithContext => request.is_write(),
         };
         let invoked = ctx.monotonic();
-        let waiting = Waiting { request, steps, invoked, endpoint, probe, follow, is_reading, tries: 0 };
-        match self.pending.insert(ctx.monotonic(), waiting) {
-            Ok(ticket) => {
-                self.tickets.extend(std::iter::repeat_n(ticket, numbers));
-                self.send_first(ticket, ctx);
-                if let Some(at) = self.pending.arm() {
-                    ctx.set_timer_at(at, ClientTimer::TimeOut);
-                }
-            }
+        Waiting {
+            request,
+            steps: None,
+            invoked,
+            endpoint,
+            probe: None,
+            follow: None,
+            is_reading,
+            tries: 0,
+            is_scripted: false,
+        }
+    }
+
+    /// Takes an operation in, or fails it if too many are under way.
+    #[inline]
+    fn admit<P: ClientHost>(&mut self, waiting: Waiting, ctx: &mut Context<P>) -> Option<Ticket> {
+        let numbers = waiting.steps.as_ref().map_or(1, |steps| steps.0.len());
+        self.next_number += numbers as u64;
+        let ticket = match self.pending.insert(ctx.monotonic(), waiting) {
+            Ok(ticket) => Some(ticket),
             Err(waiting) => {
-                self.tickets.extend(std::iter::repeat_n(Ticket::default(), numbers));
                 let busy = Outcome::Failed(Cause::ClientBusy);
                 if let Some(follow) = waiting.follow {
                     self.look_again(follow, ctx);
                 }
                 ctx.output(ClientEvent::Completed(self.ended(&waiting, busy)));
+                None
             }
+        };
+        self.tickets.extend(std::iter::repeat_n(ticket.unwrap_or_default(), numbers));
+        ticket
+    }
+
+    fn arm_time_out<P: ClientHost>(&mut self, ctx: &mut Context<P>) {
+        if let Some(at) = self.pending.arm() {
+            ctx.set_timer_at(at, ClientTimer::TimeOut);
         }
     }
 
@@ -440,9 +486,7 @@ impl Client {
             self.give_up(&waiting, Outcome::TIMED_OUT, ctx);
         }
         self.forget_old_tickets();
-        if let Some(at) = self.pending.arm() {
-            ctx.set_timer_at(at, ClientTimer::TimeOut);
-        }
+        self.arm_time_out(ctx);
     }
 
     /// One of those that take writes, or of the others; if it is avoided, the next that is not.

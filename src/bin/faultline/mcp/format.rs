@@ -51,7 +51,7 @@ const PRODUCTS: [(&str, &[&str]); 7] = [
 #[serde(deny_unknown_fields)]
 pub struct Describe {
     /// A kind of part (database, service, cache, ring, ...) for all its settings; scenario, workload, wires, faults, checks,
-    /// promises or systems; a real system (Kafka, Redis); a type that an answer named; or a word to look for in all settings.
+    /// scripts, promises or systems; a real system (Kafka, Redis); a type that an answer named; or a word to look for in all settings.
     #[serde(default)]
     topic: String,
 }
@@ -64,6 +64,7 @@ impl Tool for Describe {
         let text = match topic.as_str() {
             "" => Some(include_str!("guide.md").to_string()),
             "wires" => Some(include_str!("../../../../docs/designs.md").to_string()),
+            "script" | "scripts" => Some(include_str!("../../../../docs/scripts.md").to_string()),
             "promises" => Some(breaking::choices()),
             "scenario" => Some(definition("scenario", &schema)),
             "systems" => Some(systems::entries().iter().map(system_line).collect()),
@@ -75,8 +76,9 @@ impl Tool for Describe {
         };
         work.answer(text.ok_or_else(|| {
             let kinds = choices(&types["PartSection"]).map(|kind| words(&kind["required"][0]));
-            let others =
-                ["scenario", "wires", "promises", "systems"].into_iter().chain(TOPICS.map(|(name, _)| name));
+            let others = ["scenario", "wires", "scripts", "promises", "systems"]
+                .into_iter()
+                .chain(TOPICS.map(|(name, _)| name));
             UnknownName::new("topic", &topic, kinds.chain(others.map(String::from)).collect())
         })?)
     }

@@ -6,6 +6,7 @@ use super::tools::Tool;
 use crate::command_line::explain::Explanation;
 use crate::command_line::right_size::cluster_of;
 use crate::command_line::run::warnings;
+use crate::command_line::script;
 use faultline::engine::SimTime;
 use faultline::report::run_report::RunReport;
 use faultline::scenario::error::UnknownName;
@@ -20,6 +21,7 @@ use std::collections::BTreeSet;
 pub const STORY_MAX: usize = 24;
 const VIOLATIONS_MAX: usize = 10;
 const STEPS_MAX: usize = 60;
+const SCRIPT_LINES_MAX: usize = 160;
 /// The simulated time between two notes of how far a run has come.
 const STRIDE_MS: u64 = 100;
 
@@ -82,6 +84,37 @@ impl Tool for Run {
         answer["trace_hash"] = report.trace_hash.into();
         answer["checks"] = json!(report.checks);
         answer["story"] = story(&session, None);
+        work.answer(answer)
+    }
+}
+
+/// Plays the `script` of a scenario: single requests, faults, and messages that are held or lost. Gives for each design the answer to
+/// each step, the final rows, and what every copy holds after each step. describe_format has the topic scripts.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PlayScript {
+    scenario: Asked,
+    /// Also tells every message.
+    #[serde(default)]
+    moments: bool,
+}
+
+impl Tool for PlayScript {
+    fn call(self, work: &mut Work) -> Outcome {
+        let run = self.scenario.open(work)?;
+        if run.scenario.script.is_none() {
+            return Err(script::MISSING.into());
+        }
+        let mut session = opened(&run)?;
+        session.without_checkpoints();
+        work.notes.extend(warnings(&session));
+        finish(&mut session, work);
+        let (mut played, _) = script::as_json(&session, None);
+        let mut answer = named(&run, work)?;
+        (answer["designs"], answer["unmet"]) = (played["clusters"].take(), played["unmet"].take());
+        let text = script::text(&session, None, self.moments);
+        let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
+        answer["steps"] = abridged(lines.map(Value::from).collect(), SCRIPT_LINES_MAX);
         work.answer(answer)
     }
 }

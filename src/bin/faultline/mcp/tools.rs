@@ -23,6 +23,7 @@ const TOOLS: &[Entry] = &[
     entry::<designs::Read>("read_scenario"),
     entry::<designs::Make>("make_design"),
     entry::<runs::Run>("run_scenario"),
+    entry::<runs::PlayScript>("run_script"),
     entry::<search::FindBreak>("find_break"),
     entry::<runs::Explain>("explain"),
     entry::<designs::Link>("get_link"),

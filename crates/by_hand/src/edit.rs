@@ -1,0 +1,240 @@
+//! What a press does: it adds a step to the script at the scene that is shown. The steps after that scene are dropped.
+
+use crate::playback::{Message, MessageState, Place, Playback, Played, Target};
+use crate::scenes::KEYS_SHOWN_MAX;
+use faultline_engine::SimTime;
+use faultline_scenario::fault::{FaultSpec, ScheduledFault, Selector};
+use faultline_scenario::limits::SELECTED_MAX;
+use faultline_scenario::parse::from_tree;
+use faultline_scenario::script::{Action, Label, Messages, Request, Script, Step, Verb};
+use faultline_scenario::validate::validate;
+use faultline_scenario::{Scenario, ScenarioError};
+use faultline_session::command::Command;
+use faultline_session::link::ShareLink;
+use faultline_texts::text;
+use faultline_workload::operation::Number;
+use serde_json::{Value, json};
+
+pub use crate::values::client_title;
+
+/// The clients of a script that is begun on the page.
+pub const CLIENTS: [&str; 3] = ["ada", "bob", "cy"];
+/// Its rows, with their values at the start.
+pub const ROWS: [(&str, Number); KEYS_SHOWN_MAX] = [("price", 10), ("stock", 5), ("likes", 0)];
+/// A run in which nothing has been broken is taken over after this time at the latest, so that nobody waits for it.
+const CALM_MS: f64 = 2_000.0;
+/// How far a clock is set back.
+const SKEW_MS: f64 = 5_000.0;
+
+/// The script that has come to a place, and then does this.
+pub fn with_step(script: &Script, playback: &Playback, place: Place, action: Action) -> Script {
+    let order = playback.designs.first().map_or(&[][..], |design| &design.order);
+    let sent = &order[..place.steps_sent.min(order.len())];
+    let quiet_ns = playback.designs.iter().map(|design| quiet_since_turn(design, place));
+    let quiet_ns = quiet_ns.collect::<Option<Vec<u64>>>().and_then(|all| all.into_iter().max());
+    // A time means the same in every design, and a number of moments does not.
+    let moments = (quiet_ns.is_none() && !sent.is_empty()).then_some(place.since_step);
+    let mut script = script.up_to(sent, moments);
+    if playback.scenes_at(place).all(|scene| scene.caption.is_empty()) {
+        let last = script.steps.iter().rposition(|step| !matches!(step.action, Action::Next(_))).unwrap_or(0);
+        script.steps[last..].iter_mut().for_each(|step| *step = Step::of(std::mem::take(&mut step.action)));
+    }
+    let wait = quiet_ns.filter(|ns| *ns > 0 && !matches!(action, Action::Wait { .. }));
+    script.steps.extend(wait.map(|ns| Step::of(Action::Wait { ms: ns.div_ceil(1_000_000) as f64 })));
+    script.steps.push(Step::of(action));
+    script
+}
+
+/// The time from the end of the last step to a place. None if that step is not over, or more has happened and still does.
+fn quiet_since_turn(design: &Played, place: Place) -> Option<u64> {
+    let shown = design.scene_at(place);
+    let mut of_step =
+        design.scenes[..=shown].iter().rev().take_while(|scene| scene.place.steps_sent == place.steps_sent);
+    let (turn, scene) = (of_step.find(|scene| scene.is_turn)?, &design.scenes[shown]);
+    let is_quiet = scene.messages.iter().all(|message| message.state != MessageState::Travels)
+        && design.scenes.get(shown + 1).is_none_or(|next| next.at_ns > scene.at_ns + 1_000_000);
+    (scene.is_turn || is_quiet).then_some(scene.at_ns - turn.at_ns)
+}
+
+/// What names one of a scene's messages in a step.
+pub fn selector(design: &Played, messages: &[Message], index: usize) -> Messages {
+    let message = &messages[index];
+    let is_alike = |other: &&Message| {
+        (other.from, other.to, &other.key) == (message.from, message.to, &message.key)
+            && other.state != MessageState::Lost
+    };
+    let end = |node: usize| Some(Label::of(&design.nodes[node].name));
+    let has_other_keys = messages.iter().any(|other| other.key != message.key);
+    Messages {
+        from: end(message.from),
+        to: end(message.to),
+        key: has_other_keys.then(|| Label::of(&message.key)),
+        value: None,
+        nth: (messages.iter().filter(is_alike).count() > 1)
+            .then(|| messages[..index].iter().filter(is_alike).count() as u32),
+    }
+}
+
+/// The kinds of faults that can be aimed at one node by hand, by their names in scenarios.
+pub const FAULTS: [&str; 5] = ["crash", "kill", "pause", "partition", "clock_skew"];
+
+/// A fault of one of the [`FAULTS`]. A cut runs between the node and the others of its part, so that clients still reach it.
+pub fn fault(kind: &str, target: &Target, all: &[Target]) -> Option<FaultSpec> {
+    let nodes = Selector::node(&target.name);
+    let peers: Vec<String> = all
+        .iter()
+        .filter(|other| other.part == target.part && *other != target)
+        .map(|other| other.name.clone())
+        .collect();
+    let others = match peers.len() {
+        count if (1..=SELECTED_MAX).contains(&count) => Selector { nodes: peers, ..Selector::default() },
+        _ => Selector::all(),
+    };
+    Some(match kind {
+        "crash" => FaultSpec::Crash { nodes, disk_lost: false },
+        "kill" => FaultSpec::Kill { nodes },
+        "pause" => FaultSpec::Pause { nodes },
+        "partition" => FaultSpec::Partition { groups: vec![nodes, others] },
+        "clock_skew" => FaultSpec::ClockSkew { nodes, offset_ms: -SKEW_MS },
+        _ => return None,
+    })
+}
+
+/// The verbs that every design of a scenario takes, each with the number 1.
+pub fn verbs(scenario: &Scenario) -> Vec<Verb> {
+    let Some(script) = &scenario.script else { return Vec::new() };
+    let (clients, keys) = (script.all_clients(), script.all_keys());
+    let is_taken = |verb: &Verb| {
+        let Some((client, key)) = clients.first().zip(keys.first()) else { return false };
+        let request = Request { client: (*client).clone(), verb: verb.clone(), key: (*key).clone() };
+        let script = Some(script.with_steps(vec![Step::of(Action::Send(request))]));
+        validate(&Scenario { script, ..scenario.clone() }).is_ok()
+    };
+    [Verb::Read, Verb::Write(1), Verb::Add(1), Verb::Insert(1), Verb::Delete]
+        .into_iter()
+        .filter(is_taken)
+        .collect()
+}
+
+/// The scenario of a run as one to send requests by hand in. A run without a script gets an empty one, which begins where the
+/// run stands. Faults that have begun by then stay, and later ones are dropped.
+pub fn taken_over(run: ShareLink) -> Scenario {
+    let mut scenario = Scenario { seed: run.seed, ..run.scenario.without_draft() };
+    add_commands(&mut scenario.faults, &run.commands);
+    if scenario.script.is_some() {
+        let last = scenario.faults.iter().map(|scheduled| scheduled.at_ms);
+        scenario.duration_ms = last.fold(scenario.duration_ms, f64::max);
+        return scenario;
+    }
+    let now_ms = run.at.unwrap_or(SimTime::ZERO).as_ms_f64().ceil();
+    scenario.faults.retain(|scheduled| scheduled.at_ms <= now_ms);
+    let start_ms = if scenario.faults.is_empty() { now_ms.min(CALM_MS) } else { now_ms };
+    let mut script = Script {
+        start_ms,
+        clients: CLIENTS[..2].iter().map(|name| Label::of(name)).collect(),
+        ..Script::default()
+    };
+    let kinds = scenario.workload.data.keys().take(KEYS_SHOWN_MAX);
+    match kinds.len() {
+        _ if scenario.counts_views() => script.watch = vec![Label::Number(0)],
+        0 | 1 => script.rows = vec![(Label::of(ROWS[0].0), ROWS[0].1)],
+        _ => script.rows = kinds.map(|kind| (Label::of(&format!("{kind}/1")), 10)).collect(),
+    }
+    scenario.workload.clients = scenario.workload.clients.max(script.clients.len() as u32);
+    Scenario {
+        duration_ms: start_ms.max(1.0),
+        script: Some(script),
+        checks: Default::default(),
+        things_to_try: Vec::new(),
+        ..scenario
+    }
+}
+
+/// Makes scheduled faults of what was done to a run.
+fn add_commands(faults: &mut Vec<ScheduledFault>, commands: &[faultline_session::command::LoggedCommand]) {
+    for logged in commands {
+        let at_ms = logged.at.as_ms_f64();
+        match &logged.command {
+            Command::Begin { fault, for_ms } => {
+                faults.push(ScheduledFault { at_ms, for_ms: *for_ms, fault: fault.clone() })
+            }
+            Command::Lift { fault } => {
+                if let Some(lifted) = faults.get_mut(*fault as usize) {
+                    lifted.for_ms = Some((at_ms - lifted.at_ms).max(0.001));
+                }
+            }
+        }
+    }
+}
+
+/// A design to compare the first one with.
+#[derive(Clone, Copy, Debug)]
+pub enum Second {
+    /// The same, so that one of its settings can be changed.
+    Copy,
+    Database,
+    Ring,
+}
+
+/// The scenario with a second design, which plays the same script.
+pub fn with_second(scenario: &Scenario, second: Second) -> Result<Scenario, ScenarioError> {
+    let mut tree = json!(scenario);
+    let drawn = |store: Value| json!({"design": {"parts": {"users": {"users": {}}, "store": store}, "wires": [["users", "store"]]}});
+    let (mut cluster, name) = match second {
+        Second::Copy => (tree["clusters"][0].clone(), text!("hand.second-copy")),
+        Second::Database => (drawn(json!({"database": {"replicas": 1}})), text!("hand.second-database")),
+        Second::Ring => (drawn(json!({"ring": {"nodes": 3}})), text!("hand.second-ring")),
+    };
+    let is_taken = scenario.clusters.iter().any(|first| first.name() == name);
+    for section in cluster.as_object_mut().into_iter().flat_map(|kinds| kinds.values_mut()) {
+        section["name"] = if is_taken { format!("{name} 2") } else { name.to_string() }.into();
+    }
+    tree["clusters"] = json!([tree["clusters"][0], cluster]);
+    from_tree(&tree, None)
+}
+
+/// The scenario with one of its designs.
+pub fn with_only(scenario: &Scenario, cluster: usize) -> Result<Scenario, ScenarioError> {
+    checked(scenario, |scenario, _| {
+        scenario.clusters = scenario.clusters.get(cluster).cloned().into_iter().collect()
+    })
+}
+
+/// The scenario with its traffic paused if it goes on, and the reverse.
+pub fn with_other_traffic(scenario: &Scenario) -> Result<Scenario, ScenarioError> {
+    checked(scenario, |_, script| script.traffic ^= true)
+}
+
+pub fn with_another_client(scenario: &Scenario) -> Result<Scenario, ScenarioError> {
+    checked(scenario, |scenario, script| {
+        let new = CLIENTS.into_iter().map(Label::of).find(|client| !script.clients.contains(client));
+        script.clients.extend(new);
+        scenario.workload.clients = scenario.workload.clients.max(script.clients.len() as u32);
+    })
+}
+
+pub fn with_another_row(scenario: &Scenario) -> Result<Scenario, ScenarioError> {
+    checked(scenario, |scenario, script| {
+        let is_new = |key: &Label| !script.all_keys().contains(&key);
+        if scenario.counts_views() {
+            let video = (0..).map(Label::Number).find(is_new);
+            script.watch.extend(video);
+        } else {
+            let row =
+                ROWS.into_iter().map(|(key, value)| (Label::of(key), value)).find(|(key, _)| is_new(key));
+            script.rows.extend(row);
+        }
+    })
+}
+
+fn checked(
+    scenario: &Scenario,
+    change: impl FnOnce(&mut Scenario, &mut Script),
+) -> Result<Scenario, ScenarioError> {
+    let mut scenario = scenario.clone();
+    let mut script =
+        scenario.script.take().map(|script| script.with_steps(script.steps.clone())).unwrap_or_default();
+    change(&mut scenario, &mut script);
+    scenario.script = Some(script);
+    validate(&scenario).map(|()| scenario)
+}

@@ -1,0 +1,19 @@
+//! A few rows, message by message.
+//!
+//! A cluster keeps the moments of a script (`faultline_cluster::script`). This crate makes a [`playback`] of them: [`scenes`] for
+//! the page, each with its sentence from the [`words`], on a [`stage`] of the nodes that take part. [`geometry`] places those
+//! nodes. A [`cursor`] goes through the scenes, and a press [`edit`]s the script, which is then played anew. [`follow`] makes a
+//! playback of one write of a large run, and [`table`] writes a script for the command line.
+
+pub mod cursor;
+pub mod edit;
+pub mod follow;
+pub mod geometry;
+pub mod playback;
+mod scenes;
+mod stage;
+pub mod table;
+mod values;
+mod words;
+
+pub use scenes::play;

@@ -1,0 +1,176 @@
+//! What the page is sent of a script: every scene of every design, ready to be drawn.
+
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Playback {
+    pub designs: Vec<Played>,
+    /// The share link of the scenario; empty if it is too large for one.
+    pub link: String,
+    /// The report of the whole run, as JSON.
+    pub report: String,
+    pub end_ns: u64,
+    pub trace_hash: u64,
+}
+
+/// A script in one design.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Played {
+    pub name: String,
+    /// The nodes of the picture, clients first. Everything else refers to them by index.
+    pub nodes: Vec<Node>,
+    /// Pairs of nodes with a line between them, the smaller index first.
+    pub links: Vec<(usize, usize)>,
+    /// Every node that a fault can be aimed at, whether it is in the picture or not.
+    pub targets: Vec<Target>,
+    /// At least one: the first shows how things stand before anything is done.
+    pub scenes: Vec<Scene>,
+    /// The indexes of the steps, as they were sent.
+    pub order: Vec<usize>,
+    pub requests: Vec<Exchange>,
+    /// Whether there were more moments than scenes.
+    pub is_cut_short: bool,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Node {
+    /// What steps call it.
+    pub name: String,
+    pub title: String,
+    /// The kind of its part.
+    pub kind: String,
+    /// The colour of a client.
+    pub hue: Option<u8>,
+    /// Hops from the clients.
+    pub column: u8,
+    /// Nodes of one group exchange messages with each other, and stand in a circle.
+    pub group: Option<u16>,
+    /// The most rows that it shows in any scene.
+    pub rows: u8,
+    /// Of a client: the targets that it can be told to ask.
+    pub endpoints: Vec<usize>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Target {
+    pub name: String,
+    pub title: String,
+    /// Nodes of one part have the same number.
+    pub part: u8,
+}
+
+/// One moment.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Scene {
+    pub at_ns: u64,
+    /// What has just happened. Names stand between `**`.
+    pub sentence: String,
+    /// What the script's author says here.
+    pub caption: String,
+    /// By node.
+    pub nodes: Vec<Shown>,
+    pub messages: Vec<Message>,
+    /// The indexes of the links that are cut, in one direction or both.
+    pub cuts: Vec<usize>,
+    /// The steps whose faults last, each with its words.
+    pub faults: Vec<(usize, String)>,
+    /// Whether a fault lasts that is no step.
+    pub has_other_faults: bool,
+    pub place: Place,
+    /// Whether the last step is over here.
+    pub is_turn: bool,
+}
+
+/// How far a script has come. Designs that play the same script are kept in step by it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Place {
+    pub steps_sent: usize,
+    pub since_step: u32,
+}
+
+/// One node in one scene.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Shown {
+    /// `primary`, `crashed` and the like; mostly empty.
+    pub state: String,
+    pub is_down: bool,
+    /// Whether the sentence is about it.
+    pub acts: bool,
+    pub rows: Vec<Row>,
+}
+
+/// One value that a node holds, or the last answer of a client.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Row {
+    pub key: String,
+    pub chip: Chip,
+    /// How it is kept, and its version.
+    pub note: String,
+}
+
+/// A value as it is drawn.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Chip {
+    pub text: String,
+    /// The colour of the client that wrote it.
+    pub hue: Option<u8>,
+    /// Whether reads do not see it yet, or there is nothing.
+    pub is_outline: bool,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Message {
+    pub from: usize,
+    pub to: usize,
+    pub key: String,
+    /// What it is, in a word or two.
+    pub label: String,
+    pub chips: Vec<Chip>,
+    /// The colour of the client whose request it serves.
+    pub hue: Option<u8>,
+    pub state: MessageState,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum MessageState {
+    #[default]
+    Travels,
+    Held,
+    /// It waits on its connection behind a held message.
+    Queued,
+    /// A cut has stopped it, and it is sent again when the cut is over.
+    Cut,
+    /// It has just been lost. The next scene does not have it.
+    Lost,
+}
+
+/// A request of a client, with its answer.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Exchange {
+    pub client: usize,
+    /// `write price 12`
+    pub request: String,
+    /// The scenes in which it is sent, and in which it ends.
+    pub sent: usize,
+    pub ended: Option<usize>,
+    pub answer: String,
+    pub tone: Tone,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Tone {
+    #[default]
+    Plain,
+    Good,
+    Bad,
+}
+
+impl Playback {
+    pub fn to_bytes(&self) -> Vec<u8> {
+        postcard::to_allocvec(self).expect("every playback can be encoded")
+    }
+
+    pub fn from_bytes(bytes: &[u8]) -> Option<Playback> {
+        postcard::from_bytes(bytes).ok()
+    }
+}

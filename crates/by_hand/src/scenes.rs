@@ -1,0 +1,266 @@
+//! Makes a scene of each moment of a watched cluster.
+
+use crate::playback::{Exchange, Message, MessageState, Place, Playback, Played, Row, Scene, Shown, Tone};
+use crate::stage::Stage;
+use crate::values::{Subject, label};
+use faultline_cluster::run::ClusterRun;
+use faultline_cluster::script::holdings::Value;
+use faultline_cluster::script::{Answer, Happening, Moment, NodeState, Passage, Standing, UnderWay};
+use faultline_engine::NodeId;
+use faultline_report::run_report::RunReport;
+use faultline_scenario::script::Action;
+use faultline_scenario::{Scenario, ScenarioError};
+use faultline_session::layout::layout;
+use faultline_session::link::ShareLink;
+use faultline_session::run::ScriptPlayer;
+use faultline_session::titles::Titles;
+use faultline_texts::text;
+use faultline_workload::operation::{KeyId, OperationKind};
+
+/// Keys that are all shown in every scene. Of a script with more, a scene shows the key of the last request.
+pub const KEYS_SHOWN_MAX: usize = 3;
+/// Values that one node shows at most.
+const ROWS_MAX: usize = 6;
+
+/// Plays the script of a scenario in all its designs.
+///
+/// # Errors
+/// If the scenario is not valid, or has no script.
+pub fn play(player: &mut ScriptPlayer, scenario: Scenario) -> Result<Playback, ScenarioError> {
+    let run = ShareLink { seed: scenario.seed, scenario, commands: Vec::new(), trace_hash: None, at: None };
+    let link = run.encode().unwrap_or_default();
+    let session = player.play(run.scenario)?;
+    let layout = layout(session);
+    let design = |(number, run)| played(run, Titles::of(&layout, Some(number as u8)));
+    Ok(Playback {
+        designs: session.clusters().iter().enumerate().filter_map(design).collect(),
+        link,
+        report: serde_json::to_string(&RunReport::of(session, None, None)).unwrap_or_default(),
+        end_ns: session.end().0,
+        trace_hash: session.trace_hash(),
+    })
+}
+
+/// None if nothing has been watched.
+pub(crate) fn played(run: &ClusterRun, titles: Titles) -> Option<Played> {
+    let subject = Subject::of(run, Some(titles)).filter(|subject| !subject.runner.moments().is_empty())?;
+    let (stage, runner) = (Stage::of(&subject), subject.runner);
+    let mut writer = Writer {
+        last_answers: vec![None; stage.ids.len()],
+        keys: runner.focus().keys.iter().copied().take(KEYS_SHOWN_MAX).collect(),
+        requests: Vec::new(),
+        subject: &subject,
+        stage: &stage,
+    };
+    let mut scenes: Vec<Scene> =
+        runner.moments().iter().enumerate().map(|(index, moment)| writer.scene(index, moment)).collect();
+    add_captions(&mut scenes, &subject);
+    let requests = writer.requests;
+    let Stage { mut nodes, links, targets, .. } = stage;
+    for (index, node) in nodes.iter_mut().enumerate() {
+        node.rows = scenes.iter().map(|scene| scene.nodes[index].rows.len() as u8).max().unwrap_or(0);
+    }
+    let (name, order) = (run.name().to_string(), runner.order().to_vec());
+    Some(Played { name, nodes, links, targets, scenes, order, requests, is_cut_short: runner.is_cut_short() })
+}
+
+/// A step's caption stands where the step is over, or where the next step interrupts it.
+fn add_captions(scenes: &mut [Scene], subject: &Subject) {
+    let (steps, mut sent) = (&subject.runner.script().steps, 0);
+    for turn in scenes.chunk_by_mut(|one, next| one.place.steps_sent == next.place.steps_sent) {
+        let sent_before = std::mem::replace(&mut sent, turn[0].place.steps_sent);
+        let said = subject.runner.order()[sent_before..sent].iter().map(|step| steps[*step].say.as_str());
+        let is_last =
+            sent == steps.len() && !matches!(steps.last().map(|step| &step.action), Some(Action::Next(_)));
+        let over = turn.iter().position(|scene| scene.is_turn && is_last).unwrap_or(turn.len() - 1);
+        turn[over].caption = said.filter(|said| !said.is_empty()).collect::<Vec<_>>().join(" ");
+    }
+}
+
+/// Goes through the moments in their order.
+struct Writer<'a> {
+    subject: &'a Subject<'a>,
+    stage: &'a Stage,
+    /// The keys that are shown now.
+    keys: Vec<KeyId>,
+    /// By node: what a client has read last.
+    last_answers: Vec<Option<Vec<Row>>>,
+    requests: Vec<Exchange>,
+}
+
+impl Writer<'_> {
+    fn scene(&mut self, index: usize, moment: &Moment) -> Scene {
+        let (subject, stage) = (self.subject, self.stage);
+        moment.happenings.iter().for_each(|happening| self.hear(index, happening));
+        let steps = &subject.runner.script().steps;
+        let fault = |step: &usize| match &steps[*step].action {
+            Action::Do { fault, .. } => Some((*step, subject.fault(fault))),
+            _ => None,
+        };
+        let is_cut = |link: &usize| {
+            let (one, other) = (stage.ids[stage.links[*link].0], stage.ids[stage.links[*link].1]);
+            moment.link_faults.iter().any(|fault| fault.cuts(one, other) || fault.cuts(other, one))
+        };
+        Scene {
+            at_ns: moment.at.0,
+            sentence: subject.sentence(moment),
+            caption: String::new(),
+            nodes: (0..stage.ids.len()).map(|node| self.node(node, moment)).collect(),
+            messages: self.messages(moment),
+            cuts: (0..stage.links.len()).filter(is_cut).collect(),
+            faults: moment.faults.iter().filter_map(fault).collect(),
+            has_other_faults: moment.has_other_faults,
+            place: Place { steps_sent: moment.steps_sent, since_step: moment.since_step },
+            is_turn: moment.is_turn,
+        }
+    }
+
+    /// Keeps the list of requests, and what is shown, up to date.
+    fn hear(&mut self, scene: usize, happening: &Happening) {
+        let (subject, runner) = (self.subject, self.subject.runner);
+        match happening {
+            Happening::Step { index, .. }
+                if let Action::Send(request) = &runner.script().steps[*index].action =>
+            {
+                if runner.focus().keys.len() > KEYS_SHOWN_MAX {
+                    self.keys = runner.cast().key(&request.key).into_iter().collect();
+                }
+                let Some(client) =
+                    runner.cast().client(&request.client).and_then(|client| self.stage.place(client))
+                else {
+                    return;
+                };
+                let answer = runner.results()[*index].answer.as_ref();
+                let is_it = |happening: &Happening| matches!(happening, Happening::Answered { answer: other, .. } if Some(other) == answer);
+                let ended = runner
+                    .moments()
+                    .iter()
+                    .skip(scene)
+                    .position(|moment| moment.happenings.iter().any(is_it));
+                let (words, tone) = answer
+                    .map_or((text!("hand.answer.skipped").to_string(), Tone::Bad), |answer| {
+                        subject.answer(answer)
+                    });
+                let ended = ended.or(answer.is_none().then_some(0)).map(|later| scene + later);
+                self.requests.push(Exchange {
+                    client,
+                    request: request.describe(),
+                    sent: scene,
+                    ended,
+                    answer: words,
+                    tone,
+                });
+            }
+            Happening::Answered { client, answer } if let Some(client) = self.stage.place(*client) => {
+                self.last_answers[client] = Some(self.rows_of(answer));
+            }
+            _ => {}
+        }
+    }
+
+    /// What a client shows of an answer.
+    fn rows_of(&self, answer: &Answer) -> Vec<Row> {
+        let (done, subject) = (answer.done, self.subject);
+        let (words, _) = subject.answer(answer);
+        if done.kind != OperationKind::Read || !done.outcome.is_ok() || answer.returned.len() > 1 {
+            return vec![Row { note: words, ..Row::default() }];
+        }
+        let is_count =
+            subject.run.blueprint().service.is_some() || subject.run.blueprint().has_counters(done.key);
+        let write = faultline_workload::operation::OperationId(if is_count { 0 } else { done.result.value });
+        let chip = subject.chip(&Value { number: done.result.number, write, ..Value::default() });
+        let note = if answer.is_stale { text!("hand.kept.old") } else { "" };
+        vec![Row { key: subject.key(done.key), chip, note: note.to_string() }]
+    }
+
+    fn node(&self, node: usize, moment: &Moment) -> Shown {
+        let id = self.stage.ids[node];
+        let NodeState { standing, is_primary, holdings } = &*moment.nodes[id.index()];
+        let has_peers =
+            self.stage.nodes.iter().filter(|other| other.group == self.stage.nodes[node].group).count() > 1;
+        let state = match (standing, is_primary) {
+            (Standing::Crashed, _) => text!("hand.state.crashed"),
+            (Standing::Killed, _) => text!("hand.state.killed"),
+            (Standing::Starting, _) => text!("hand.state.starting"),
+            (Standing::Paused, _) => text!("hand.state.paused"),
+            (Standing::Up, Some(true)) if has_peers => text!("hand.state.primary"),
+            (Standing::Up, Some(false)) => text!("hand.state.replica"),
+            (Standing::Up, _) => "",
+        };
+        let held = holdings.iter().filter(|holding| self.keys.contains(&holding.key)).take(ROWS_MAX);
+        Shown {
+            state: state.to_string(),
+            is_down: *standing != Standing::Up,
+            acts: moment.happenings.iter().any(|happening| actor(happening) == Some(id)),
+            rows: self.last_answers[node]
+                .clone()
+                .unwrap_or_else(|| self.subject.rows(&held.collect::<Vec<_>>())),
+        }
+    }
+
+    fn messages(&self, moment: &Moment) -> Vec<Message> {
+        let steps = &self.subject.runner.script().steps;
+        let mut all: Vec<(&UnderWay, Passage)> =
+            moment.under_way.iter().map(|message| (message, message.passage)).collect();
+        for happening in &moment.happenings {
+            let lost = match happening {
+                Happening::Step { index, messages } if matches!(steps[*index].action, Action::Lose(_)) => {
+                    messages.as_slice()
+                }
+                Happening::Sent { message, .. }
+                    if matches!(message.passage, Passage::Lost | Passage::Cut)
+                        && !moment.under_way.contains(message) =>
+                {
+                    std::slice::from_ref(message)
+                }
+                Happening::Undelivered(message) => std::slice::from_ref(message),
+                _ => &[],
+            };
+            all.extend(lost.iter().map(|message| (message, Passage::Lost)));
+        }
+        all.into_iter().filter_map(|(message, passage)| self.message(message, passage)).collect()
+    }
+
+    fn message(&self, UnderWay { from, to, cargo, .. }: &UnderWay, passage: Passage) -> Option<Message> {
+        let subject = self.subject;
+        let chips: Vec<_> = cargo
+            .values
+            .iter()
+            .filter(|value| value.number.is_some())
+            .map(|value| subject.chip(value))
+            .collect();
+        Some(Message {
+            from: self.stage.place(*from)?,
+            to: self.stage.place(*to)?,
+            key: subject.runner.cast().label(cargo.key).map(ToString::to_string).unwrap_or_default(),
+            label: label(cargo).to_string(),
+            hue: cargo.operation.and_then(|id| subject.hue(id)).or(chips.first().and_then(|chip| chip.hue)),
+            chips,
+            state: match passage {
+                Passage::Travels => MessageState::Travels,
+                Passage::Held => MessageState::Held,
+                Passage::Queued => MessageState::Queued,
+                Passage::Cut => MessageState::Cut,
+                Passage::Lost => MessageState::Lost,
+            },
+        })
+    }
+}
+
+fn actor(happening: &Happening) -> Option<NodeId> {
+    match *happening {
+        Happening::Sent { ref message, .. } => Some(message.from),
+        Happening::Holds { node, .. }
+        | Happening::Forgot { node, .. }
+        | Happening::Became { node, .. }
+        | Happening::Promoted { node }
+        | Happening::Degraded { node }
+        | Happening::Balanced { balancer: node, .. }
+        | Happening::Answered { client: node, .. }
+        | Happening::Blocked { client: node } => Some(node),
+        Happening::Step { .. }
+        | Happening::Undelivered(_)
+        | Happening::Waited { .. }
+        | Happening::WritesLost { .. } => None,
+    }
+}

@@ -1,0 +1,143 @@
+//! Which nodes the picture has, in which column each stands, and between which of them lines run.
+
+use crate::playback::{Node, Target};
+use crate::values::Subject;
+use faultline_cluster::script::{Happening, Moment, UnderWay};
+use faultline_engine::NodeId;
+use faultline_scenario::design::Design;
+use faultline_scenario::names::{Post, Seat};
+use std::collections::BTreeSet;
+
+/// A design with no more nodes on the way of requests is shown whole. Of a larger one, only the nodes that take part are.
+const WHOLE_MAX: usize = 5;
+/// Peers that all have lines to each other. In a larger group, only those that exchange a message have one.
+const MESH_MAX: usize = 4;
+
+pub(crate) struct Stage {
+    /// In the order of the picture.
+    pub ids: Vec<NodeId>,
+    pub nodes: Vec<Node>,
+    pub links: Vec<(usize, usize)>,
+    pub targets: Vec<Target>,
+}
+
+/// Every message of a moment, also one that is lost at once.
+pub(crate) fn messages_of(moment: &Moment) -> impl Iterator<Item = &UnderWay> {
+    let told = moment.happenings.iter().filter_map(|happening| match happening {
+        Happening::Sent { message, .. } | Happening::Undelivered(message) => Some(message),
+        _ => None,
+    });
+    moment.under_way.iter().chain(told)
+}
+
+impl Stage {
+    pub fn of(subject: &Subject) -> Stage {
+        let blueprint = subject.run.blueprint();
+        let (seats, names) = (&blueprint.directory.seats, &blueprint.directory.names);
+        let moments = subject.runner.moments().iter();
+        let ways: BTreeSet<(NodeId, NodeId)> = moments
+            .flat_map(|moment| messages_of(moment))
+            .map(|message| (message.from, message.to))
+            .collect();
+        let servers: Vec<NodeId> = subject
+            .run
+            .world()
+            .node_ids()
+            .filter(|node| !matches!(seats[node.index()].post, Post::Client(_)))
+            .collect();
+        let mut ids = shown(subject, &ways, &servers);
+        let depths = depths(&blueprint.design);
+        let tier =
+            |node: &NodeId| (depths[usize::from(seats[node.index()].part)], tier(seats[node.index()].post));
+        ids[subject.clients.len()..].sort_by_key(|node| (tier(node), *node));
+        let tiers: BTreeSet<_> = ids.iter().map(tier).collect();
+        let node = |id: &NodeId| {
+            let (seat, hue) = (seats[id.index()], subject.clients.iter().position(|client| client == id));
+            let label = subject.runner.cast().clients.iter().find(|(_, client)| client == id);
+            let endpoints =
+                subject.run.world().process(*id).as_client().map_or(&[][..], |client| client.endpoints());
+            Node {
+                name: label.map_or_else(|| names[id.index()].clone(), |(label, _)| label.to_string()),
+                title: subject.name(*id).to_string(),
+                kind: blueprint.design.parts[usize::from(seat.part)].content.kind().name().to_string(),
+                hue: hue.map(|hue| hue as u8),
+                column: tiers.range(..tier(id)).count() as u8,
+                group: group(seat),
+                rows: 0,
+                endpoints: (0..servers.len())
+                    .filter(|target| endpoints.contains(&servers[*target]))
+                    .collect(),
+            }
+        };
+        let nodes: Vec<Node> = ids.iter().map(node).collect();
+        let target = |id: &NodeId| Target {
+            name: names[id.index()].clone(),
+            title: subject.name(*id).to_string(),
+            part: seats[id.index()].part,
+        };
+        let is_linked = |(one, other): &(usize, usize)| {
+            let peers =
+                nodes.iter().filter(|node| node.group.is_some() && node.group == nodes[*one].group).count();
+            ways.contains(&(ids[*one], ids[*other]))
+                || ways.contains(&(ids[*other], ids[*one]))
+                || (nodes[*one].group == nodes[*other].group && (1..=MESH_MAX).contains(&peers))
+        };
+        let pairs = (0..ids.len()).flat_map(|other| (0..other).map(move |one| (one, other)));
+        let links = pairs.filter(is_linked).collect();
+        Stage { targets: servers.iter().map(target).collect(), links, ids, nodes }
+    }
+
+    pub fn place(&self, node: NodeId) -> Option<usize> {
+        self.ids.iter().position(|id| *id == node)
+    }
+}
+
+/// The clients with a colour, and then all others that are drawn.
+fn shown(subject: &Subject, ways: &BTreeSet<(NodeId, NodeId)>, servers: &[NodeId]) -> Vec<NodeId> {
+    let seats = &subject.run.blueprint().directory.seats;
+    let is_on_the_way =
+        |node: &NodeId| !matches!(seats[node.index()].post, Post::Config(_) | Post::BackupStore);
+    let mut others: BTreeSet<NodeId> = servers.iter().copied().filter(is_on_the_way).collect();
+    if others.len() > WHOLE_MAX {
+        others.clear();
+    }
+    others.extend(ways.iter().flat_map(|(from, to)| [*from, *to]));
+    for moment in subject.runner.moments() {
+        others.extend(servers.iter().filter(|node| !moment.nodes[node.index()].holdings.is_empty()));
+    }
+    subject
+        .clients
+        .iter()
+        .copied()
+        .chain(others.into_iter().filter(|node| !subject.clients.contains(node)))
+        .collect()
+}
+
+/// By part: the most wires that lead to it from the users.
+fn depths(design: &Design) -> Vec<usize> {
+    let mut depths = vec![0; design.parts.len()];
+    for _ in 0..design.parts.len() {
+        for wire in &design.wires {
+            depths[wire.to] = depths[wire.to].max(depths[wire.from] + 1).min(design.parts.len());
+        }
+    }
+    depths
+}
+
+/// The columns within a database.
+fn tier(post: Post) -> u8 {
+    match post {
+        Post::ShardProxy { .. } => 1,
+        Post::Mysql { .. } | Post::BackupStore => 2,
+        _ => 0,
+    }
+}
+
+fn group(seat: Seat) -> Option<u16> {
+    let part = u16::from(seat.part) << 8;
+    match seat.post {
+        Post::Mysql { shard, .. } => Some(part | (shard % 256) as u16),
+        Post::RingNode(_) | Post::Broker(_) => Some(part),
+        _ => None,
+    }
+}

@@ -1,0 +1,118 @@
+//! A script as text: each step with its answer, and what every copy holds when the step is over.
+
+use crate::values::Subject;
+use faultline_cluster::run::ClusterRun;
+use faultline_cluster::script::{Happening, Moment, Passage, Standing};
+use faultline_engine::NodeId;
+use faultline_report::script::ScriptReport;
+use faultline_scenario::script::Action;
+use faultline_texts::text;
+use std::fmt::Write;
+use std::rc::Rc;
+
+/// With `has_moments`, every moment gets a line, with the number that a step `next` counts up to. Empty without a script.
+pub fn text(run: &ClusterRun, has_moments: bool) -> String {
+    let (Some(subject), Some(report)) = (Subject::of(run, None), ScriptReport::of(run)) else {
+        return String::new();
+    };
+    let (runner, mut out) = (subject.runner, format!("{}\n", run.name()));
+    let steps = &runner.script().steps;
+    let mut sent = 0;
+    for turn in runner.moments().chunk_by(|one, next| one.steps_sent == next.steps_sent) {
+        let begun = &runner.order()[std::mem::replace(&mut sent, turn[0].steps_sent)..sent];
+        if begun.is_empty() {
+            out.push_str("\n     at the start\n");
+        }
+        for index in begun {
+            let gap = if Some(index) == begun.first() { "\n" } else { "" };
+            let _ = writeln!(
+                out,
+                "{gap}{index:>3}  {}{}",
+                steps[*index].action.describe(),
+                answer(&subject, *index)
+            );
+        }
+        let over = turn
+            .iter()
+            .position(|moment| moment.is_turn && sent == steps.len())
+            .map_or(turn.len(), |over| over + 1);
+        tell(&mut out, &subject, &turn[..over], has_moments);
+        for said in begun.iter().map(|index| &steps[*index].say).filter(|said| !said.is_empty()) {
+            let _ = writeln!(out, "       “{said}”");
+        }
+        if over < turn.len() {
+            out.push_str("\n     afterwards\n");
+            tell(&mut out, &subject, &turn[over..], has_moments);
+        }
+    }
+    if runner.is_cut_short() {
+        out.push_str(
+            "\nLater steps were run and are not shown: there are too many moments. --json has all answers.\n",
+        );
+    }
+    let rows: Vec<String> = report.final_rows.iter().map(|(key, value)| format!("{key} = {value}")).collect();
+    let counts = run.recorder().counts;
+    let _ = writeln!(
+        out,
+        "\nin the end: {}\nstale reads: {}, confirmed writes that were lost: {}",
+        if rows.is_empty() { text!("hand.value.no-rows").to_string() } else { rows.join(", ") },
+        counts.stale_reads,
+        counts.lost_writes
+    );
+    out
+}
+
+fn answer(subject: &Subject, step: usize) -> String {
+    let result = &subject.runner.results()[step];
+    let answer = match &result.answer {
+        Some(answer) => match answer.done.outcome.cause() {
+            Some(cause) => faultline_measure::cause::describe(cause).to_string(),
+            None => subject.answer(answer).0,
+        },
+        None if matches!(subject.runner.script().steps[step].action, Action::Send(_)) => {
+            text!("hand.answer.skipped").to_string()
+        }
+        None => return String::new(),
+    };
+    let blocked = result.blocked_until.map(|step| format!(", blocked until step {step}"));
+    format!("  →  {answer}{}", blocked.unwrap_or_default())
+}
+
+/// Some moments of one step, and the copies at the last of them.
+fn tell(out: &mut String, subject: &Subject, moments: &[Rc<Moment>], has_moments: bool) {
+    let is_notable = |happening: &Happening| {
+        matches!(
+            happening,
+            Happening::Promoted { .. } | Happening::Degraded { .. } | Happening::WritesLost { .. }
+        )
+    };
+    for moment in moments.iter().filter(|moment| has_moments || moment.happenings.iter().any(is_notable)) {
+        let sentence = subject.sentence(moment).replace("**", "");
+        let _ =
+            writeln!(out, "     {:>3}  {:>10.3} ms  {sentence}", moment.since_step, moment.at.as_ms_f64());
+    }
+    let Some(last) = moments.last() else { return };
+    let copies: Vec<(NodeId, String)> =
+        subject.run.world().node_ids().filter_map(|node| Some((node, held(subject, last, node)?))).collect();
+    let width = copies.iter().map(|(node, _)| subject.name(*node).chars().count()).max().unwrap_or(0);
+    for (node, held) in copies {
+        let _ = writeln!(out, "       {:width$}  {held}", subject.name(node));
+    }
+    for message in last.under_way.iter().filter(|message| message.passage == Passage::Held) {
+        let _ = writeln!(out, "       held: {}", subject.message(message).replace("**", ""));
+    }
+}
+
+/// None if the node runs and is no place for any of the rows.
+fn held(subject: &Subject, moment: &Moment, node: NodeId) -> Option<String> {
+    let state = &moment.nodes[node.index()];
+    let rows = subject.rows(&state.holdings.iter().collect::<Vec<_>>()).into_iter().map(|row| {
+        match row.note.as_str() {
+            "" => format!("{} = {}", row.key, row.chip.text),
+            note => format!("{} = {} ({note})", row.key, row.chip.text),
+        }
+    });
+    let down = (state.standing != Standing::Up).then(|| "does not run".to_string());
+    let entries: Vec<String> = down.into_iter().chain(rows).collect();
+    (!entries.is_empty()).then(|| entries.join(", "))
+}

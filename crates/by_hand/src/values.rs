@@ -1,0 +1,256 @@
+//! Nodes, keys, values and answers in a few words: the labels of the picture, and the pieces that sentences are made of.
+
+use crate::playback::{Chip, Row, Tone};
+use faultline_cluster::run::ClusterRun;
+use faultline_cluster::script::cargo::{Cargo, Purpose};
+use faultline_cluster::script::holdings::{Holding, Keeping, Value, Version};
+use faultline_cluster::script::{Answer, Runner};
+use faultline_engine::NodeId;
+use faultline_measure::cause::describe;
+use faultline_measure::written::decimals;
+use faultline_report::script::rows_of;
+use faultline_scenario::fault::FaultSpec;
+use faultline_scenario::names::Post;
+use faultline_scenario::script::Label;
+use faultline_session::titles::Titles;
+use faultline_texts::text;
+use faultline_workload::operation::{Cause, KeyId, Number, OperationId, OperationKind, Outcome};
+
+/// One watched cluster, with what its nodes are called.
+pub(crate) struct Subject<'a> {
+    pub run: &'a ClusterRun,
+    pub runner: &'a Runner,
+    /// The clients that have a colour, in the order of their colours.
+    pub clients: Vec<NodeId>,
+    /// By node.
+    names: Vec<String>,
+    titles: Titles,
+}
+
+/// `ada` is Ada, and `1` is Client 1.
+pub fn client_title(label: &Label) -> String {
+    let Label::Name(name) = label else { return text!("hand.client", number = label) };
+    let first = name.ceil_char_boundary(1);
+    name[..first].to_ascii_uppercase() + &name[first..]
+}
+
+impl<'a> Subject<'a> {
+    /// None if nothing is watched. Without titles, nodes are called as files call them.
+    pub fn of(run: &'a ClusterRun, titles: Option<Titles>) -> Option<Subject<'a>> {
+        let (runner, directory) = (run.runner()?, &run.blueprint().directory);
+        let has_titles = titles.is_some();
+        let titles = titles.unwrap_or_default();
+        let mut names: Vec<String> = directory.names.iter().map(|name| titles.put_into(name)).collect();
+        let mut clients = Vec::new();
+        for (label, node) in &runner.cast().clients {
+            names[node.index()] = if has_titles { client_title(label) } else { label.to_string() };
+            clients.push(*node);
+        }
+        let mut subject = Subject { run, runner, clients, names, titles };
+        for id in runner.focus().operations.iter().flatten() {
+            subject.clients.extend(subject.client_of(*id).filter(|client| !subject.clients.contains(client)));
+        }
+        Some(subject)
+    }
+
+    pub fn name(&self, node: NodeId) -> &str {
+        &self.names[node.index()]
+    }
+
+    pub fn key(&self, key: KeyId) -> String {
+        match self.runner.cast().label(key) {
+            Some(Label::Number(number)) if self.run.blueprint().service.is_some() => {
+                text!("hand.video", number)
+            }
+            Some(Label::Number(number)) => text!("hand.row", number),
+            Some(label) => label.to_string(),
+            None => self.run.blueprint().traffic.keys.name(key),
+        }
+    }
+
+    pub fn fault(&self, fault: &FaultSpec) -> String {
+        self.titles.put_into(&fault.describe())
+    }
+
+    fn client_of(&self, id: OperationId) -> Option<NodeId> {
+        let mut seats = self.run.blueprint().directory.seats.iter();
+        seats
+            .position(|seat| seat.post == Post::Client(u32::from(id.client()) + 1))
+            .map(|node| NodeId(node as u16))
+    }
+
+    /// The colour of an operation's client. Rows of the start, and writes that are not watched, have none.
+    pub fn hue(&self, id: OperationId) -> Option<u8> {
+        let is_watched = self.runner.focus().operations.as_ref().is_none_or(|watched| watched.contains(&id));
+        let client = self.client_of(id).filter(|_| id.0 != 0 && is_watched)?;
+        self.clients.iter().position(|known| *known == client).map(|hue| hue as u8)
+    }
+
+    pub fn chip(&self, value: &Value) -> Chip {
+        Chip { text: value_text(value), hue: self.hue(value.write), is_outline: value.number.is_none() }
+    }
+
+    /// A version vector belongs to all siblings together, and stands at the last of them.
+    pub fn rows(&self, holdings: &[&Holding]) -> Vec<Row> {
+        let row = |(index, holding): (usize, &&Holding)| match holdings.get(index + 1) {
+            Some(next)
+                if matches!(next.version, Version::Vector(_))
+                    && (next.key, next.keeping) == (holding.key, holding.keeping) =>
+            {
+                Row { note: text!("hand.kept.sibling").to_string(), ..self.row(holding) }
+            }
+            _ => self.row(holding),
+        };
+        holdings.iter().enumerate().map(row).collect()
+    }
+
+    fn row(&self, holding: &Holding) -> Row {
+        let is_unread = matches!(
+            holding.keeping,
+            Keeping::Uncommitted
+                | Keeping::Unapplied
+                | Keeping::HintFor(_)
+                | Keeping::Proposed
+                | Keeping::Logged { .. }
+        );
+        let chip = match holding.keeping {
+            Keeping::Absent => Chip { text: "–".to_string(), hue: None, is_outline: true },
+            _ => {
+                Chip { is_outline: is_unread || holding.value.number.is_none(), ..self.chip(&holding.value) }
+            }
+        };
+        Row { key: self.key(holding.key), chip, note: self.note(holding) }
+    }
+
+    /// How a value is kept; its version if it is kept in the ordinary way.
+    fn note(&self, holding: &Holding) -> String {
+        let note = match holding.keeping {
+            Keeping::InMemory if holding.version == Version::Unstated => text!("hand.kept.in-memory"),
+            Keeping::Durable | Keeping::InMemory => return self.version(&holding.version),
+            Keeping::Uncommitted | Keeping::Logged { is_committed: false } => text!("hand.kept.uncommitted"),
+            Keeping::Unapplied => text!("hand.kept.unapplied"),
+            Keeping::Cached => text!("hand.kept.cached"),
+            Keeping::Unwritten => text!("hand.kept.unwritten"),
+            Keeping::HintFor(owner) => return text!("hand.kept.hint", node = self.short_name(owner)),
+            Keeping::Proposed => text!("hand.kept.proposed"),
+            Keeping::Logged { is_committed: true } => text!("hand.kept.logged"),
+            Keeping::Absent => "",
+        };
+        note.to_string()
+    }
+
+    fn version(&self, version: &Version) -> String {
+        let entry = |node: Option<NodeId>, count: i64| match node {
+            Some(node) => format!("{}:{count}", self.short_name(node)),
+            None => count.to_string(),
+        };
+        match version {
+            Version::Unstated => String::new(),
+            Version::Timestamp { ns } => text!("hand.kept.stamp", ms = decimals(*ns as f64 / 1e6, 1)),
+            Version::Vector(seen) if seen.is_empty() => String::new(),
+            Version::Vector(seen) => {
+                let entries: Vec<String> =
+                    seen.iter().map(|(node, count)| entry(Some(*node), *count)).collect();
+                text!("hand.kept.seen", entries = entries.join(" "))
+            }
+            Version::Shares(shares) => {
+                let shares = shares.iter().filter(|(_, sum)| *sum != 0);
+                shares.map(|(node, sum)| entry(*node, *sum)).collect::<Vec<_>>().join(" + ")
+            }
+        }
+    }
+
+    /// A node of a ring, where there is room for a few letters only.
+    fn short_name(&self, node: NodeId) -> String {
+        const LETTERS_MAX: usize = 3;
+        match self.run.blueprint().directory.seats[node.index()].post {
+            Post::RingNode(number) if self.name(node).chars().count() > LETTERS_MAX => format!("#{number}"),
+            _ => self.name(node).to_string(),
+        }
+    }
+
+    /// An answer in a word or two.
+    pub fn answer(&self, answer: &Answer) -> (String, Tone) {
+        let value = match answer.done.outcome {
+            Outcome::Ok if answer.done.kind.is_write() => {
+                return (text!("hand.answer.saved").to_string(), Tone::Good);
+            }
+            Outcome::Ok => self.returned(answer),
+            Outcome::Failed(cause) if cause.is_rejection() => {
+                return (describe(cause).to_string(), Tone::Plain);
+            }
+            Outcome::Unknown(Cause::TimedOut) => return (text!("hand.answer.none").to_string(), Tone::Bad),
+            Outcome::Failed(_) | Outcome::Unknown(_) => {
+                return (text!("hand.answer.error").to_string(), Tone::Bad);
+            }
+        };
+        if answer.is_stale { (text!("hand.answer.old", value), Tone::Bad) } else { (value, Tone::Plain) }
+    }
+
+    /// The value of a read, its siblings, or the rows of a range.
+    pub fn returned(&self, answer: &Answer) -> String {
+        if answer.done.kind == OperationKind::Range {
+            let rows = rows_of(self.runner, answer);
+            let rows: Vec<String> = rows.iter().map(|(key, value)| format!("{key} = {value}")).collect();
+            return if rows.is_empty() { text!("hand.value.no-rows").to_string() } else { rows.join(", ") };
+        }
+        let mut numbers: Vec<_> = answer.returned.iter().map(|(_, number)| *number).collect();
+        numbers.sort();
+        if numbers.len() > 1 {
+            list(numbers.into_iter().map(number_text))
+        } else {
+            number_text(answer.done.result.number)
+        }
+    }
+}
+
+fn number_text(number: Option<Number>) -> String {
+    number.map_or_else(|| text!("hand.value.none").to_string(), |number| number.to_string())
+}
+
+pub(crate) fn value_text(value: &Value) -> String {
+    match value.number {
+        Some(number) if value.is_addend => format!("{number:+}"),
+        number => number_text(number),
+    }
+}
+
+/// `A`, `A and B`, `A, B and C`.
+pub(crate) fn list(entries: impl IntoIterator<Item = String>) -> String {
+    let mut entries: Vec<String> = entries.into_iter().collect();
+    match entries.pop() {
+        Some(last) if !entries.is_empty() => text!("said.fault.list", nodes = entries.join(", "), last),
+        last => last.unwrap_or_default(),
+    }
+}
+
+/// What stands on a message beside its values.
+pub(crate) fn label(cargo: &Cargo) -> &'static str {
+    match cargo.purpose {
+        Purpose::Request(OperationKind::Delete) | Purpose::CacheRemove => text!("hand.label.delete"),
+        Purpose::Request(kind) if kind.is_write() => text!("hand.label.write"),
+        Purpose::Request(_) | Purpose::ReadReplica | Purpose::CacheGet => text!("hand.label.read"),
+        Purpose::Response(kind, Outcome::Ok) if kind.is_write() => text!("hand.answer.saved"),
+        Purpose::ReplicaReply { is_digest: true } => text!("hand.label.digest"),
+        Purpose::CacheReply if cargo.values.is_empty() => text!("hand.label.miss"),
+        Purpose::Response(_, Outcome::Ok) | Purpose::ReplicaReply { .. } | Purpose::CacheReply => {
+            text!("hand.label.answer")
+        }
+        Purpose::Response(..) | Purpose::Published { is_taken: false } => text!("hand.answer.error"),
+        Purpose::Replicate | Purpose::Sync | Purpose::CachePut => text!("hand.label.copy"),
+        Purpose::ReplicateFor(_) | Purpose::Hint => text!("hand.label.hint"),
+        Purpose::ReadRepair => text!("hand.label.repair"),
+        Purpose::Prepare => text!("hand.label.prepare"),
+        Purpose::Promise { is_granted: true } => text!("hand.label.promise"),
+        Purpose::Propose => text!("hand.label.propose"),
+        Purpose::Publish | Purpose::Fetched => text!("hand.label.event"),
+        Purpose::Acknowledge
+        | Purpose::Accept { is_granted: true }
+        | Purpose::CacheDone
+        | Purpose::Published { is_taken: true }
+        | Purpose::CommitOffset => text!("hand.label.done"),
+        Purpose::Promise { .. } | Purpose::Accept { .. } | Purpose::ConnectionRefused => {
+            text!("hand.label.refused")
+        }
+    }
+}

@@ -1,0 +1,349 @@
+//! The sentence of a moment. It says only what the moment has: who sent what, who holds what, who was told what.
+
+use crate::values::{Subject, label, list, value_text};
+use faultline_cluster::script::cargo::{Cargo, Purpose};
+use faultline_cluster::script::holdings::{Holding, Keeping, Value, Version};
+use faultline_cluster::script::{Answer, Happening, Moment, Passage, Standing, UnderWay};
+use faultline_engine::NodeId;
+use faultline_measure::cause::describe;
+use faultline_quantity::Unit;
+use faultline_scenario::script::{Action, Label, Lifted, Request, Verb};
+use faultline_texts::text;
+use faultline_workload::operation::{Cause, OperationKind, Outcome};
+
+/// Sentences that one moment gets at most. A crash of a whole zone would have dozens.
+const SENTENCES_MAX: usize = 5;
+
+impl Subject<'_> {
+    /// Names stand between `**`.
+    pub fn sentence(&self, moment: &Moment) -> String {
+        if moment.happenings.is_empty() {
+            return self.beginning(moment);
+        }
+        let mut said: Vec<String> = Vec::new();
+        let sent: Vec<&UnderWay> =
+            moment
+                .happenings
+                .iter()
+                .filter_map(|happening| {
+                    if let Happening::Sent { message, .. } = happening { Some(message) } else { None }
+                })
+                .collect();
+        for happening in &moment.happenings {
+            let sentence = match happening {
+                Happening::Sent { message, heard } => self.sent(message, heard, &sent, moment),
+                Happening::Step { index, messages } => self.step(*index, messages, &sent),
+                Happening::Answered { client, answer } => self.answered(*client, answer, moment),
+                // The step has said it.
+                Happening::Became {
+                    standing: Standing::Killed | Standing::Crashed | Standing::Paused,
+                    ..
+                } if moment.since_step == 0 => continue,
+                other => self.other(other, moment),
+            };
+            if !sentence.is_empty() && !said.contains(&sentence) {
+                said.push(sentence);
+            }
+        }
+        said.truncate(SENTENCES_MAX);
+        said.join(" ")
+    }
+
+    fn named(&self, node: NodeId) -> String {
+        format!("**{}**", self.name(node))
+    }
+
+    fn beginning(&self, moment: &Moment) -> String {
+        let holdings = moment.nodes.iter().flat_map(|node| &node.holdings);
+        let held: Vec<&Holding> = holdings.filter(|holding| holding.keeping != Keeping::Absent).collect();
+        match held.first() {
+            None => text!("hand.said.empty").to_string(),
+            Some(first)
+                if held
+                    .iter()
+                    .all(|other| (other.key, other.value.number) == (first.key, first.value.number)) =>
+            {
+                text!(
+                    "hand.said.start",
+                    key = self.key(first.key),
+                    value = value_text(&first.value),
+                    copies = held.len()
+                )
+            }
+            Some(_) => text!("hand.said.start-several").to_string(),
+        }
+    }
+
+    fn step(&self, index: usize, messages: &[UnderWay], sent: &[&UnderWay]) -> String {
+        let (steps, cast) = (&self.runner.script().steps, self.runner.cast());
+        let client = |label: &Label| cast.client(label).map(|node| self.named(node)).unwrap_or_default();
+        let found = || list(messages.iter().map(|message| self.message(message)));
+        let count = messages.len();
+        match &steps[index].action {
+            Action::Send(request) => self.request(request, sent.first().copied(), &client(&request.client)),
+            Action::Do { fault, .. } => text!("hand.said.fault", fault = self.fault(fault)),
+            Action::Lift(Lifted::Step(step)) if let Action::Do { fault, .. } = &steps[*step].action => {
+                text!("hand.said.lifted", fault = self.fault(fault))
+            }
+            Action::Lift(_) => text!("hand.said.all-lifted").to_string(),
+            Action::Wait { .. } => text!("hand.said.waits").to_string(),
+            Action::Hold(_) if messages.is_empty() => text!("hand.said.holds-next").to_string(),
+            Action::Lose(_) if messages.is_empty() => text!("hand.said.loses-next").to_string(),
+            Action::Deliver(_) if messages.is_empty() => text!("hand.said.nothing-held").to_string(),
+            Action::Hold(_) => text!("hand.said.holds", messages = found(), count),
+            Action::Lose(_) => text!("hand.said.loses", messages = found(), count),
+            Action::Deliver(_) => text!("hand.said.delivers", messages = found()),
+            Action::Ask { client: label, node } => {
+                match node.as_ref().and_then(|node| self.run.blueprint().directory.find(node)) {
+                    Some(node) => text!("hand.said.asks", client = client(label), node = self.named(node)),
+                    None => text!("hand.said.asks-any", client = client(label)),
+                }
+            }
+            Action::Next(_) | Action::Nothing => String::new(),
+        }
+    }
+
+    /// The first message tells a request, unless it is something else or there is none.
+    fn request(&self, request: &Request, first: Option<&UnderWay>, client: &str) -> String {
+        let is_read = matches!(request.verb, Verb::Read | Verb::Range(_));
+        match first.map(|message| message.cargo.purpose) {
+            None => text!("hand.said.cannot-send", client, request = request.describe()),
+            Some(Purpose::Request(OperationKind::Read)) if !is_read => {
+                text!("hand.said.reads-first", client, request = request.describe())
+            }
+            Some(_) => String::new(),
+        }
+    }
+
+    /// `the 12 from A to C`
+    pub fn message(&self, message: &UnderWay) -> String {
+        let (from, to) = (self.named(message.from), self.named(message.to));
+        match message.cargo.values.as_slice() {
+            [] => text!("hand.said.message", label = label(&message.cargo), from, to),
+            values => text!("hand.said.message-with", value = values_text(values), from, to),
+        }
+    }
+
+    /// One sentence for all receivers of the same, and then what stops any of these messages.
+    fn sent(&self, message: &UnderWay, heard: &[UnderWay], all: &[&UnderWay], moment: &Moment) -> String {
+        let is_alike = |other: &&&UnderWay| (other.from, &other.cargo) == (message.from, &message.cargo);
+        let alike: Vec<&&UnderWay> = all.iter().filter(is_alike).collect();
+        let receivers = |wanted: &dyn Fn(Passage) -> bool| {
+            list(alike.iter().filter(|other| wanted(other.passage)).map(|other| self.named(other.to)))
+        };
+        let from = self.named(message.from);
+        let mut said = Vec::from_iter(self.kept_instead(message, moment));
+        if matches!(heard, [only] if only.from == message.from) {
+            said.push(text!("hand.said.own-copy", from));
+        } else if !heard.is_empty() {
+            let own = heard
+                .iter()
+                .any(|reply| reply.from == message.from)
+                .then(|| text!("hand.said.itself").to_string());
+            let others =
+                heard.iter().filter(|reply| reply.from != message.from).map(|reply| self.named(reply.from));
+            said.push(text!(
+                "hand.said.heard",
+                from,
+                others = list(own.into_iter().chain(others)),
+                count = heard.len()
+            ));
+        }
+        said.push(self.cargo(&message.cargo, &from, &receivers(&|_| true)));
+        for stopped in [Passage::Held, Passage::Queued, Passage::Cut, Passage::Lost] {
+            let to = receivers(&|passage| passage == stopped);
+            said.extend((!to.is_empty()).then(|| match stopped {
+                Passage::Held => text!("hand.said.is-held", to),
+                Passage::Queued => text!("hand.said.is-queued", to),
+                Passage::Cut => text!("hand.said.is-cut", to),
+                _ => text!("hand.said.is-lost", to),
+            }));
+        }
+        said.join(" ")
+    }
+
+    /// What a replica keeps that acknowledges a write with an earlier time stamp.
+    fn kept_instead(&self, message: &UnderWay, moment: &Moment) -> Option<String> {
+        let write = message.cargo.operation.filter(|_| message.cargo.purpose == Purpose::Acknowledge)?;
+        let mut holdings = moment.nodes[message.from.index()]
+            .holdings
+            .iter()
+            .filter(|holding| holding.key == message.cargo.key);
+        let kept = holdings
+            .next()
+            .filter(|kept| matches!(kept.version, Version::Timestamp { .. }) && kept.value.write != write)?;
+        let is_the_write = |sent: &UnderWay| {
+            (sent.to, sent.cargo.purpose, sent.cargo.operation)
+                == (message.from, Purpose::Replicate, Some(write))
+        };
+        let was_sent = self.runner.moments().iter().any(|earlier| earlier.under_way.iter().any(is_the_write));
+        was_sent.then(|| {
+            text!("hand.said.keeps-later", node = self.named(message.from), value = value_text(&kept.value))
+        })
+    }
+
+    fn cargo(&self, cargo: &Cargo, from: &str, to: &str) -> String {
+        let (key, value) = (self.key(cargo.key), values_text(&cargo.values));
+        let first = cargo.values.first().copied().unwrap_or_default();
+        match cargo.purpose {
+            Purpose::Request(OperationKind::Delete) => text!("hand.sent.delete", from, to, key),
+            Purpose::Request(OperationKind::Range) => text!("hand.sent.range", from, to, key),
+            Purpose::Request(_) if first.is_addend => {
+                text!("hand.sent.add", from, to, key, value = first.number.unwrap_or(0))
+            }
+            Purpose::Request(kind) if kind.is_write() => text!("hand.sent.write", from, to, key, value),
+            Purpose::Request(_) | Purpose::ReadReplica | Purpose::CacheGet => {
+                text!("hand.sent.read", from, to, key)
+            }
+            Purpose::Response(kind, Outcome::Ok) if kind.is_write() => text!("hand.sent.saved", from, to),
+            Purpose::ReplicaReply { is_digest: true } => text!("hand.sent.digest", from, to),
+            Purpose::CacheReply if cargo.values.is_empty() => text!("hand.sent.miss", from, to, key),
+            Purpose::Response(_, Outcome::Ok) | Purpose::ReplicaReply { .. } | Purpose::CacheReply => {
+                match first.number {
+                    None if cargo.values.len() < 2 => text!("hand.sent.no-row", from, to),
+                    _ => text!("hand.sent.answer", from, to, value),
+                }
+            }
+            Purpose::Response(_, Outcome::Failed(cause) | Outcome::Unknown(cause)) => {
+                text!("hand.sent.error", from, to, cause = describe(cause))
+            }
+            Purpose::Replicate if first.is_share => text!("hand.sent.share", from, to),
+            Purpose::Replicate if first.number.is_none() => text!("hand.sent.deletion", from, to, key),
+            Purpose::Replicate => text!("hand.sent.copy", from, to, value),
+            Purpose::ReplicateFor(owner) => {
+                text!("hand.sent.copy-for", from, to, value, owner = self.named(owner))
+            }
+            Purpose::Acknowledge | Purpose::CacheDone | Purpose::Published { is_taken: true } => {
+                text!("hand.sent.done", from, to)
+            }
+            Purpose::ReadRepair => text!("hand.sent.repair", from, to, value),
+            Purpose::Hint => text!("hand.sent.hint", from, to, value),
+            Purpose::Sync => text!("hand.sent.sync", from, to, value),
+            Purpose::Prepare => text!("hand.sent.prepare", from, to, key),
+            Purpose::Promise { is_granted: true } => text!("hand.sent.promise", from, to),
+            Purpose::Propose => text!("hand.sent.propose", from, to, value),
+            Purpose::Accept { is_granted: true } => text!("hand.sent.accept", from, to),
+            Purpose::Promise { .. } | Purpose::Accept { .. } => text!("hand.sent.later-ballot", from, to),
+            Purpose::CachePut => text!("hand.sent.cache-put", from, to, value),
+            Purpose::CacheRemove => text!("hand.sent.cache-remove", from, to, key),
+            Purpose::Publish => text!("hand.sent.publish", from, to, value),
+            Purpose::Published { is_taken: false } => text!("hand.sent.not-published", from, to),
+            Purpose::Fetched => text!("hand.sent.fetched", from, to, value),
+            Purpose::CommitOffset => text!("hand.sent.commit-offset", from, to),
+            Purpose::ConnectionRefused => text!("hand.sent.refused", from, to),
+        }
+    }
+
+    fn answered(&self, client: NodeId, answer: &Answer, moment: &Moment) -> String {
+        let (client, is_write) = (self.named(client), answer.done.kind.is_write());
+        match answer.done.outcome {
+            Outcome::Ok if is_write => {
+                let behind = self.behind(answer, moment);
+                let nodes = list(behind.iter().map(|node| self.named(*node)));
+                match behind.len() {
+                    0 => text!("hand.said.saved", client),
+                    count => text!("hand.said.saved-behind", client, nodes, count),
+                }
+            }
+            Outcome::Ok if answer.is_stale => text!("hand.said.stale", client, value = self.returned(answer)),
+            Outcome::Ok if answer.done.kind == OperationKind::Read && answer.returned.len() > 1 => {
+                text!("hand.said.siblings", client, value = self.returned(answer))
+            }
+            Outcome::Ok if answer.returned.is_empty() && answer.done.result.number.is_none() => {
+                text!("hand.said.reads-nothing", client)
+            }
+            Outcome::Ok => text!("hand.said.reads", client, value = self.returned(answer)),
+            Outcome::Unknown(Cause::TimedOut) => text!("hand.said.timed-out", client, is_write),
+            Outcome::Unknown(cause) => text!("hand.said.unknown", client, cause = describe(cause), is_write),
+            Outcome::Failed(cause) => text!("hand.said.failed", client, cause = describe(cause)),
+        }
+    }
+
+    /// The stores that still hold what they held before a write was sent.
+    fn behind(&self, answer: &Answer, moment: &Moment) -> Vec<NodeId> {
+        let (key, blueprint) = (answer.done.key, self.run.blueprint());
+        let before = self.runner.moments().iter().rfind(|earlier| earlier.at <= answer.done.invoked);
+        let values = |moment: &Moment, node: NodeId| -> Vec<Value> {
+            let holdings = moment.nodes[node.index()].holdings.iter();
+            holdings.filter(|holding| holding.key == key).map(|holding| holding.value).collect()
+        };
+        let is_behind = |node: &NodeId| {
+            let now = values(moment, *node);
+            blueprint.records.stores(blueprint.part_of(*node), key)
+                && !now.is_empty()
+                && before.is_some_and(|before| values(before, *node) == now)
+        };
+        self.run.world().node_ids().filter(is_behind).collect()
+    }
+
+    fn other(&self, happening: &Happening, moment: &Moment) -> String {
+        match *happening {
+            Happening::Undelivered(ref message) => {
+                text!("hand.said.undelivered", message = self.message(message))
+            }
+            Happening::Holds { node, ref holding } => {
+                self.holds(&self.named(node), holding, &moment.nodes[node.index()].holdings)
+            }
+            Happening::Forgot { node, ref holding } => {
+                let (node, value) = (self.named(node), value_text(&holding.value));
+                match holding.keeping {
+                    Keeping::HintFor(_) => text!("hand.said.forgot-hint", node),
+                    _ => text!("hand.said.forgot", node, value),
+                }
+            }
+            Happening::Blocked { client } => text!("hand.said.blocked", client = self.named(client)),
+            Happening::Waited { ms } => text!("hand.said.waited", time = Unit::Ms.written(ms)),
+            Happening::Became { node, standing } => {
+                let node = self.named(node);
+                match standing {
+                    Standing::Up => text!("hand.said.up", node),
+                    Standing::Paused => text!("hand.said.paused", node),
+                    Standing::Starting => text!("hand.said.starting", node),
+                    Standing::Killed | Standing::Crashed => text!("hand.said.down", node),
+                }
+            }
+            Happening::Promoted { node } => text!("hand.said.promoted", node = self.named(node)),
+            Happening::Degraded { node } => text!("hand.said.degraded", node = self.named(node)),
+            Happening::Balanced { balancer, backend, is_in } => {
+                text!(
+                    "hand.said.balanced",
+                    balancer = self.named(balancer),
+                    backend = self.named(backend),
+                    is_in
+                )
+            }
+            Happening::WritesLost { writes } => text!("hand.said.writes-lost", writes),
+            Happening::Step { .. } | Happening::Sent { .. } | Happening::Answered { .. } => String::new(),
+        }
+    }
+
+    fn holds(&self, node: &str, holding: &Holding, all: &[Holding]) -> String {
+        let is_sibling = |other: &&Holding| {
+            (other.key, other.keeping, &other.version) == (holding.key, holding.keeping, &holding.version)
+        };
+        let value = match holding.version {
+            Version::Vector(_) => {
+                list(all.iter().filter(is_sibling).map(|sibling| value_text(&sibling.value)))
+            }
+            _ => value_text(&holding.value),
+        };
+        let key = self.key(holding.key);
+        match holding.keeping {
+            Keeping::Durable | Keeping::InMemory if holding.value.number.is_none() => {
+                text!("hand.holds.deleted", node, key)
+            }
+            Keeping::Durable | Keeping::InMemory | Keeping::Absent => text!("hand.holds.stored", node, value),
+            Keeping::Uncommitted => text!("hand.holds.uncommitted", node, value),
+            Keeping::Unapplied => text!("hand.holds.unapplied", node, value),
+            Keeping::Cached => text!("hand.holds.cached", node, value),
+            Keeping::Unwritten => text!("hand.holds.unwritten", node, value),
+            Keeping::HintFor(owner) => text!("hand.holds.hint", node, value, owner = self.named(owner)),
+            Keeping::Proposed => text!("hand.holds.proposed", node, value),
+            Keeping::Logged { .. } => text!("hand.holds.logged", node, value),
+        }
+    }
+}
+
+fn values_text(values: &[Value]) -> String {
+    list(values.iter().map(value_text))
+}

@@ -1,0 +1,6 @@
+//! The tests of this crate, in one binary.
+
+mod designs;
+mod following;
+mod pressing;
+mod scripts;

@@ -1,0 +1,146 @@
+//! What the steps of a script are answered, in every kind of design.
+
+use crate::designs::{all, played, ring, scripted, store};
+use faultline_content::presets::PRESETS;
+use faultline_report::script::{ScriptReport, unmet};
+use faultline_scenario::parse::parse;
+use faultline_scenario::script::{Action, Request, Step, Verb};
+use faultline_session::link::ShareLink;
+use serde_json::{Value, json};
+
+#[test]
+fn every_verb_gets_the_answer_of_a_database_in_every_design() {
+    let steps = [
+        (json!(["ada", "read", "price"]), json!({"value": 10})),
+        (json!(["ada", "write", "price", 12]), json!({"matched": 1})),
+        (json!(["bob", "add", "price", -5]), json!({"matched": 1})),
+        (json!(["bob", "insert", "stock", 3]), json!({})),
+        (json!(["ada", "insert", "stock", 4]), json!({"error": "duplicate_key"})),
+        (json!(["ada", "range", "price", "stock"]), json!({"rows": [["price", 7], ["stock", 3]]})),
+        (json!(["bob", "delete", "stock"]), json!({"matched": 1})),
+        (json!(["bob", "delete", "stock"]), json!({"matched": 0})),
+        (json!(["ada", "read", "stock"]), json!({"value": null})),
+    ];
+    for (name, design) in all() {
+        // A log takes its time.
+        let script: Value =
+            steps.iter().flat_map(|(step, _)| [step.clone(), json!({"wait_ms": 2_000})]).collect();
+        let report = played(&design, script);
+        let expected: Vec<Value> = steps.iter().flat_map(|(_, answer)| [answer.clone(), json!({})]).collect();
+        assert_eq!(report.answers, expected, "{name}");
+        assert_eq!(json!(report.final_rows), json!([["price", 7]]), "{name}");
+    }
+}
+
+#[test]
+fn a_held_copy_makes_a_read_stale_unless_the_quorums_overlap() {
+    for (r, value, stale_reads) in [(1, 10, 1), (2, 12, 0)] {
+        let steps = json!([
+            {"client": "ada", "asks": "db-ring-1"}, {"client": "bob", "asks": "db-ring-3"},
+            {"hold": {"from": "db-ring-1", "to": "db-ring-3"}}, ["ada", "write", "price", 12], ["bob", "read", "price"],
+        ]);
+        let bob = &played(&ring(json!({"r": r})), steps).clients["bob"];
+        assert_eq!((bob.last_read, bob.stale_reads), (Some(value), stale_reads), "R = {r}");
+    }
+}
+
+#[test]
+fn a_client_that_waits_for_a_held_message_is_blocked_and_others_go_first() {
+    let design = store(json!({"database": {"replicas": 1, "replication": "synchronous"}}));
+    let steps = json!([
+        {"hold": {"to": "db-mysql-1-2"}}, ["ada", "write", "price", 12], ["ada", "read", "price"], ["bob", "read", "price"], {"deliver": {}},
+    ]);
+    let report = played(&design, steps);
+    assert_eq!(report.order, [0, 1, 3, 4, 2]);
+    assert_eq!(
+        report.answers[1..4],
+        [json!({"matched": 1, "blocked_until": 4}), json!({"value": 12}), json!({"value": 10})]
+    );
+}
+
+#[test]
+fn a_write_whose_answer_is_lost_times_out_and_has_happened() {
+    let report =
+        played(&store(json!({"database": {}})), json!([{"lose": {"to": "ada"}}, ["ada", "add", "price", 1]]));
+    assert_eq!((&report.answers[1], report.rows["price"]), (&json!({"error": "timed_out"}), Some(11)));
+}
+
+#[test]
+fn writes_on_both_sides_of_a_cut_are_siblings_or_add_up_or_one_wins() {
+    let both_sides = |versions: &str, verb: &str| {
+        let steps = json!([
+            {"client": "ada", "asks": "db-ring-1"}, {"client": "bob", "asks": "db-ring-2"},
+            {"do": {"partition": {"groups": [{"nodes": ["db-ring-1"]}, {"nodes": ["db-ring-2", "db-ring-3"]}]}}},
+            ["ada", verb, "price", 12], ["bob", verb, "price", 15], {"lift": 2}, {"wait_ms": 5_000}, ["ada", "read", "price"],
+        ]);
+        played(&ring(json!({"versions": versions, "r": 1, "w": 1})), steps)
+    };
+    assert_eq!(both_sides("siblings", "write").answers[7]["siblings"], json!([12, 15]));
+    assert_eq!(both_sides("last_write_wins", "write").rows["price"], Some(15));
+    for counter in ["g_counter", "pn_counter"] {
+        assert_eq!(both_sides(counter, "add").rows["price"], Some(37), "{counter}");
+    }
+}
+
+#[test]
+fn an_expectation_is_met_only_by_its_fields_and_never_by_an_error() {
+    let unmet_steps = |steps: Value| -> Vec<usize> {
+        let session = faultline_test_runs::run(scripted(&store(json!({"database": {}})), steps));
+        unmet(&session).iter().map(|unmet| unmet.step).collect()
+    };
+    let steps = json!([
+        {"send": ["ada", "read", "price"], "expect": {"value": 10.0, "stale": false}},
+        {"send": ["ada", "read", "price"], "expect": {"value": 11}},
+        {"send": ["ada", "insert", "price", 1], "expect": {}},
+        {"send": ["ada", "insert", "price", 1], "expect": {"error": "duplicate_key"}},
+    ]);
+    assert_eq!(unmet_steps(steps), [1, 2]);
+}
+
+#[test]
+fn what_cannot_be_played_says_where_and_what_would_be_right() {
+    for (step, parts) in [
+        (json!(["ada", "reed", "price"]), ["steps[0]", "read"]),
+        (json!(["ada", "write", "price"]), ["steps[0]", "KEY, VALUE"]),
+        (json!(["ada", "write", "price", 3e9]), ["steps[0]", "2147483647"]),
+        (json!({"hold": {"to": "db-ring-9"}}), ["steps[0].hold.to", "db-ring-1"]),
+        (json!({"lift": 0}), ["steps[0].lift", "earlier step"]),
+        (json!({"wait_ms": 1e9}), ["script", "waits too long"]),
+    ] {
+        let file = json!({"version": 1, "name": "a", "title": "A", "clusters": [{"design": ring(json!({}))}], "script": {"steps": [step]}});
+        let error = parse(&file.to_string()).expect_err("it is refused").to_string();
+        assert!(parts.iter().all(|part| error.contains(part)), "{step}: {error}");
+    }
+}
+
+#[test]
+#[ignore = "cargo xtask test --long seeds"]
+fn in_every_bundled_scenario_a_change_by_hand_is_confirmed_and_read() {
+    let mut wrong = Vec::new();
+    for preset in PRESETS {
+        let scenario = preset.scenario().expect("it is valid");
+        let run =
+            ShareLink { seed: scenario.seed, scenario, commands: Vec::new(), trace_hash: None, at: None };
+        let mut scenario = faultline_by_hand::edit::taken_over(run);
+        scenario.faults.clear();
+        let script = scenario.script.as_mut().expect("it has one now");
+        let (key, before) = script.rows.first().cloned().unwrap_or_else(|| (script.watch[0].clone(), 0));
+        let add = Request { client: script.clients[0].clone(), verb: Verb::Add(1), key: key.clone() };
+        let read = Request { verb: Verb::Read, ..add.clone() };
+        let steps = [
+            Action::Wait { ms: 3_000.0 },
+            Action::Send(add),
+            Action::Wait { ms: 70_000.0 },
+            Action::Send(read),
+        ];
+        script.steps = steps.map(Step::of).into();
+        for run in faultline_test_runs::run(scenario).clusters() {
+            let report = ScriptReport::of(run).expect("it has a script");
+            let expected = [json!({}), json!({"matched": 1}), json!({}), json!({"value": before + 1})];
+            if report.answers != expected {
+                wrong.push(format!("{}, {}: {:?}", preset.name, run.name(), report.answers));
+            }
+        }
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}

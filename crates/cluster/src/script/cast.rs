@@ -1,0 +1,149 @@
+//! What the names of a script mean in one cluster: its keys, its clients, and the request that each step stands for.
+
+use crate::blueprint::Blueprint;
+use faultline_engine::NodeId;
+use faultline_scenario::design::Content;
+use faultline_scenario::names::Post;
+use faultline_scenario::schema::{PayloadBytes, Scenario};
+use faultline_scenario::script::{Label, Request as Asked, Script, Verb};
+use faultline_workload::client::ScriptedRequest;
+use faultline_workload::data::Kinds;
+use faultline_workload::keys::KeySpace;
+use faultline_workload::operation::{KeyId, Operand, OperationId, OperationKind, Precondition, Request};
+
+/// Rows that a range returns at most.
+const RANGE_ROWS_MAX: u32 = 1_000;
+
+/// The keys and kinds of data of a workload, with those that only the script has.
+pub(crate) fn with_keys_of(scenario: &Scenario, keys: KeySpace, kinds: Kinds) -> (KeySpace, Kinds) {
+    let Some(script) = scenario.script.as_ref().filter(|_| !scenario.counts_views()) else {
+        return (keys, kinds);
+    };
+    let mut own = script.all_keys();
+    own.retain(|key| keys.find(&key.to_string()).is_none());
+    let kinds = kinds
+        .with_scripted(keys.len() as KeyId, own.iter().map(|key| scenario.workload.kind_of(key)).collect());
+    (keys.with_scripted(own.iter().map(ToString::to_string).collect()), kinds)
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct Cast {
+    /// In the order in which a range returns them.
+    pub keys: Vec<(Label, KeyId)>,
+    pub clients: Vec<(Label, NodeId)>,
+    payload_bytes: u32,
+}
+
+/// Who sees to the precondition of a write, and who adds.
+#[derive(Clone, Copy, PartialEq)]
+enum Checking {
+    /// A database that answers the write itself.
+    Store,
+    /// The store adds, and nobody can check: counters, and a database behind a log.
+    StoreAdds,
+    /// The client reads the row first.
+    Client,
+}
+
+impl Cast {
+    /// Of a valid scenario with this script.
+    pub(super) fn new(scenario: &Scenario, script: &Script, blueprint: &Blueprint) -> Cast {
+        let (space, counts_views) = (&blueprint.traffic.keys, scenario.counts_views());
+        let id = |label: &Label| match label {
+            Label::Number(video) if counts_views => {
+                KeyId::try_from(*video).ok().filter(|video| (*video as usize) < space.len())
+            }
+            label => space.find(&label.to_string()),
+        };
+        let mut keys: Vec<(Label, KeyId)> =
+            script.all_keys().into_iter().filter_map(|label| Some((label.clone(), id(label)?))).collect();
+        keys.sort_by_key(|(_, key)| space.rank(*key));
+        let node =
+            |number: u32| blueprint.directory.seats.iter().position(|seat| seat.post == Post::Client(number));
+        let clients = (1..)
+            .zip(script.all_clients())
+            .filter_map(|(number, label)| Some((label.clone(), NodeId(node(number)? as u16))));
+        let (PayloadBytes::Constant(payload_bytes) | PayloadBytes::Uniform([payload_bytes, _])) =
+            scenario.workload.payload_bytes;
+        Cast { keys, clients: clients.collect(), payload_bytes }
+    }
+
+    pub fn key(&self, label: &Label) -> Option<KeyId> {
+        self.keys.iter().find(|(own, _)| own == label).map(|(_, key)| *key)
+    }
+
+    pub fn label(&self, key: KeyId) -> Option<&Label> {
+        self.keys.iter().find(|(_, own)| *own == key).map(|(label, _)| label)
+    }
+
+    pub fn client(&self, label: &Label) -> Option<NodeId> {
+        self.clients.iter().find(|(own, _)| own == label).map(|(_, node)| *node)
+    }
+
+    /// A client of the script, or any node by its name.
+    pub(super) fn node(&self, label: &Label, blueprint: &Blueprint) -> Option<NodeId> {
+        self.client(label).or_else(|| blueprint.directory.find(&label.to_string()))
+    }
+
+    /// What a client sends for a step.
+    pub(super) fn request(
+        &self,
+        asked: &Asked,
+        id: OperationId,
+        blueprint: &Blueprint,
+    ) -> Option<ScriptedRequest> {
+        let key = self.key(&asked.key)?;
+        let write = |kind, operand, precondition| Request {
+            operand,
+            precondition,
+            ..Request::point(id, kind, key, self.payload_bytes)
+        };
+        let mut request = match &asked.verb {
+            Verb::Read => Request::point(id, OperationKind::Read, key, 0),
+            Verb::Range(last) => {
+                let (end, keys) = (self.key(last)?, &blueprint.traffic.keys);
+                let rows = (keys.rank(end).saturating_sub(keys.rank(key)) + 1).min(RANGE_ROWS_MAX);
+                let end = keys.order()[(keys.rank(key) + rows - 1) as usize];
+                Request { end, rows: rows as u16, ..Request::point(id, OperationKind::Range, key, 0) }
+            }
+            Verb::Write(number) => {
+                write(OperationKind::Write, Operand::Set(*number), Precondition::RowExists)
+            }
+            Verb::Insert(number) => {
+                write(OperationKind::Write, Operand::Set(*number), Precondition::RowIsAbsent)
+            }
+            Verb::Add(amount) if *amount < 0 => {
+                write(OperationKind::Decrement, Operand::Add(*amount), Precondition::RowExists)
+            }
+            Verb::Add(amount) => {
+                write(OperationKind::Increment, Operand::Add(*amount), Precondition::RowExists)
+            }
+            Verb::Delete => {
+                Request { bytes: 0, ..write(OperationKind::Delete, Operand::None, Precondition::RowExists) }
+            }
+        };
+        match (checking(blueprint, key), &asked.verb) {
+            (Checking::Store, _) => return Some(ScriptedRequest { request, reads_first: false, asks: None }),
+            (_, Verb::Write(_)) | (Checking::StoreAdds, Verb::Add(_)) => {
+                request.precondition = Precondition::None
+            }
+            _ => {}
+        }
+        Some(ScriptedRequest { request, reads_first: request.precondition != Precondition::None, asks: None })
+    }
+}
+
+fn checking(blueprint: &Blueprint, key: KeyId) -> Checking {
+    let Blueprint { design, records, .. } = blueprint;
+    let store = records.of(key).filter(|_| records.copies(key).is_empty());
+    let writes_behind =
+        (0..design.parts.len()).any(|cache| design.behind(cache).is_some_and(|wire| Some(wire.to) == store));
+    match store.map(|part| &design.parts[part].content) {
+        _ if blueprint.service.is_some() => Checking::StoreAdds,
+        _ if writes_behind => Checking::Client,
+        Some(Content::Database(_)) if records.is_taken_before(key) => Checking::StoreAdds,
+        Some(Content::Database(_)) => Checking::Store,
+        Some(_) if blueprint.has_counters(key) => Checking::StoreAdds,
+        _ => Checking::Client,
+    }
+}

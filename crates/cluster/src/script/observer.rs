@@ -1,0 +1,307 @@
+//! Goes through a run event by event, and keeps a moment whenever something happens to a watched row.
+//!
+//! A moment is one at which a node sends such a message, begins or ends to hold such a value, or a client gets its answer.
+//! Heartbeats and gossip pass unseen. Without held messages the observer changes no run.
+
+use super::Focus;
+use super::cargo::{CargoReader, Purpose};
+use super::gate::{Gate, Read};
+use super::holdings::{self, Holding, Keeping};
+use super::moment::{Answer, Happening, Moment, NodeState, Passage, Standing, UnderWay};
+use crate::blueprint::Blueprint;
+use crate::message::{Control, Message, Output};
+use crate::role::Role;
+use crate::run::ClusterRun;
+use crate::watcher::Watcher;
+use faultline_engine::{NodeId, SimTime, World};
+use faultline_front::message::FrontEvent;
+use faultline_sql::event::SqlEvent;
+use faultline_workload::client_event::ClientEvent;
+use faultline_workload::operation::{KeyId, Number};
+use std::rc::Rc;
+
+/// Replies of replicas that are remembered until an answer rests on them.
+const HEARD_MAX: usize = 64;
+
+#[derive(Clone)]
+pub(super) struct Observer {
+    pub reader: CargoReader,
+    pub gate: Gate,
+    /// Since the last moment.
+    pub happenings: Vec<Happening>,
+    nodes: Vec<Rc<NodeState>>,
+    /// Messages that were stopped or held at the last moment. One that is sent again behind itself is no news.
+    stuck: Vec<UnderWay>,
+    heard: Vec<UnderWay>,
+    /// Values that a client has reported, and whose operation ends next.
+    returned: Vec<(KeyId, Option<Number>)>,
+}
+
+impl Observer {
+    pub fn new(focus: Focus) -> Observer {
+        Observer {
+            reader: CargoReader::new(focus),
+            gate: Gate::default(),
+            happenings: Vec::new(),
+            nodes: Vec::new(),
+            stuck: Vec::new(),
+            heard: Vec::new(),
+            returned: Vec::new(),
+        }
+    }
+
+    /// Begins to look.
+    pub fn begin(&mut self, run: &mut ClusterRun) {
+        run.world.record_sends(true);
+        self.nodes = run.world.node_ids().map(|node| Rc::new(self.state_of(run, node))).collect();
+    }
+
+    pub fn nodes(&self) -> &[Rc<NodeState>] {
+        &self.nodes
+    }
+
+    /// Processes the next event.
+    pub fn step(&mut self, run: &mut ClusterRun) {
+        let node = run.world.next_node();
+        self.see_arrival(run);
+        let ClusterRun { world, watcher, tap, .. } = run;
+        let mut hear = |now, node, output| self.hear(watcher, now, node, output);
+        match tap {
+            Some(tap) => tap.step(world, &mut hear),
+            None => drop(world.step(&mut hear)),
+        }
+        self.see_consequences(run, node);
+    }
+
+    /// Tells a node something from outside.
+    pub fn tell(&mut self, run: &mut ClusterRun, node: NodeId, control: Control) {
+        let ClusterRun { world, watcher, .. } = run;
+        world.control(node, control, &mut |now, node, output| self.hear(watcher, now, node, output));
+        self.see_consequences(run, Some(node));
+    }
+
+    /// Looks at what one node holds, and at all messages that were sent.
+    pub fn see_consequences(&mut self, run: &mut ClusterRun, node: Option<NodeId>) {
+        node.into_iter().for_each(|node| self.look_at(run, node));
+        for (from, to, message) in run.world.take_sends() {
+            self.see_send(run, (from, to), &message);
+        }
+    }
+
+    fn see_arrival(&mut self, run: &ClusterRun) {
+        let world = &run.world;
+        let Some((way, message)) = world.next_arrival() else { return };
+        let Some(cargo) = self.reader.read(world, run.blueprint(), (way.from, way.to), message) else {
+            return;
+        };
+        let message = UnderWay { from: way.from, to: way.to, cargo, passage: Passage::Travels };
+        if is_cut(world, way.from, way.to) {
+            return;
+        }
+        if world.body(way.to).is_down() {
+            self.happenings.push(Happening::Undelivered(message));
+        } else if matches!(message.cargo.purpose, Purpose::Acknowledge | Purpose::ReplicaReply { .. }) {
+            self.heard.retain(|heard| {
+                (heard.from, heard.to, heard.cargo.operation) != (way.from, way.to, message.cargo.operation)
+            });
+            self.heard.push(message);
+            self.heard.drain(..self.heard.len().saturating_sub(HEARD_MAX));
+        }
+    }
+
+    fn see_send(&mut self, run: &mut ClusterRun, (from, to): (NodeId, NodeId), message: &Message) {
+        let cargo = self.reader.read_sent(&run.world, run.blueprint(), (from, to), message);
+        if from == to {
+            return;
+        }
+        let is_queued = self.at_gate(run, |gate, world, read| gate.queue(world, (from, to), message, read));
+        let Some(cargo) = cargo else { return };
+        let mut message = UnderWay { from, to, cargo, passage: Passage::Travels };
+        message.passage = match () {
+            () if is_cut(&run.world, from, to) => Passage::Cut,
+            () if is_queued => Passage::Queued,
+            () => self.at_gate(run, |gate, world, read| gate.screen(world, &message, read)),
+        };
+        if matches!(message.passage, Passage::Cut | Passage::Queued)
+            && self.stuck.iter().any(|stuck| is_same(stuck, &message))
+        {
+            return;
+        }
+        let is_answer = matches!(message.cargo.purpose, Purpose::Response(..));
+        let is_for_it = |heard: &mut UnderWay| {
+            is_answer && (heard.to, heard.cargo.operation) == (from, message.cargo.operation)
+        };
+        let heard = self.heard.extract_if(.., is_for_it).collect();
+        self.happenings.push(Happening::Sent { message, heard });
+    }
+
+    /// Lets the gate do something with the messages of a run.
+    pub fn at_gate<T>(
+        &mut self,
+        run: &mut ClusterRun,
+        act: impl FnOnce(&mut Gate, &mut World<Role>, Read) -> T,
+    ) -> T {
+        let ClusterRun { world, watcher, .. } = run;
+        let (reader, blueprint): (_, &Blueprint) = (&self.reader, &watcher.blueprint);
+        act(&mut self.gate, world, &|world, ends, message| reader.read(world, blueprint, ends, message))
+    }
+
+    fn hear(&mut self, watcher: &mut Watcher, now: SimTime, node: NodeId, output: Output) {
+        let before = watcher.recorder.counts;
+        watcher.output(now, node, output);
+        let found = watcher.recorder.counts.since(&before);
+        let focus = &self.reader.focus;
+        let happening = match output {
+            Output::Client(ClientEvent::Returned { key, number, .. }) => {
+                return self.returned.push((key, number));
+            }
+            Output::Client(ClientEvent::Completed(done) | ClientEvent::Step(done)) => {
+                let answer = Answer {
+                    done,
+                    returned: std::mem::take(&mut self.returned),
+                    is_stale: found.stale_reads > 0,
+                };
+                if !focus.has_key(done.key) || !focus.has_operation(done.id) {
+                    return;
+                }
+                Happening::Answered { client: node, answer }
+            }
+            Output::Sql(SqlEvent::Promoted { node, .. }) => Happening::Promoted { node },
+            Output::Sql(SqlEvent::Degraded { node, .. }) => Happening::Degraded { node },
+            Output::Front(FrontEvent::Out { balancer, backend, .. }) => {
+                Happening::Balanced { balancer, backend, is_in: false }
+            }
+            Output::Front(FrontEvent::Back { balancer, backend }) => {
+                Happening::Balanced { balancer, backend, is_in: true }
+            }
+            _ => return,
+        };
+        self.happenings.push(happening);
+        if found.lost_writes > 0 {
+            self.happenings.push(Happening::WritesLost { writes: found.lost_writes });
+        }
+    }
+
+    fn state_of(&self, run: &ClusterRun, node: NodeId) -> NodeState {
+        let body = run.world.body(node);
+        let standing = match () {
+            () if body.is_machine_dead() => Standing::Crashed,
+            () if body.is_starting() => Standing::Starting,
+            () if body.is_down() => Standing::Killed,
+            () if body.is_paused() => Standing::Paused,
+            () => Standing::Up,
+        };
+        let server = run.world.process(node).as_mysql().filter(|_| !body.is_down());
+        let holdings = holdings::of_node(&run.world, run.blueprint(), node, &self.reader.focus.keys);
+        NodeState { standing, is_primary: server.map(|server| server.is_primary()), holdings }
+    }
+
+    /// Notes what has changed at a node.
+    fn look_at(&mut self, run: &ClusterRun, node: NodeId) {
+        let now = self.state_of(run, node);
+        if now == *self.nodes[node.index()] {
+            return;
+        }
+        let before = std::mem::replace(&mut self.nodes[node.index()], Rc::new(now.clone()));
+        if now.standing != before.standing {
+            self.happenings.push(Happening::Became { node, standing: now.standing });
+        }
+        let focus = &self.reader.focus;
+        let is_watched = |holding: &&Holding| {
+            holding.keeping != Keeping::Absent && focus.has_operation(holding.value.write)
+        };
+        let is_in = |holding: &Holding, state: &NodeState| {
+            state.holdings.iter().any(|other| is_kept_alike(holding, other))
+        };
+        let is_running = |state: &NodeState| matches!(state.standing, Standing::Up | Standing::Paused);
+        let new: Vec<&Holding> = now
+            .holdings
+            .iter()
+            .filter(|holding| !is_in(holding, &before) && is_running(&now) && is_running(&before))
+            .collect();
+        for holding in before.holdings.iter().filter(is_watched) {
+            let is_still_there = now.holdings.iter().any(|other| {
+                (other.key, other.value) == (holding.key, holding.value) && other.keeping != Keeping::Absent
+            });
+            let is_replaced =
+                new.iter().any(|other| other.key == holding.key && other.keeping != Keeping::Absent);
+            let is_handed_over =
+                matches!(holding.keeping, Keeping::HintFor(_)) && !is_in(holding, &now) && is_running(&now);
+            if (!is_still_there || is_handed_over)
+                && !is_replaced
+                && !matches!(holding.keeping, Keeping::Logged { .. })
+            {
+                self.happenings.push(Happening::Forgot { node, holding: holding.clone() });
+            }
+        }
+        self.happenings.extend(
+            new.into_iter()
+                .filter(is_watched)
+                .map(|holding| Happening::Holds { node, holding: holding.clone() }),
+        );
+    }
+
+    pub fn look_at_all(&mut self, run: &ClusterRun) {
+        run.world.node_ids().for_each(|node| self.look_at(run, node));
+    }
+
+    /// Everything about the watched rows that is held, stopped or on its way.
+    pub fn under_way(&self, run: &ClusterRun) -> Vec<UnderWay> {
+        let read = |(from, to, message): (NodeId, NodeId, &Message), passage| {
+            let cargo = self.reader.read(&run.world, run.blueprint(), (from, to), message)?;
+            (from != to).then_some(UnderWay { from, to, cargo, passage })
+        };
+        let mut all: Vec<UnderWay> = Vec::new();
+        for stuck in
+            self.gate.held().chain(run.world.stalled().filter_map(|stalled| read(stalled, Passage::Cut)))
+        {
+            if stuck.passage == Passage::Held || !all.iter().any(|other| is_same(other, &stuck)) {
+                all.push(stuck);
+            }
+        }
+        let flying = run.world.messages_in_flight();
+        let mut flying: Vec<_> = flying
+            .filter_map(|(way, message)| {
+                Some((way.arrives, read((way.from, way.to, message), Passage::Travels)?))
+            })
+            .collect();
+        flying.sort_by_key(|(arrives, message)| (message.to, message.from, *arrives));
+        all.extend(flying.into_iter().map(|(_, message)| message));
+        all
+    }
+
+    /// Makes a moment of what has happened. It knows nothing of the steps yet.
+    pub fn take_moment(&mut self, run: &ClusterRun) -> Moment {
+        self.look_at_all(run);
+        let under_way = self.under_way(run);
+        self.stuck =
+            under_way.iter().filter(|message| message.passage != Passage::Travels).cloned().collect();
+        let faults = run.world.active_faults().iter().map(|fault| &fault.kind);
+        Moment {
+            at: run.world.now(),
+            happenings: std::mem::take(&mut self.happenings),
+            nodes: self.nodes.clone(),
+            under_way,
+            link_faults: faults.filter(|kind| kind.is_on_links()).cloned().collect(),
+            ..Moment::default()
+        }
+    }
+}
+
+fn is_cut(world: &World<Role>, from: NodeId, to: NodeId) -> bool {
+    from != to && world.active_faults().iter().any(|fault| fault.kind.cuts(from, to))
+}
+
+fn is_same(one: &UnderWay, other: &UnderWay) -> bool {
+    (one.from, one.to, &one.cargo) == (other.from, other.to, &other.cargo)
+}
+
+/// That a value has reached the disk, or an event is committed, is shown and is no moment of its own.
+fn is_kept_alike(one: &Holding, other: &Holding) -> bool {
+    let is_alike = match (one.keeping, other.keeping) {
+        (Keeping::Durable | Keeping::InMemory, Keeping::Durable | Keeping::InMemory) => true,
+        (Keeping::Logged { .. }, Keeping::Logged { .. }) => true,
+        (one, other) => one == other,
+    };
+    is_alike && (one.key, one.value) == (other.key, other.value)
+}

@@ -1,0 +1,88 @@
+//! Where a figure's scenario comes from, and what a reader may do in a figure that has a script.
+
+use super::{Figure, FigureError};
+use faultline_scenario::Scenario;
+use faultline_scenario::error::UnknownName;
+use faultline_scenario::parse::from_tree;
+use faultline_scenario::script::{Action, Lifted, Script, Step, verb_names};
+use faultline_scenario::validate::validate;
+use serde_json::{Value, json};
+
+/// The verbs of a figure that names none.
+const USUAL_REQUESTS: [&str; 2] = ["read", "write"];
+
+impl Figure {
+    /// The scenario that its changes are made to: the one that it names, or one of its own designs; with its script.
+    /// `find` is asked only for one that it names.
+    pub fn base(&self, find: impl FnOnce(&str) -> Result<Scenario, String>) -> Result<Scenario, String> {
+        let mut scenario = match (&self.design, self.scenario.as_str()) {
+            (None, "") => return Err("is missing; a figure needs a `scenario` or a `design`".to_string()),
+            (None, name) => find(name)?,
+            (Some(designs), "") => return self.own_scenario(designs),
+            (Some(_), _) => return Err("stands beside a `design`; a figure has only one of them".to_string()),
+        };
+        if let Some(script) = &self.script {
+            scenario.workload.clients = scenario.workload.clients.max(script.all_clients().len() as u32);
+            scenario =
+                Scenario { script: Some(script.clone()), faults: Vec::new(), duration_ms: 1.0, ..scenario };
+            validate(&scenario).map_err(|error| error.to_string())?;
+        }
+        Ok(scenario)
+    }
+
+    fn own_scenario(&self, designs: &Value) -> Result<Scenario, String> {
+        let designs = designs.as_array().map_or(std::slice::from_ref(designs), Vec::as_slice);
+        let clusters: Value = designs.iter().map(|design| json!({"design": design})).collect();
+        let title = designs.first().and_then(|design| design["name"].as_str()).unwrap_or("Figure");
+        let mut tree = json!({"version": 1, "name": "figure", "title": title, "clusters": clusters});
+        match &self.script {
+            Some(script) => tree["script"] = json!(script),
+            None => {
+                (tree["duration_ms"], tree["workload"]) =
+                    (json!(10_000), json!({"rate_per_s": 100, "keys": 1_000}))
+            }
+        }
+        from_tree(&tree, None).map_err(|error| error.to_string())
+    }
+
+    /// The verbs that its clients are offered.
+    pub fn offered_requests(&self) -> Vec<&str> {
+        self.requests
+            .as_ref()
+            .map_or(USUAL_REQUESTS.to_vec(), |verbs| verbs.iter().map(String::as_str).collect())
+    }
+
+    pub(super) fn unknown_requests(&self) -> Vec<FigureError> {
+        super::unknown("requests", "verb", self.requests.as_deref().unwrap_or_default(), &verb_names())
+    }
+
+    /// The first of these steps that its reader cannot have made, if there is one.
+    pub fn not_offered(&self, own: &Script, steps: &[Step]) -> Option<UnknownName> {
+        let (clients, keys, verbs) = (own.all_clients(), own.all_keys(), self.offered_requests());
+        let unknown = |what, name: &dyn ToString, all: Vec<String>| {
+            Some(UnknownName::new(what, &name.to_string(), all))
+        };
+        let mut new = steps.iter().filter(|step| own.steps.iter().all(|given| given.action != step.action));
+        new.find_map(|step| match &step.action {
+            Action::Send(request) if !verbs.contains(&request.verb.name()) => {
+                unknown("request", &request.verb.name(), names(&verbs))
+            }
+            Action::Send(request) if let Some(key) = request.keys().find(|key| !keys.contains(key)) => {
+                unknown("key", key, names(&keys))
+            }
+            _ if let Some(client) = step.client().filter(|client| !clients.contains(client)) => {
+                unknown("client", client, names(&clients))
+            }
+            Action::Do { fault, .. } if !self.offers_fault(fault) => {
+                unknown("fault", &fault.name(), self.faults.clone())
+            }
+            // It would end the scenario's own faults too.
+            Action::Lift(Lifted::All) => unknown("step to lift", &"all", Vec::new()),
+            _ => None,
+        })
+    }
+}
+
+fn names(all: &[impl ToString]) -> Vec<String> {
+    all.iter().map(ToString::to_string).collect()
+}

@@ -1,0 +1,437 @@
+//! Reads the file of a lesson into its blocks, and gathers what is wrong with it.
+
+use super::{BLOCKS_MAX, Block, CHOICES_MAX, LESSON_BYTES_MAX, Lesson, LiveFigure, inlines};
+use crate::fields::Fields;
+use crate::figure::Figure;
+use crate::front_matter::{FrontMatter, split};
+use crate::markdown::{Piece, is_name, read, read_line};
+use crate::mistake::{Mistake, Problem};
+use crate::notation::Notation;
+use crate::prediction::{Ask, Choice, Prediction, Tolerance};
+use crate::question::Question;
+use crate::score::WEIGHT_MAX;
+use crate::task::{Attempt, Task};
+use crate::text::Inline;
+use faultline_engine::random::bytes_hash;
+use faultline_report::expression::Expression;
+use serde::Deserialize;
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct PredictFields {
+    #[serde(default)]
+    id: Option<String>,
+    #[serde(default)]
+    figure: Option<String>,
+    question: String,
+    #[serde(default)]
+    choices: Vec<ChoiceFields>,
+    #[serde(default)]
+    number: Option<String>,
+    #[serde(default)]
+    unit: String,
+    #[serde(default)]
+    factor: Option<f64>,
+    #[serde(default)]
+    within: Option<f64>,
+    right: String,
+    wrong: String,
+    #[serde(default)]
+    weight: Option<f64>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct ChoiceFields {
+    text: String,
+    #[serde(default)]
+    when: Option<String>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct TaskFields {
+    #[serde(default)]
+    id: Option<String>,
+    #[serde(default)]
+    figure: Option<String>,
+    goal: String,
+    #[serde(default)]
+    reached: String,
+    #[serde(default)]
+    survives: Option<faultline_search::Attack>,
+    #[serde(default)]
+    done: String,
+    solution: Attempt,
+    #[serde(default)]
+    also: Vec<Attempt>,
+    #[serde(default)]
+    naive: Option<Attempt>,
+    #[serde(default)]
+    practice: bool,
+    #[serde(default)]
+    weight: Option<f64>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct QuestionFields {
+    #[serde(default)]
+    id: Option<String>,
+    question: String,
+    answer: String,
+    #[serde(default)]
+    weight: Option<f64>,
+}
+
+impl Lesson {
+    /// Reads a lesson's file. All that is wrong with it comes back at once, in its order.
+    pub fn parse(text: &str) -> Result<Lesson, Vec<Mistake>> {
+        if text.len() > LESSON_BYTES_MAX {
+            return Err(vec![Problem::TooLarge(text.len()).at(1)]);
+        }
+        // The same whatever editor saved it.
+        let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
+        let Some((front, front_line, body, body_line)) = split(&text) else {
+            return Err(vec![Problem::NoFrontMatter.at(1)]);
+        };
+        let mut writer = Writer::default();
+        let front = writer.tried(FrontMatter::parse(front, front_line));
+        writer.notation = front.as_ref().map(|front| front.notation).unwrap_or_default();
+        for piece in read(body, body_line, writer.notation, &mut writer.mistakes) {
+            writer.add(piece);
+        }
+        if writer.blocks.len() > BLOCKS_MAX {
+            writer.mistakes.push(Problem::TooManyBlocks.at(body_line));
+        }
+        writer.refer();
+        let asks = crate::asks::hash(&writer.blocks, &writer.figures, &writer.asked);
+        let Writer { blocks, mut mistakes, .. } = writer;
+        let opens = mistakes.iter().all(|mistake| matches!(mistake.problem, Problem::Flaw(_)));
+        match front {
+            Some(FrontMatter { title, about, minutes, language, answer_sheet, notation }) if opens => {
+                Ok(Lesson {
+                    title,
+                    about,
+                    minutes,
+                    language,
+                    notation,
+                    has_answer_sheet: answer_sheet.unwrap_or(true),
+                    flaws: mistakes,
+                    blocks,
+                    hash: bytes_hash(text.as_bytes()),
+                    asks,
+                    earlier: &[],
+                    former: None,
+                })
+            }
+            _ => {
+                mistakes.sort_by_key(|mistake| mistake.line);
+                Err(mistakes)
+            }
+        }
+    }
+}
+
+/// Puts a lesson together, and gathers what is wrong.
+#[derive(Default)]
+struct Writer {
+    notation: Notation,
+    blocks: Vec<Block>,
+    /// Fields of the figures so far, by name, for those that are like them.
+    figures: Vec<(String, serde_json::Value)>,
+    mistakes: Vec<Mistake>,
+    predictions: usize,
+    tasks: usize,
+    practice: usize,
+    questions: usize,
+    /// Fields of the predictions and tasks so far, by name.
+    asked: Vec<(String, serde_json::Value)>,
+}
+
+impl Writer {
+    fn tried<T>(&mut self, result: Result<T, Mistake>) -> Option<T> {
+        result.map_err(|mistake| self.mistakes.push(mistake)).ok()
+    }
+
+    fn add(&mut self, piece: Piece) {
+        let block = match piece {
+            Piece::Text(text) => Some(Block::Text(text)),
+            Piece::Block { kind: "hint", content, line } => self.hint(&content, line),
+            Piece::Block { kind, content, line } => {
+                let fields = self.tried(Fields::parse(&content, line));
+                fields.and_then(|fields| match kind {
+                    "figure" => self.figure(fields, line),
+                    "predict" => self.prediction(&fields, line),
+                    "question" => self.question(&fields, line),
+                    _ => self.task(&fields, line),
+                })
+            }
+        };
+        self.blocks.extend(block);
+    }
+
+    fn hint(&mut self, content: &str, line: usize) -> Option<Block> {
+        if self.blocks.is_empty() {
+            self.mistakes.push(Problem::HintAlone.at(line));
+        }
+        let mut text = Vec::new();
+        for piece in read(content, line, self.notation, &mut self.mistakes) {
+            match piece {
+                Piece::Text(part) => text.push(part),
+                Piece::Block { kind, line, .. } => self.mistakes.push(Problem::Inside(kind).at(line)),
+            }
+        }
+        Some(Block::Hint(text))
+    }
+
+    fn figure(&mut self, mut fields: Fields, line: usize) -> Option<Block> {
+        let (id_line, assumes_line) = (fields.line_of("id"), fields.line_of("assumes"));
+        let id = fields.take("id");
+        let id = id.as_ref().and_then(|id| id.as_str()).unwrap_or_default();
+        self.name(id, id_line);
+        let like_line = fields.line_of("like");
+        if let Some(like) = fields.take("like") {
+            let like = like.as_str().unwrap_or_default();
+            match self.figures.iter().find(|(other, _)| other == like) {
+                Some((_, figure)) => fields.inherit(figure, "changes"),
+                None => {
+                    let before = self.figures.iter().map(|(id, _)| id.clone()).collect();
+                    self.mistakes
+                        .push(Problem::unknown("figure before this one", like, before).at(like_line));
+                }
+            }
+        }
+        self.figures.push((id.to_string(), fields.tree().clone()));
+        let assumes = fields.take("assumes");
+        let figure: Option<Figure> = self.tried(fields.read());
+        let assumes = match assumes.as_ref().and_then(|text| text.as_str()) {
+            Some(text) => read_line(text, assumes_line, self.notation, &mut self.mistakes),
+            None => {
+                let problem =
+                    "must say in a sentence what the figure takes for granted, such as \"Three zones.\"";
+                self.mistakes.push(Problem::field("assumes", problem).at(assumes_line));
+                Vec::new()
+            }
+        };
+        Some(Block::Figure(Box::new(LiveFigure { id: id.to_string(), figure: figure?, assumes, line })))
+    }
+
+    /// Of a figure, prediction or task.
+    fn name(&mut self, id: &str, line: usize) {
+        if !is_name(id) {
+            let problem = "must be a name of lower-case letters, digits and hyphens, such as \"first-cut\"";
+            self.mistakes.push(Problem::field("id", problem).at(line));
+        }
+    }
+
+    fn prediction(&mut self, fields: &Fields, line: usize) -> Option<Block> {
+        let read: PredictFields = self.tried(fields.read())?;
+        self.predictions += 1;
+        let id = read.id.unwrap_or_else(|| format!("prediction-{}", self.predictions));
+        self.name(&id, fields.line_of("id"));
+        let ask = match (&read.number, read.choices.is_empty()) {
+            (Some(expression), true) => {
+                self.expression(expression, fields.line_of("number"));
+                let tolerance = match (read.factor, read.within) {
+                    (Some(factor), None) if factor >= 1.0 => Some(Tolerance::Factor(factor)),
+                    (None, Some(most)) if most >= 0.0 => Some(Tolerance::Within(most)),
+                    _ => None,
+                };
+                let tolerance = tolerance.unwrap_or_else(|| {
+                    let problem = "needs how far an answer may be off: factor = 2 (twice or half as much) or within = 5 (5 more or less)";
+                    self.mistakes.push(Problem::field("number", problem).at(fields.line_of("number")));
+                    Tolerance::Within(0.0)
+                });
+                Ask::Number { expression: expression.clone(), unit: read.unit, tolerance }
+            }
+            (None, false) => Ask::Choice(self.choices(read.choices, fields.line_of("choices"))),
+            _ => {
+                let problem =
+                    "a prediction has either `choices`, to choose from, or a `number`, to be guessed";
+                self.mistakes.push(Problem::Fields(problem.to_string()).at(line));
+                return None;
+            }
+        };
+        self.asked.push((id.clone(), fields.tree().clone()));
+        Some(Block::Predict(Prediction {
+            notation: self.notation,
+            id,
+            weight: self.weight(read.weight, fields),
+            figure: read.figure.unwrap_or_default(),
+            question: read_line(
+                &read.question,
+                fields.line_of("question"),
+                self.notation,
+                &mut self.mistakes,
+            ),
+            ask,
+            right: read_line(&read.right, fields.line_of("right"), self.notation, &mut self.mistakes),
+            wrong: read_line(&read.wrong, fields.line_of("wrong"), self.notation, &mut self.mistakes),
+            line,
+        }))
+    }
+
+    fn choices(&mut self, read: Vec<ChoiceFields>, line: usize) -> Vec<Choice> {
+        let open = read.iter().filter(|choice| choice.when.is_none()).count();
+        if !(2..=CHOICES_MAX).contains(&read.len()) || open > 1 {
+            let problem = format!(
+                "must be 2 to {CHOICES_MAX}, each with `when` it is right; one may be without, and is right if no other is"
+            );
+            self.mistakes.push(Problem::field("choices", problem).at(line));
+        }
+        let mut choices = Vec::new();
+        for choice in read {
+            if let Some(when) = &choice.when {
+                self.expression(when, line);
+            }
+            choices.push(Choice {
+                text: read_line(&choice.text, line, self.notation, &mut self.mistakes),
+                when: choice.when,
+            });
+        }
+        choices
+    }
+
+    fn task(&mut self, fields: &Fields, line: usize) -> Option<Block> {
+        let read: TaskFields = self.tried(fields.read())?;
+        // Practice is counted apart, so that adding it renames no task.
+        let (kind, count) =
+            if read.practice { ("practice", &mut self.practice) } else { ("task", &mut self.tasks) };
+        *count += 1;
+        let id = read.id.unwrap_or_else(|| format!("{kind}-{count}"));
+        self.name(&id, fields.line_of("id"));
+        match (read.reached.as_str(), &read.survives) {
+            ("", Some(_)) => {}
+            ("", None) => self.mistakes.push(
+                Problem::field(
+                    "reached",
+                    "is missing; a task needs `reached`, `survives` or both".to_string(),
+                )
+                .at(line),
+            ),
+            (reached, _) => self.expression(reached, fields.line_of("reached")),
+        }
+        let done = match read.done.as_str() {
+            "" => Vec::new(),
+            done => read_line(done, fields.line_of("done"), self.notation, &mut self.mistakes),
+        };
+        self.asked.push((id.clone(), fields.tree().clone()));
+        Some(Block::Task(Task {
+            id,
+            weight: if read.practice { 0.0 } else { self.weight(read.weight, fields) },
+            is_practice: read.practice,
+            figure: read.figure.unwrap_or_default(),
+            goal: read_line(&read.goal, fields.line_of("goal"), self.notation, &mut self.mistakes),
+            reached: read.reached,
+            survives: read.survives.map(Box::new),
+            done,
+            solution: read.solution,
+            also: read.also,
+            naive: read.naive,
+            line,
+        }))
+    }
+
+    fn question(&mut self, fields: &Fields, line: usize) -> Option<Block> {
+        let read: QuestionFields = self.tried(fields.read())?;
+        self.questions += 1;
+        let id = read.id.unwrap_or_else(|| format!("question-{}", self.questions));
+        self.name(&id, fields.line_of("id"));
+        Some(Block::Question(Question {
+            id,
+            weight: self.weight(read.weight, fields),
+            question: read_line(
+                &read.question,
+                fields.line_of("question"),
+                self.notation,
+                &mut self.mistakes,
+            ),
+            answer: read_line(&read.answer, fields.line_of("answer"), self.notation, &mut self.mistakes),
+            line,
+        }))
+    }
+
+    fn weight(&mut self, written: Option<f64>, fields: &Fields) -> f64 {
+        let weight = written.unwrap_or(1.0);
+        if !(0.0..=WEIGHT_MAX).contains(&weight) {
+            let problem = format!("is {weight}; it must be from 0 to {WEIGHT_MAX} points");
+            self.mistakes.push(Problem::field("weight", problem).at(fields.line_of("weight")));
+        }
+        weight
+    }
+
+    fn expression(&mut self, text: &str, line: usize) {
+        if let Err(error) = Expression::parse(text) {
+            self.mistakes.push(Problem::from(error).at(line));
+        }
+    }
+
+    /// Finds what predictions and tasks are about, and whether all that is named is there.
+    fn refer(&mut self) {
+        let figures: Vec<(usize, String)> = self
+            .blocks
+            .iter()
+            .enumerate()
+            .filter_map(|(place, block)| match block {
+                Block::Figure(figure) => Some((place, figure.id.clone())),
+                _ => None,
+            })
+            .collect();
+        let names = || figures.iter().map(|(_, id)| id.clone()).collect::<Vec<String>>();
+        for (place, block) in self.blocks.iter_mut().enumerate() {
+            let (figure, near, where_to, line) = match block {
+                Block::Predict(prediction) => {
+                    let next = figures.iter().find(|(other, _)| *other > place);
+                    (&mut prediction.figure, next, "after", prediction.line)
+                }
+                Block::Task(task) => {
+                    let last = figures.iter().rfind(|(other, _)| *other < place);
+                    (&mut task.figure, last, "before", task.line)
+                }
+                _ => continue,
+            };
+            match near {
+                Some((_, id)) if figure.is_empty() => figure.clone_from(id),
+                None if figure.is_empty() => self.mistakes.push(Problem::NoFigure(where_to).at(line)),
+                _ if names().contains(figure) => {}
+                _ => self.mistakes.push(Problem::unknown("figure", figure, names()).at(line)),
+            }
+        }
+        self.check_names();
+    }
+
+    /// No name twice, and claims about what there is.
+    fn check_names(&mut self) {
+        let mut names: Vec<&str> = Vec::new();
+        let mut claimed = Vec::new();
+        for block in &self.blocks {
+            let named = match block {
+                Block::Figure(figure) => Some((figure.id.as_str(), figure.line)),
+                Block::Task(task) => Some((task.id.as_str(), task.line)),
+                Block::Predict(prediction) => Some((prediction.id.as_str(), prediction.line)),
+                Block::Question(question) => Some((question.id.as_str(), question.line)),
+                Block::Text(_) | Block::Hint(_) => None,
+            };
+            if let Some((id, line)) = named {
+                if names.contains(&id) {
+                    self.mistakes.push(Problem::SameName(id.to_string()).at(line));
+                }
+                if matches!(block, Block::Figure(_) | Block::Task(_)) {
+                    claimed.push(id.to_string());
+                }
+                names.push(id);
+            }
+        }
+        let mistakes = &mut self.mistakes;
+        let mut see = |part: &Inline| {
+            if let Inline::Claim(claim) = part
+                && !claimed.contains(&claim.of)
+            {
+                let unknown = Problem::unknown("figure or task", &claim.of, claimed.clone());
+                mistakes.push(unknown.at(claim.line));
+            }
+        };
+        self.blocks.iter().for_each(|block| inlines(block, &mut see));
+    }
+}

@@ -1,0 +1,490 @@
+//! Requests by hand: a few rows, message by message. It is a page of its own, a figure of a lesson, and the view of one write of a large run.
+//!
+//! Every press adds a step to a script, which a worker plays anew (`faultline_by_hand`). Going through the scenes needs no worker.
+//! [`view`] puts it together from the [`picture`] and the [`panel`]; [`tools`] are those of the page.
+
+mod panel;
+mod picture;
+mod tools;
+mod view;
+
+use crate::design::{self, Change, Design};
+use crate::figure::{self, Came, Sight};
+use crate::shared::Shared;
+use crate::size_watch::SizeWatch;
+use crate::view::View;
+use crate::worker_link::WorkerLink;
+use crate::{gallery, instance, route};
+use faultline_by_hand::edit;
+use faultline_by_hand::geometry::Geometry;
+use faultline_by_hand::playback::{Place, Playback};
+use faultline_learn::figure::Figure;
+use faultline_quantity::typed::Typed;
+use faultline_scenario::parse::from_tree;
+use faultline_scenario::script::{Action, Step, Verb};
+use faultline_scenario::{Scenario, ScenarioError};
+use faultline_session::link::ShareLink;
+use faultline_session::packed::BY_HAND;
+use faultline_session::protocol::{FromWorker, Standing, ToWorker};
+use faultline_session::question::{Answer, Question};
+use faultline_texts::text;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use web_sys::{Element, HtmlElement};
+use yew::prelude::*;
+
+/// Below this width, in px, requests go from top to bottom.
+const NARROW: i32 = 560;
+/// Presses that can be undone.
+const UNDO_MAX: usize = 200;
+
+/// What is shown at first.
+#[derive(Clone, PartialEq)]
+pub enum Source {
+    /// A share link: everything can be done, and the address follows.
+    Link(AttrValue),
+    Figure(Rc<figure::Props>),
+    /// A playback as bytes, which can only be looked at.
+    Followed(Rc<Vec<u8>>),
+}
+
+#[derive(Clone, PartialEq, Properties)]
+pub struct Props {
+    pub source: Source,
+}
+
+/// `#/by-hand/<link>`
+#[derive(PartialEq)]
+pub struct ByHandPage {
+    pub link: AttrValue,
+    /// Counts the addresses that were opened: the same link can be opened again after it was changed.
+    pub visit: u32,
+}
+
+#[derive(PartialEq)]
+pub struct ByHandFigure {
+    pub props: Rc<figure::Props>,
+}
+
+#[derive(PartialEq)]
+pub struct FollowedWrite {
+    pub playback: Rc<Vec<u8>>,
+}
+
+impl View for ByHandPage {
+    fn view(&self) -> Html {
+        html! { <main class="hand-page"><ByHand key={self.visit} source={Source::Link(self.link.clone())} /></main> }
+    }
+}
+
+impl View for ByHandFigure {
+    fn view(&self) -> Html {
+        html! { <ByHand source={Source::Figure(self.props.clone())} /> }
+    }
+}
+
+impl View for FollowedWrite {
+    fn view(&self) -> Html {
+        html! { <ByHand source={Source::Followed(self.playback.clone())} /> }
+    }
+}
+
+enum Act {
+    Seen(bool),
+    Resized,
+    Read(Box<Result<Scenario, String>>),
+    Heard(FromWorker),
+    Failed(String),
+    Go(Place),
+    /// Adds a step at the scene that is shown.
+    Do(Action),
+    /// Goes on with another scenario, at the same place.
+    Change(Box<Result<Scenario, ScenarioError>>),
+    Undo,
+    StartOver,
+    /// What is typed as a client's next value.
+    Type(usize, String),
+    /// The name of the node that faults are aimed at.
+    Aim(String),
+    /// The key that requests are about.
+    Choose(usize),
+    Design(Change),
+    ShowSettings,
+}
+
+/// Where a playback is shown once it has come.
+#[derive(Clone, Copy)]
+enum Arrival {
+    At(Place),
+    /// Where its last step is sent.
+    LastStep,
+    End,
+}
+
+/// A scenario with its playback.
+struct Open {
+    /// None of a followed write.
+    scenario: Option<Rc<Scenario>>,
+    playback: Playback,
+    places: Vec<Place>,
+    place: Place,
+    /// By design.
+    geometries: Vec<Geometry>,
+    verbs: Vec<Verb>,
+}
+
+struct ByHand {
+    send: Callback<Act>,
+    change: Callback<Change>,
+    element: NodeRef,
+    next_button: NodeRef,
+    _watches: (Option<Sight>, Option<SizeWatch>),
+    is_narrow: bool,
+    is_reading: bool,
+    /// Whether the keyboard goes to *Next* when it is drawn: the button that was pressed may be gone.
+    moves_focus: bool,
+    worker: Option<WorkerLink>,
+    /// The scenario as it was opened.
+    first: Option<Rc<Scenario>>,
+    open: Option<Open>,
+    /// What the worker plays, and whether *Undo* leads back from it.
+    asked: Option<(Rc<Scenario>, Arrival, bool)>,
+    earlier: Vec<(Rc<Scenario>, Place)>,
+    is_reported: bool,
+    design: Shared<Design>,
+    shows_settings: bool,
+    typed: BTreeMap<usize, String>,
+    target: String,
+    key: usize,
+    problem: Option<String>,
+}
+
+impl Component for ByHand {
+    type Message = Act;
+    type Properties = Props;
+
+    fn create(context: &Context<Self>) -> ByHand {
+        let send = context.link().callback(|act| act);
+        let mut hand = ByHand {
+            change: send.reform(Act::Design),
+            send,
+            element: NodeRef::default(),
+            next_button: NodeRef::default(),
+            _watches: (None, None),
+            is_narrow: false,
+            is_reading: false,
+            moves_focus: false,
+            worker: None,
+            first: None,
+            open: None,
+            asked: None,
+            earlier: Vec::new(),
+            is_reported: false,
+            design: Shared::new(Design { number: instance::next(), ..Design::default() }),
+            shows_settings: false,
+            typed: BTreeMap::new(),
+            target: String::new(),
+            key: 0,
+            problem: None,
+        };
+        match &context.props().source {
+            Source::Link(link) => {
+                let run = ShareLink::decode(link).map_err(|error| error.to_string());
+                hand.send.emit(Act::Read(Box::new(run.map(edit::taken_over))));
+            }
+            Source::Figure(props) if props.on_still.is_some() => hand.read(&props.figure),
+            Source::Figure(_) => {}
+            Source::Followed(bytes) => {
+                let playback = Playback::from_bytes(bytes).unwrap_or_default();
+                hand.show(None, playback, Arrival::At(Place::default()));
+            }
+        }
+        hand
+    }
+
+    fn rendered(&mut self, _: &Context<Self>, first: bool) {
+        if let Some(element) = self.element.cast::<Element>().filter(|_| first) {
+            let size = SizeWatch::of(&element, self.send.reform(|()| Act::Resized));
+            self._watches = (Sight::watch(&element, self.send.reform(Act::Seen)), size);
+        }
+        if self.asked.is_none() && std::mem::take(&mut self.moves_focus) {
+            let _ = self.next_button.cast::<HtmlElement>().map(|button| button.focus());
+        }
+    }
+
+    fn destroy(&mut self, _: &Context<Self>) {
+        self.worker.take().iter().for_each(WorkerLink::stop);
+    }
+
+    fn update(&mut self, context: &Context<Self>, act: Act) -> bool {
+        let source = &context.props().source;
+        match act {
+            Act::Seen(is_seen) => return self.see(source, is_seen),
+            Act::Resized => return self.fit(),
+            Act::Read(scenario) => self.begin(source, *scenario),
+            Act::Heard(FromWorker::Told(answer)) => self.hear(source, &answer),
+            Act::Heard(FromWorker::Refused(why)) => (self.asked, self.problem) = (None, Some(why)),
+            Act::Heard(_) => return false,
+            Act::Failed(details) => {
+                self.worker.take().iter().for_each(WorkerLink::stop);
+                (self.asked, self.problem) = (None, Some(text!("figure.broke", details)));
+            }
+            Act::Go(place) => self.open.iter_mut().for_each(|open| open.place = place),
+            Act::Type(client, typed) => drop(self.typed.insert(client, typed)),
+            Act::Aim(target) => self.target = target,
+            Act::Choose(key) => self.key = key,
+            Act::ShowSettings => {
+                self.shows_settings ^= true;
+                self.read_switches();
+            }
+            Act::Design(change) => self.change_design(change),
+            // The press was made at a scene that is about to be replaced.
+            _ if self.asked.is_some() => return false,
+            Act::Do(action) => self.add(action),
+            Act::Change(scenario) => self.replace(*scenario),
+            Act::Undo => {
+                if let Some((scenario, place)) = self.earlier.pop() {
+                    self.play(scenario, Arrival::At(place), false);
+                }
+            }
+            Act::StartOver => self.start_over(source),
+        }
+        self.report(source);
+        true
+    }
+
+    fn view(&self, context: &Context<Self>) -> Html {
+        self.draw(&context.props().source)
+    }
+}
+
+impl ByHand {
+    /// A figure begins when it is first seen, and gives its worker back when it is not.
+    fn see(&mut self, source: &Source, is_seen: bool) -> bool {
+        match source {
+            Source::Figure(props) if is_seen && !self.is_reading => self.read(&props.figure),
+            Source::Figure(_) if !is_seen && self.asked.is_none() => {
+                self.worker.take().iter().for_each(WorkerLink::stop)
+            }
+            _ => {}
+        }
+        false
+    }
+
+    fn read(&mut self, figure: &Rc<Figure>) {
+        self.is_reading = true;
+        if !figure.switches.is_empty() {
+            self.read_switches();
+        }
+        let (send, figure) = (self.send.clone(), figure.clone());
+        yew::platform::spawn_local(async move {
+            let base = figure::read_base(&figure).await;
+            let applied = base.and_then(|base| figure.applied_to(&base).map_err(|error| error.to_string()));
+            let seeded =
+                applied.map(|scenario| Scenario { seed: figure.seed.unwrap_or(scenario.seed), ..scenario });
+            send.emit(Act::Read(Box::new(seeded)));
+        });
+    }
+
+    fn read_switches(&self) {
+        if self.design.switches.is_none() {
+            let change = self.change.clone();
+            yew::platform::spawn_local(
+                async move { change.emit(Change::Loaded(design::read_switches().await)) },
+            );
+        }
+    }
+
+    fn begin(&mut self, source: &Source, scenario: Result<Scenario, String>) {
+        let scenario = match scenario {
+            Ok(scenario) => self.first.insert(Rc::new(scenario)).clone(),
+            Err(why) => return self.problem = Some(why),
+        };
+        let has_captions = steps_of(&scenario).iter().any(|step| !step.say.is_empty());
+        let is_at_end = match source {
+            Source::Figure(props) if props.on_still.is_some() => props.figure.until_ms != Some(0.0),
+            Source::Figure(props) => !has_captions && props.waits_for.is_none(),
+            _ => {
+                gallery::set_title(&scenario.title);
+                route::is_kept()
+            }
+        };
+        self.play(scenario, if is_at_end { Arrival::End } else { Arrival::At(Place::default()) }, false);
+    }
+
+    /// A figure gets its own steps back, and keeps its switches. The page begins without any steps.
+    fn start_over(&mut self, source: &Source) {
+        let (Some(first), Some(now)) = (&self.first, self.scenario()) else { return };
+        let steps = if matches!(source, Source::Figure(_)) { steps_of(first).to_vec() } else { Vec::new() };
+        let arrival = if steps.iter().any(|step| !step.say.is_empty()) {
+            Arrival::At(Place::default())
+        } else {
+            Arrival::End
+        };
+        let script = now.script.as_ref().map(|script| script.with_steps(steps));
+        self.play(Rc::new(Scenario { script, ..Scenario::clone(now) }), arrival, true);
+        self.typed.clear();
+    }
+
+    fn scenario(&self) -> Option<&Rc<Scenario>> {
+        self.open.as_ref()?.scenario.as_ref()
+    }
+
+    fn add(&mut self, action: Action) {
+        let (Some(open), Some(now)) = (&self.open, self.scenario()) else { return };
+        // A list that was just used keeps the keyboard.
+        let moves_focus = !matches!(action, Action::Ask { .. });
+        let script =
+            now.script.as_ref().map(|script| edit::with_step(script, &open.playback, open.place, action));
+        self.play(Rc::new(Scenario { script, ..Scenario::clone(now) }), Arrival::LastStep, true);
+        self.moves_focus = moves_focus;
+    }
+
+    fn replace(&mut self, scenario: Result<Scenario, ScenarioError>) {
+        let Some(open) = &self.open else { return };
+        let arrival = if open.playback.is_over(open.place) { Arrival::End } else { Arrival::At(open.place) };
+        match scenario {
+            Ok(scenario) => self.play(Rc::new(scenario), arrival, true),
+            Err(error) => self.problem = Some(error.to_string()),
+        }
+    }
+
+    fn change_design(&mut self, change: Change) {
+        let is_by_reader = match &change {
+            Change::Type(_, typed) => !matches!(typed, Typed::Unclear(_)),
+            change => matches!(change, Change::Set(..) | Change::Reset(_)),
+        };
+        let mut new = (*self.design).clone();
+        new.change(change);
+        if is_by_reader && new.pending > 0 && self.asked.is_none() {
+            match from_tree(&new.draft, None) {
+                Err(ScenarioError::WrongField { field, problem, .. }) => {
+                    new.change(Change::Refused { field, problem })
+                }
+                scenario => self.replace(scenario),
+            }
+            let unplaced = new.refusal.as_ref().filter(|refusal| refusal.place.is_none());
+            self.problem = unplaced.map(|refusal| refusal.words.clone()).or(self.problem.take());
+        }
+        self.design = Shared::new(new);
+    }
+
+    fn play(&mut self, scenario: Rc<Scenario>, arrival: Arrival, can_undo: bool) {
+        self.problem = None;
+        let started = self.worker.take().map_or_else(
+            || WorkerLink::start(self.send.reform(Act::Heard), self.send.reform(Act::Failed)),
+            Ok,
+        );
+        match started {
+            Ok(worker) => {
+                let question = Question::Play { scenario: json_of(&scenario) };
+                self.worker.insert(worker).send(ToWorker::Ask(question.to_bytes()));
+                self.asked = Some((scenario, arrival, can_undo));
+            }
+            Err(details) => self.problem = Some(details),
+        }
+    }
+
+    fn hear(&mut self, source: &Source, answer: &[u8]) {
+        let Ok(Answer::Played(bytes)) = postcard::from_bytes(answer) else { return };
+        let (Some(playback), Some((scenario, arrival, can_undo))) =
+            (Playback::from_bytes(&bytes), self.asked.take())
+        else {
+            return;
+        };
+        if let Some(Open { scenario: Some(before), place, .. }) = self.open.take().filter(|_| can_undo) {
+            self.earlier.push((before, place));
+            self.earlier.drain(..self.earlier.len().saturating_sub(UNDO_MAX));
+        }
+        match source {
+            Source::Link(_) if playback.link.is_empty() => {
+                self.problem = Some(text!("hand.too-long").to_string())
+            }
+            Source::Link(_) => route::keep(&format!("{BY_HAND}{}", playback.link)),
+            _ => {}
+        }
+        let as_opened = self.first.as_deref().map(json_of).unwrap_or_default();
+        self.change_design(Change::Opened { running: json_of(&scenario), as_opened });
+        self.show(Some(scenario), playback, arrival);
+    }
+
+    fn show(&mut self, scenario: Option<Rc<Scenario>>, playback: Playback, arrival: Arrival) {
+        let places = playback.places();
+        let last = places.last().copied().unwrap_or_default();
+        let place = match arrival {
+            Arrival::At(wanted) => places.iter().rfind(|place| **place <= wanted),
+            Arrival::LastStep => places.iter().find(|place| place.steps_sent == last.steps_sent),
+            Arrival::End => places
+                .iter()
+                .find(|place| place.steps_sent == last.steps_sent && playback.is_step_over(**place)),
+        };
+        let (place, verbs) =
+            (place.copied().unwrap_or(last), scenario.as_deref().map(edit::verbs).unwrap_or_default());
+        self.open = Some(Open { scenario, playback, places, place, geometries: Vec::new(), verbs });
+        self.is_reported = false;
+        self.lay_out();
+    }
+
+    fn fit(&mut self) -> bool {
+        let is_narrow = self.element.cast::<Element>().is_some_and(|element| element.client_width() < NARROW);
+        let has_changed = std::mem::replace(&mut self.is_narrow, is_narrow) != is_narrow;
+        if has_changed {
+            self.lay_out();
+        }
+        has_changed
+    }
+
+    fn lay_out(&mut self) {
+        if let Some(open) = &mut self.open {
+            let designs = open.playback.designs.iter();
+            open.geometries =
+                designs.map(|design| Geometry::of(&design.nodes, &design.links, self.is_narrow)).collect();
+        }
+    }
+
+    /// Tells a lesson what came of the script, once its reader has seen the last step end.
+    fn report(&mut self, source: &Source) {
+        let Source::Figure(props) = source else { return };
+        if let (Some(on_still), Some(_)) = (&props.on_still, &self.problem) {
+            return on_still.emit(None);
+        }
+        let (Some(open), Some(now), Some(first)) = (&self.open, self.scenario(), &self.first) else { return };
+        if self.is_reported
+            || self.asked.is_some()
+            || !(props.on_still.is_some() || open.playback.is_over(open.place))
+        {
+            return;
+        }
+        let Playback { report, end_ns, trace_hash, .. } = &open.playback;
+        let (report, time_ns, trace_hash) = (report.clone(), *end_ns, *trace_hash);
+        let came = Rc::new(Came {
+            standing: Standing {
+                report,
+                seed: now.seed,
+                commands: Vec::new(),
+                time_ns,
+                trace_hash,
+                is_over: true,
+            },
+            scenario: json_of(now),
+            changes: figure::changes(&self.design, &props.figure),
+            steps: (steps_of(now) != steps_of(first)).then(|| steps_of(now).to_vec()),
+        });
+        self.is_reported = true;
+        match &props.on_still {
+            Some(on_still) => {
+                self.worker.take().iter().for_each(WorkerLink::stop);
+                on_still.emit(Some(came));
+            }
+            None => props.on_report.emit(came),
+        }
+    }
+}
+
+fn steps_of(scenario: &Scenario) -> &[Step] {
+    scenario.script.as_ref().map_or(&[], |script| &script.steps)
+}
+
+fn json_of(scenario: &Scenario) -> String {
+    serde_json::to_string(scenario).unwrap_or_default()
+}

@@ -1,0 +1,296 @@
+//! What can be done at a scene: requests of each client, decisions about messages, faults, and time.
+
+use super::picture::hue;
+use super::{Act, ByHand, Open, steps_of};
+use crate::figure::Switches;
+use crate::view::draw;
+use faultline_by_hand::edit::{self, FAULTS};
+use faultline_by_hand::playback::{Exchange, Message, MessageState, Played, Tone};
+use faultline_learn::figure::Figure;
+use faultline_scenario::script::{Action, Label, Lifted, Request, Script, Verb};
+use faultline_texts::text;
+use faultline_workload::operation::Number;
+use web_sys::{HtmlInputElement, HtmlSelectElement};
+use yew::prelude::*;
+
+/// The last requests of a client that are listed, and the messages of a design.
+const REQUESTS_SHOWN: usize = 3;
+const MESSAGES_SHOWN: usize = 12;
+
+impl ByHand {
+    /// A figure offers what it lists. Without one, everything is offered.
+    pub(super) fn panel(&self, open: &Open, figure: Option<&Figure>) -> Html {
+        let (Some(script), Some(first)) = (
+            open.scenario.as_ref().and_then(|scenario| scenario.script.as_ref()),
+            open.playback.designs.first(),
+        ) else {
+            return Html::default();
+        };
+        let clients = (0..first.nodes.len()).filter(|node| first.nodes[*node].hue.is_some());
+        html! {
+            <div class="hand-panel">
+                { self.keys_to_choose(script) }
+                { for clients.map(|client| self.client(open, script, client, figure)) }
+                { self.messages(open) }
+                { self.faults(open, figure) }
+            </div>
+        }
+    }
+
+    /// The switches of a figure, and the ways back.
+    pub(super) fn below_figure(&self, figure: &Figure) -> Html {
+        html! {
+            <div class="hand-below">
+                if !figure.switches.is_empty() { { draw(Switches { design: self.design.clone(), paths: figure.switches.clone(), send: self.change.clone() }) } }
+                <div class="hand-line-up">{ self.undo_and_start_over() }</div>
+            </div>
+        }
+    }
+
+    pub(super) fn undo_and_start_over(&self) -> Html {
+        html! {
+            <>
+                <button disabled={self.earlier.is_empty()} onclick={self.send.reform(|_| Act::Undo)}>{ text!("board.undo") }</button>
+                <button onclick={self.send.reform(|_| Act::StartOver)}>{ text!("hand.start-over") }</button>
+            </>
+        }
+    }
+
+    fn button(&self, words: impl Into<AttrValue>, action: Option<Action>) -> Html {
+        let disabled = action.is_none();
+        let onclick = action.map(|action| self.send.reform(move |_: MouseEvent| Act::Do(action.clone())));
+        html! { <button {disabled} {onclick}>{ words.into() }</button> }
+    }
+
+    /// A list whose entries are told apart by their index.
+    fn choice(
+        &self,
+        label: String,
+        entries: Vec<String>,
+        chosen: usize,
+        act: impl Fn(usize) -> Act + 'static,
+    ) -> Html {
+        let onchange = self.send.reform(move |event: Event| {
+            act(event.target_unchecked_into::<HtmlSelectElement>().selected_index().max(0) as usize)
+        });
+        // A browser keeps what its user chose. By the key, an option is made anew when it is chosen otherwise.
+        let option = |(index, entry): (usize, String)| html! { <option key={format!("{index} {}", index == chosen)} selected={index == chosen}>{ entry }</option> };
+        html! { <select aria-label={label} {onchange}>{ for entries.into_iter().enumerate().map(option) }</select> }
+    }
+
+    fn keys_to_choose(&self, script: &Script) -> Html {
+        let keys: Vec<String> = script.all_keys().iter().map(ToString::to_string).collect();
+        html! {
+            if keys.len() > 1 {
+                <div class="hand-line-up"><span>{ text!("hand.key") }</span>{ self.choice(text!("hand.key").to_string(), keys, self.key, Act::Choose) }</div>
+            }
+        }
+    }
+
+    fn client(&self, open: &Open, script: &Script, client: usize, figure: Option<&Figure>) -> Html {
+        let (designs, first) = (&open.playback.designs, &open.playback.designs[0]);
+        let (node, label) = (&first.nodes[client], Label::of(&first.nodes[client].name));
+        let sent = |design: &Played| -> Vec<Exchange> {
+            let scene = design.scene_at(open.place);
+            let own =
+                design.requests.iter().filter(|request| request.client == client && request.sent <= scene);
+            own.map(|request| Exchange {
+                ended: request.ended.filter(|ended| *ended <= scene),
+                ..request.clone()
+            })
+            .collect()
+        };
+        let sent: Vec<Vec<Exchange>> = designs.iter().map(sent).collect();
+        let waits = sent.iter().flatten().any(|request| request.ended.is_none());
+        let line = |index: usize| {
+            let answer = |requests: &Vec<Exchange>| match requests
+                .get(index)
+                .filter(|request| request.ended.is_some())
+            {
+                None => html! { <span class="quiet">{ text!("hand.waits") }</span> },
+                Some(Exchange { answer, tone, .. }) => {
+                    html! { <b class={match tone { Tone::Plain => "", Tone::Good => "good", Tone::Bad => "bad" }}>{ answer.clone() }</b> }
+                }
+            };
+            html! { <li><code>{ sent[0][index].request.clone() }</code>{ for sent.iter().map(answer) }</li> }
+        };
+        let is_offered =
+            |verb: &&Verb| figure.is_none_or(|figure| figure.offered_requests().contains(&verb.name()));
+        let verbs: Vec<&Verb> = open.verbs.iter().filter(is_offered).collect();
+        let only_adds = !verbs.iter().any(|verb| matches!(verb, Verb::Write(_) | Verb::Insert(_)));
+        let typed = self.typed.get(&client).cloned().unwrap_or_else(|| {
+            if only_adds {
+                1
+            } else {
+                unused_value(
+                    &script.up_to(&first.order[..open.place.steps_sent.min(first.order.len())], None),
+                    client,
+                )
+            }
+            .to_string()
+        });
+        let (number, keys) = (typed.trim().replace('−', "-").parse::<Number>().ok(), script.all_keys());
+        let button = |verb: &&Verb| {
+            let (words, verb) = match verb {
+                Verb::Write(_) => (text!("hand.write"), number.map(Verb::Write)),
+                Verb::Add(_) => (text!("hand.add"), number.map(Verb::Add)),
+                Verb::Insert(_) => (text!("hand.insert"), number.map(Verb::Insert)),
+                Verb::Delete => (text!("hand.delete"), Some(Verb::Delete)),
+                Verb::Read | Verb::Range(_) => (text!("hand.read"), Some(Verb::Read)),
+            };
+            let request = verb.zip(keys.get(self.key).or(keys.first())).filter(|_| !waits);
+            self.button(
+                words,
+                request.map(|(verb, key)| {
+                    Action::Send(Request { client: label.clone(), verb, key: (*key).clone() })
+                }),
+            )
+        };
+        let oninput = self.send.reform(move |event: InputEvent| {
+            Act::Type(client, event.target_unchecked_into::<HtmlInputElement>().value())
+        });
+        html! {
+            <section class={classes!("hand-client", hue(node.hue))} aria-label={node.title.clone()}>
+                <div class="hand-line-up"><b class="who">{ node.title.clone() }</b>{ self.asks(open, client, waits) }</div>
+                <ul>{ for (sent[0].len().saturating_sub(REQUESTS_SHOWN)..sent[0].len()).map(line) }</ul>
+                <div class="hand-line-up">
+                    { for verbs.iter().take(2).map(button) }
+                    if verbs.iter().any(|verb| !matches!(verb, Verb::Read | Verb::Delete)) {
+                        <input inputmode="numeric" maxlength="11" aria-label={text!("hand.value-of", client = node.title)}
+                            aria-invalid={number.is_none().then_some("true")} value={typed} {oninput} />
+                    }
+                    if verbs.len() > 3 { <details><summary>{ text!("hand.more") }</summary>{ for verbs.iter().skip(2).map(button) }</details> }
+                    else { { for verbs.iter().skip(2).map(button) } }
+                </div>
+                if number.is_none() { <p class="bad" role="alert">{ text!("hand.no-number") }</p> }
+            </section>
+        }
+    }
+
+    /// The choice of the node that a client asks, where there are several.
+    fn asks(&self, open: &Open, client: usize, waits: bool) -> Html {
+        let first = &open.playback.designs[0];
+        let node = &first.nodes[client];
+        if node.endpoints.len() < 2 {
+            return Html::default();
+        }
+        let (label, steps) = (Label::of(&node.name), open.scenario.as_deref().map_or(&[][..], steps_of));
+        let sent = first.order.iter().take(open.place.steps_sent).filter_map(|step| steps.get(*step));
+        let asked = sent.rev().find_map(|step| match &step.action {
+            Action::Ask { client, node } if *client == label => Some(node.clone()),
+            _ => None,
+        });
+        let endpoints = || node.endpoints.iter().map(|target| &first.targets[*target]);
+        let names: Vec<Option<String>> =
+            [None].into_iter().chain(endpoints().map(|target| Some(target.name.clone()))).collect();
+        let titles = [text!("hand.any-node").to_string()]
+            .into_iter()
+            .chain(endpoints().map(|target| target.title.clone()));
+        let chosen = names.iter().position(|name| Some(name) == asked.as_ref()).unwrap_or(0);
+        let act = move |index: usize| {
+            Act::Do(Action::Ask { client: label.clone(), node: names.get(index).cloned().flatten() })
+        };
+        let list = self.choice(text!("hand.asks-of", client = node.title), titles.collect(), chosen, act);
+        html! { <fieldset disabled={waits}><span class="quiet">{ text!("hand.asks") }</span>{ list }</fieldset> }
+    }
+
+    fn messages(&self, open: &Open) -> Html {
+        let lines = open.playback.designs.iter().flat_map(|design| {
+            let all = &design.scenes[design.scene_at(open.place)].messages;
+            let line = move |(index, message): (usize, &Message)| {
+                let named = || edit::selector(design, all, index);
+                let buttons = match message.state {
+                    MessageState::Travels => [self.button(text!("hand.hold"), Some(Action::Hold(named()))), self.button(text!("hand.lose"), Some(Action::Lose(named())))],
+                    MessageState::Held => [self.button(text!("hand.deliver"), Some(Action::Deliver(named()))), self.button(text!("hand.lose"), Some(Action::Lose(named())))],
+                    MessageState::Queued => [html! { <span class="quiet">{ text!("hand.is-queued") }</span> }, Html::default()],
+                    MessageState::Cut => [html! { <span class="quiet">{ text!("hand.is-cut") }</span> }, Html::default()],
+                    MessageState::Lost => return None,
+                };
+                let values: Vec<&str> = message.chips.iter().map(|chip| chip.text.as_str()).collect();
+                let what = if values.is_empty() { message.label.clone() } else { values.join(", ") };
+                let way = text!("hand.way", from = design.nodes[message.from].title, to = design.nodes[message.to].title);
+                Some(html! { <li><span><b class={hue(message.hue)}>{ what }</b>{ " " }{ way }</span>{ for buttons }</li> })
+            };
+            all.iter().enumerate().take(MESSAGES_SHOWN).filter_map(line)
+        });
+        let lines: Vec<Html> = lines.collect();
+        html! {
+            <section class="hand-messages" aria-label={text!("hand.on-its-way")}>
+                <b>{ text!("hand.on-its-way") }</b>
+                if lines.is_empty() { <p class="quiet">{ text!("hand.no-message") }</p> } else { <ul>{ for lines }</ul> }
+            </section>
+        }
+    }
+
+    fn faults(&self, open: &Open, figure: Option<&Figure>) -> Html {
+        let designs = &open.playback.designs;
+        let scene = &designs[0].scenes[designs[0].scene_at(open.place)];
+        let mut targets: Vec<_> = designs
+            .iter()
+            .flat_map(|design| design.targets.iter().map(move |target| (target, design)))
+            .collect();
+        // The nodes of the picture come first. A node that two designs have is hit in both.
+        targets.sort_by_key(|(target, design)| design.nodes.iter().all(|node| node.name != target.name));
+        let mut names: Vec<String> = Vec::new();
+        targets.retain(|(target, _)| {
+            !names.contains(&target.name) && {
+                names.push(target.name.clone());
+                true
+            }
+        });
+        let chosen = names.iter().position(|name| *name == self.target).unwrap_or(0);
+        let kinds: Vec<&str> = FAULTS
+            .into_iter()
+            .filter(|kind| figure.is_none_or(|figure| figure.faults.iter().any(|offered| offered == kind)))
+            .collect();
+        let begin = |kind: &&str| {
+            let words = match *kind {
+                "crash" => text!("hand.crash"),
+                "kill" => text!("hand.kill"),
+                "pause" => text!("hand.pause"),
+                "partition" => text!("hand.cut"),
+                _ => text!("hand.skew"),
+            };
+            let fault =
+                targets.get(chosen).and_then(|(target, design)| edit::fault(kind, target, &design.targets));
+            self.button(words, fault.map(|fault| Action::Do { fault: Box::new(fault), for_ms: None }))
+        };
+        let actions = figure.iter().flat_map(|figure| &figure.actions).map(|action| {
+            self.button(
+                action.label.clone(),
+                Some(Action::Do { fault: Box::new(action.fault.clone()), for_ms: action.for_ms }),
+            )
+        });
+        let lasting = scene.faults.iter().map(|(step, words)| {
+            // The steps that are kept stand in the order in which they were sent.
+            let step = designs[0].order.iter().position(|sent| sent == step).unwrap_or(*step);
+            html! { <li><span>{ words.clone() }</span>{ self.button(text!("hand.lift"), Some(Action::Lift(Lifted::Step(step)))) }</li> }
+        });
+        let titles = targets.iter().map(|(target, _)| target.title.clone()).collect();
+        let aim = move |index: usize| Act::Aim(names.get(index).cloned().unwrap_or_default());
+        html! {
+            <section class="hand-faults" aria-label={text!("hand.do")}>
+                <div class="hand-line-up">
+                    <b>{ text!("hand.do") }</b>
+                    if !kinds.is_empty() { { self.choice(text!("hand.target").to_string(), titles, chosen, aim) } }
+                </div>
+                <div class="hand-line-up">
+                    { for kinds.iter().map(begin) }
+                    { for actions }
+                    { for [1, 10].map(|seconds| self.button(text!("hand.wait", seconds), Some(Action::Wait { ms: f64::from(seconds) * 1_000.0 }))) }
+                    if figure.is_none() && scene.has_other_faults { { self.button(text!("hand.lift-all"), Some(Action::Lift(Lifted::All))) } }
+                </div>
+                <ul>{ for lasting }</ul>
+            </section>
+        }
+    }
+}
+
+/// A value that no row has had, and that no other client is offered: 12 for the first client and 15 for the second, at first.
+fn unused_value(script: &Script, client: usize) -> Number {
+    let written = script.requests().filter_map(|request| {
+        if let Verb::Write(value) | Verb::Insert(value) = request.verb { Some(value) } else { None }
+    });
+    let highest = script.rows.iter().map(|(_, value)| *value).chain(written).max().unwrap_or(10);
+    highest.saturating_add(2 + 3 * client as Number)
+}

@@ -1,0 +1,96 @@
+//! What only the page has: traffic, a second design, more clients and rows, all settings, and saving.
+
+use super::{Act, ByHand, Open};
+use crate::design::{Change, Design, SettingRows};
+use crate::download::download;
+use crate::shared::Shared;
+use crate::view::{View, draw};
+use faultline_by_hand::edit::{self, Second};
+use faultline_scenario::{Scenario, ScenarioError};
+use faultline_texts::text;
+use yew::prelude::*;
+
+impl ByHand {
+    pub(super) fn tools(&self, open: &Open) -> Html {
+        let Some((scenario, script)) =
+            open.scenario.as_ref().and_then(|scenario| Some((scenario, scenario.script.as_ref()?)))
+        else {
+            return Html::default();
+        };
+        let changed = |change: fn(&Scenario) -> Result<Scenario, ScenarioError>| {
+            let scenario = scenario.clone();
+            self.send.reform(move |event: Event| {
+                close_menu(&event);
+                Act::Change(Box::new(change(&scenario)))
+            })
+        };
+        let entry = |words: &'static str, change| html! { <button onclick={changed(change).reform(Event::from)}>{ words }</button> };
+        let saved = scenario.clone();
+        let save = move |_: MouseEvent| {
+            // Where the browser refuses, it says so itself.
+            let _ = download(
+                &format!("{}-script.json", saved.name),
+                &serde_json::to_string_pretty(&*saved).unwrap_or_default(),
+            );
+        };
+        html! {
+            <div class="hand-tools">
+                <div class="hand-title"><h1>{ text!("hand.title", title = scenario.title) }</h1><p>{ text!("hand.about") }</p></div>
+                <label><input type="checkbox" role="switch" checked={script.traffic} onchange={changed(edit::with_other_traffic)} />{ text!("hand.traffic") }</label>
+                <details class="hand-menu">
+                    <summary class="button">{ text!("hand.change") }</summary>
+                    <div>
+                        if scenario.clusters.len() > 1 {
+                            { entry(text!("hand.only-first"), |scenario| edit::with_only(scenario, 0)) }
+                            { entry(text!("hand.only-second"), |scenario| edit::with_only(scenario, 1)) }
+                        } else {
+                            { entry(text!("hand.beside-copy"), |scenario| edit::with_second(scenario, Second::Copy)) }
+                            { entry(text!("hand.beside-database"), |scenario| edit::with_second(scenario, Second::Database)) }
+                            { entry(text!("hand.beside-ring"), |scenario| edit::with_second(scenario, Second::Ring)) }
+                        }
+                        if script.all_clients().len() < edit::CLIENTS.len() { { entry(text!("hand.add-client"), edit::with_another_client) } }
+                        if script.all_keys().len() < edit::ROWS.len() { { entry(text!("hand.add-row"), edit::with_another_row) } }
+                    </div>
+                </details>
+                <button aria-expanded={self.shows_settings.to_string()} onclick={self.send.reform(|_| Act::ShowSettings)}>{ text!("design.title") }</button>
+                { self.undo_and_start_over() }
+                <button onclick={save}>{ text!("hand.save") }</button>
+            </div>
+        }
+    }
+
+    pub(super) fn settings(&self) -> Html {
+        draw(AllSettings { design: self.design.clone(), send: self.change.clone() })
+    }
+}
+
+fn close_menu(event: &Event) {
+    if let Ok(Some(menu)) = event.target_unchecked_into::<web_sys::Element>().closest("details") {
+        let _ = menu.remove_attribute("open");
+    }
+}
+
+/// A view of its own, so that going through the scenes does not draw it anew.
+#[derive(PartialEq)]
+struct AllSettings {
+    design: Shared<Design>,
+    send: Callback<Change>,
+}
+
+impl View for AllSettings {
+    fn view(&self) -> Html {
+        let rows = SettingRows { design: self.design.clone(), send: self.send.clone() };
+        let clusters = self.design.running["clusters"].as_array().map_or(&[][..], Vec::as_slice);
+        let scope = |(number, scope): (usize, &crate::design::Scope)| {
+            let switches = self.design.found(number);
+            let design = clusters
+                .get(scope.number)
+                .and_then(|cluster| cluster["design"]["name"].as_str())
+                .filter(|_| clusters.len() > 1);
+            let title =
+                design.map_or_else(|| scope.name.clone(), |design| format!("{design}: {}", scope.name));
+            html! { if !switches.is_empty() { <section><h2>{ title }</h2>{ rows.rows(&switches) }</section> } }
+        };
+        html! { <div class="hand-settings" role="group" aria-label={text!("design.title")}>{ for self.design.scopes.iter().enumerate().map(scope) }</div> }
+    }
+}

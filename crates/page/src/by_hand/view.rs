@@ -1,0 +1,158 @@
+//! The whole of it: the pictures beside the panel, and below them *Back*, *Next* and the sentence of the scene.
+
+use super::picture::{hue, picture};
+use super::{Act, ByHand, Open, Source, steps_of};
+use crate::icon::icon;
+use faultline_by_hand::playback::{Place, Played};
+use faultline_texts::text;
+use yew::prelude::*;
+
+impl ByHand {
+    pub(super) fn draw(&self, source: &Source) -> Html {
+        let figure = if let Source::Figure(props) = source { Some(props) } else { None };
+        let waits_for = figure.and_then(|props| props.waits_for.clone());
+        let is_still = figure.is_some_and(|props| props.on_still.is_some());
+        let open = self.open.as_ref();
+        let has_panel = waits_for.is_none() && !is_still && !matches!(source, Source::Followed(_));
+        html! {
+            <div ref={self.element.clone()} class="hand-around">
+                if let (Source::Link(_), Some(open)) = (source, open) { { self.tools(open) } }
+                <figure class={classes!("hand", has_panel.then_some("with-panel"))} aria-busy={self.asked.is_some().to_string()}
+                    onkeydown={open.filter(|_| waits_for.is_none()).map(|open| self.keys(open))}>
+                    if let Some(open) = open {
+                        { self.pictures(open, has_panel) }
+                        if let Some(what) = waits_for { <p class="hand-foot" role="status"><b>{ what }</b></p> }
+                        else if is_still { { self.story(open) } }
+                        else { { self.foot(open) } }
+                        if has_panel { { self.panel(open, figure.map(|props| &*props.figure)) } }
+                    } else if self.problem.is_none() {
+                        <p class="hand-waiting" role="status">{ text!("hand.starting") }</p>
+                    }
+                    if let Some(problem) = &self.problem { <p class="hand-problem" role="alert">{ problem.clone() }</p> }
+                    if let Some(props) = figure {
+                        if has_panel && open.is_some() { { self.below_figure(&props.figure) } }
+                        <figcaption>
+                            if !props.figure.caption.is_empty() { <p>{ props.figure.caption.clone() }</p> }
+                            { props.children.clone() }
+                            if let Some(open) = open.filter(|_| has_panel) {
+                                <a href={format!("./#{}{}", super::BY_HAND, open.playback.link)} target="_blank" rel="noopener">{ text!("hand.open") }</a>
+                            }
+                        </figcaption>
+                    }
+                </figure>
+                if self.shows_settings { { self.settings() } }
+            </div>
+        }
+    }
+
+    fn pictures(&self, open: &Open, can_aim: bool) -> Html {
+        let designs = &open.playback.designs;
+        let aim = can_aim.then(|| self.send.reform(Act::Aim));
+        let one = |(index, design): (usize, &Played)| {
+            html! {
+                <div class="hand-design">
+                    if designs.len() > 1 { <p class="name">{ design.name.clone() }</p> }
+                    { picture(design, &open.geometries[index], design.scene_at(open.place), aim.as_ref(), &self.target) }
+                </div>
+            }
+        };
+        html! { <div class="hand-pictures">{ for designs.iter().enumerate().map(one) }</div> }
+    }
+
+    /// The arrow keys go back and forth, unless a field has them.
+    fn keys(&self, open: &Open) -> Callback<KeyboardEvent> {
+        let (send, (back, next)) = (self.send.clone(), neighbours(open));
+        Callback::from(move |event: KeyboardEvent| {
+            let place = match event.key().as_str() {
+                _ if crate::keys::is_within(&event, "input, select") => return,
+                "ArrowLeft" => back,
+                "ArrowRight" => next,
+                _ => return,
+            };
+            event.prevent_default();
+            event.stop_propagation();
+            place.into_iter().for_each(|place| send.emit(Act::Go(place)));
+        })
+    }
+
+    fn foot(&self, open: &Open) -> Html {
+        let (back, next) = neighbours(open);
+        // A disabled button would lose the keyboard.
+        let go = |to: Option<Place>| {
+            self.send.reform({
+                let place = open.place;
+                move |_: MouseEvent| Act::Go(to.unwrap_or(place))
+            })
+        };
+        let off = |to: Option<Place>| to.is_none().then_some("true");
+        let number = open.places.partition_point(|place| *place <= open.place);
+        let (playback, is_several) = (&open.playback, open.playback.designs.len() > 1);
+        let caption = playback
+            .scenes_at(open.place)
+            .find(|scene| scene.place == open.place && !scene.caption.is_empty());
+        let caption = caption.filter(|_| self.design.changed == 0);
+        let sentence = |design: &Played| {
+            let scene = &design.scenes[design.scene_at(open.place)];
+            html! {
+                <p class={classes!((caption.is_some() || scene.place != open.place).then_some("quiet"))}>
+                    if is_several { <span class="quiet">{ format!("{}: ", design.name) }</span> }
+                    { coloured(&scene.sentence, design) }
+                </p>
+            }
+        };
+        html! {
+            <div class="hand-foot">
+                <div class="hand-steps" role="group" aria-label={text!("hand.steps")}>
+                    <button aria-disabled={off(back)} onclick={go(back)}>{ text!("hand.back") }</button>
+                    <button ref={self.next_button.clone()} class="primary" aria-disabled={off(next)} onclick={go(next)}>{ text!("hand.next") }</button>
+                    <button class="plain" aria-disabled={off(next)} aria-label={text!("hand.finish")} title={text!("hand.finish")}
+                        onclick={go(next.map(|_| playback.end_of_step(open.place)))}>{ icon("end") }</button>
+                    <span class="quiet">{ text!("hand.place", number, all = open.places.len()) }</span>
+                </div>
+                <div class="hand-said" role="status">
+                    if let Some(scene) = caption { <p>{ coloured(&with_names(&scene.caption, &playback.designs[0]), &playback.designs[0]) }</p> }
+                    { for playback.designs.iter().map(sentence) }
+                    if next.is_none() && playback.designs.iter().any(|design| design.is_cut_short) { <p>{ text!("hand.cut-short") }</p> }
+                </div>
+            </div>
+        }
+    }
+
+    /// On paper: what has happened until the scene that is drawn.
+    fn story(&self, open: &Open) -> Html {
+        let steps = open.scenario.as_deref().map_or(&[][..], steps_of).iter().take(open.place.steps_sent);
+        let told = steps.filter(|step| step.action.is_move() || !step.say.is_empty());
+        let told = told.map(|step| html! { <li>{ if step.say.is_empty() { step.action.describe() } else { step.say.clone() } }</li> });
+        html! { <ol class="hand-story">{ for told }</ol> }
+    }
+}
+
+fn neighbours(open: &Open) -> (Option<Place>, Option<Place>) {
+    let mut places = open.places.iter().copied();
+    (places.clone().rfind(|place| *place < open.place), places.find(|place| *place > open.place))
+}
+
+/// A caption with the names of clients between `**`.
+fn with_names(caption: &str, design: &Played) -> String {
+    let is_client = |word: &str| {
+        design.nodes.iter().any(|node| node.hue.is_some() && node.title == word && word.len() > 1)
+    };
+    let marked = |piece: &str| {
+        let word = piece.trim_end_matches(|sign: char| !sign.is_alphanumeric());
+        if is_client(word) { format!("**{word}**{}", &piece[word.len()..]) } else { piece.to_string() }
+    };
+    caption.split_inclusive(|sign: char| !sign.is_alphanumeric()).map(marked).collect()
+}
+
+/// What stands between `**` is bold, and a client has its colour.
+fn coloured(sentence: &str, design: &Played) -> Html {
+    let piece = |(index, piece): (usize, &str)| {
+        let client = design.nodes.iter().find(|node| node.title == piece).and_then(|node| node.hue);
+        if index % 2 == 1 {
+            html! { <b class={client.map(|own| hue(Some(own)))}>{ piece.to_string() }</b> }
+        } else {
+            html! { piece.to_string() }
+        }
+    };
+    sentence.split("**").enumerate().map(piece).collect()
+}

@@ -1,0 +1,159 @@
+//! Scripts: requests, faults and decisions about single messages in a fixed order, in place of generated traffic or beside it.
+//!
+//! `docs/scripts.md` describes the format. [`Step`] is one entry, and [`Request`] one that a client sends.
+
+mod request;
+mod step;
+
+pub use request::{Label, Request, Verb, verb_names};
+pub use step::{Action, Lifted, Messages, Step};
+
+use super::limits::DURATION_MS_MAX;
+use faultline_setting::{Check, Settings};
+#[cfg(not(target_arch = "wasm32"))]
+use faultline_setting::{Shape, Type};
+use faultline_workload::operation::Number;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+pub const STEPS_MAX: usize = 500;
+pub const KEYS_MAX: usize = 200;
+pub const CLIENTS_MAX: usize = 16;
+/// All waits of a script together: one simulated hour.
+pub const WAIT_MS_MAX: f64 = 3_600_000.0;
+
+/// Single requests, faults and decisions about messages, in a fixed order.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct Script {
+    /// Pairs of key and value that every copy holds at the start. Caches start empty.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub rows: Vec<(Label, Number)>,
+    /// The clients, in the order of their nodes. Others that the steps name come after them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub clients: Vec<Label>,
+    /// Keys whose rows are shown although no step names them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub watch: Vec<Label>,
+    /// When the script takes over. Until then the workload runs alone.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub start_ms: f64,
+    /// Whether the workload goes on beside the steps. If this is left out, it does so where the scenario has a `workload`.
+    #[serde(default)]
+    pub traffic: bool,
+    #[serde(default)]
+    pub steps: Vec<Step>,
+}
+
+fn is_zero(number: &f64) -> bool {
+    *number == 0.0
+}
+
+/// Nothing in it is a setting: `validate/script.rs` checks it.
+impl Settings for Script {
+    fn check(&self, _: &mut Check) {}
+
+    #[cfg(not(target_arch = "wasm32"))]
+    fn described() -> Type {
+        Type::plain(Shape::Section(Vec::new()))
+    }
+}
+
+impl Script {
+    /// The requests among its steps.
+    pub fn requests(&self) -> impl Iterator<Item = &Request> {
+        self.steps.iter().filter_map(|step| match &step.action {
+            Action::Send(request) => Some(request),
+            _ => None,
+        })
+    }
+
+    /// Whether every change of a row is an `add` of this script.
+    pub fn only_adds(&self) -> bool {
+        let mut changes =
+            self.requests().filter(|request| !matches!(request.verb, Verb::Read | Verb::Range(_))).peekable();
+        !self.traffic
+            && changes.peek().is_some()
+            && changes.all(|request| matches!(request.verb, Verb::Add(_)))
+    }
+
+    /// Every client once. The first one is the node `client-1`, and so on.
+    pub fn all_clients(&self) -> Vec<&Label> {
+        let named = self.steps.iter().filter_map(Step::client);
+        let mut clients = Vec::new();
+        for client in self.clients.iter().chain(named) {
+            if !clients.contains(&client) && clients.len() <= CLIENTS_MAX {
+                clients.push(client);
+            }
+        }
+        clients
+    }
+
+    /// Every key once: numbers in ascending order, then names.
+    pub fn all_keys(&self) -> Vec<&Label> {
+        let stated = self.rows.iter().map(|(key, _)| key).chain(&self.watch);
+        let keys: std::collections::BTreeSet<&Label> =
+            stated.chain(self.requests().flat_map(Request::keys)).collect();
+        keys.into_iter().collect()
+    }
+
+    /// The same with other steps. It keeps the clients and keys that only its own steps name.
+    pub fn with_steps(&self, steps: Vec<Step>) -> Script {
+        let is_no_row = |key: &&Label| self.rows.iter().all(|(row, _)| row != *key);
+        Script {
+            clients: self.all_clients().into_iter().cloned().collect(),
+            watch: self.all_keys().into_iter().filter(is_no_row).cloned().collect(),
+            steps,
+            ..self.clone()
+        }
+    }
+
+    /// The script that has sent these steps in this order, and has then gone on for so many moments. Without a number of
+    /// moments it has gone on until the next step was due.
+    pub fn up_to(&self, sent: &[usize], moments: Option<u32>) -> Script {
+        let mut steps: Vec<Step> = sent.iter().filter_map(|index| self.steps.get(*index)).cloned().collect();
+        for step in &mut steps {
+            if let Action::Lift(Lifted::Step(lifted)) = &mut step.action {
+                *lifted = sent.iter().position(|index| index == lifted).unwrap_or(*lifted);
+            }
+        }
+        let interrupted = steps.pop_if(|step| matches!(step.action, Action::Next(_)));
+        steps.extend(
+            moments.map(|moments| Step { action: Action::Next(moments), ..interrupted.unwrap_or_default() }),
+        );
+        self.with_steps(steps)
+    }
+}
+
+/// A scenario with a script, with what such a file may leave out: its duration and its workload. None if nothing is left out.
+pub(super) fn completed(tree: &Value) -> Option<Value> {
+    let script = tree.get("script").filter(|script| script.is_object())?;
+    let mut whole = tree.clone();
+    if script.get("traffic").is_none() {
+        whole["script"]["traffic"] = tree["workload"].get("rate_per_s").is_some().into();
+    }
+    if tree.get("duration_ms").is_none() {
+        let ends =
+            |fault: &Value| ["at_ms", "for_ms"].iter().filter_map(|field| fault[field].as_f64()).sum::<f64>();
+        let faults = tree["faults"].as_array().into_iter().flatten();
+        whole["duration_ms"] = faults.map(ends).fold(1.0, f64::max).min(DURATION_MS_MAX).into();
+    }
+    let workload = whole.as_object_mut()?.entry("workload").or_insert_with(|| json!({}));
+    if let Some(workload) = workload.as_object_mut().filter(|workload| !workload.contains_key("rate_per_s")) {
+        let clients = super::document::read::<Script>(script).map_or(1, |script| script.all_clients().len());
+        for (field, value) in [("rate_per_s", 1), ("keys", 100), ("clients", clients.max(most_users(tree)))] {
+            workload.entry(field).or_insert(value.into());
+        }
+    }
+    (whole != *tree).then_some(whole)
+}
+
+/// Each part of users needs a client.
+fn most_users(tree: &Value) -> usize {
+    let users = |cluster: &Value| {
+        let parts = cluster["design"]["parts"].as_object();
+        parts.into_iter().flatten().filter(|(_, part)| part.get("users").is_some()).count()
+    };
+    tree["clusters"].as_array().into_iter().flatten().map(users).fold(1, usize::max)
+}

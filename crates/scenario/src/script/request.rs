@@ -1,0 +1,220 @@
+//! A request of a script: `["ada", "write", "price", 12]`.
+
+use crate::error::{UnknownName, shortened};
+use crate::limits::NAME_CHARS_MAX;
+use faultline_workload::operation::Number;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use std::fmt;
+
+/// What a client or a key is called: a whole number or a name. `"7"` is the same as `7`.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(try_from = "Value", into = "Value")]
+pub enum Label {
+    Number(i64),
+    Name(String),
+}
+
+impl Label {
+    /// As somebody has typed it.
+    pub fn of(text: &str) -> Label {
+        let number = text.parse::<i64>().ok().filter(|number| number.to_string() == text);
+        number.map_or_else(|| Label::Name(text.to_string()), Label::Number)
+    }
+}
+
+impl fmt::Display for Label {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Label::Number(number) => number.fmt(out),
+            Label::Name(name) => name.fmt(out),
+        }
+    }
+}
+
+impl TryFrom<Value> for Label {
+    type Error = String;
+
+    fn try_from(value: Value) -> Result<Label, String> {
+        let is_name = |name: &&str| {
+            (1..=NAME_CHARS_MAX).contains(&name.chars().count())
+                && !name.contains(|sign: char| sign.is_control() || sign == '*')
+        };
+        let label =
+            value.as_str().filter(is_name).map(Label::of).or_else(|| whole(&value).map(Label::Number));
+        label.ok_or_else(|| {
+            format!(
+                "{} must be a whole number, or a name of 1 to {NAME_CHARS_MAX} characters without *",
+                shown(&value)
+            )
+        })
+    }
+}
+
+impl From<Label> for Value {
+    fn from(label: Label) -> Value {
+        match label {
+            Label::Number(number) => number.into(),
+            Label::Name(name) => name.into(),
+        }
+    }
+}
+
+/// What a request does with its key.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Verb {
+    Read,
+    /// `UPDATE … SET v = ?`
+    Write(Number),
+    /// `UPDATE … SET v = v + ?`
+    Add(Number),
+    Insert(Number),
+    Delete,
+    /// The rows from the key to this one, both included.
+    Range(Label),
+}
+
+/// Each verb with its arguments.
+const VERBS: [(&str, &str); 6] = [
+    ("read", "KEY"),
+    ("write", "KEY, VALUE"),
+    ("add", "KEY, AMOUNT"),
+    ("insert", "KEY, VALUE"),
+    ("delete", "KEY"),
+    ("range", "FIRST KEY, LAST KEY"),
+];
+
+pub fn verb_names() -> Vec<String> {
+    VERBS.map(|(verb, _)| verb.to_string()).to_vec()
+}
+
+impl Verb {
+    pub fn name(&self) -> &'static str {
+        match self {
+            Verb::Read => "read",
+            Verb::Write(_) => "write",
+            Verb::Add(_) => "add",
+            Verb::Insert(_) => "insert",
+            Verb::Delete => "delete",
+            Verb::Range(_) => "range",
+        }
+    }
+
+    fn argument(&self) -> Option<Label> {
+        match self {
+            Verb::Read | Verb::Delete => None,
+            Verb::Write(number) | Verb::Add(number) | Verb::Insert(number) => {
+                Some(Label::Number((*number).into()))
+            }
+            Verb::Range(last) => Some(last.clone()),
+        }
+    }
+}
+
+/// One request of one client.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "Vec<Value>", into = "Vec<Value>")]
+pub struct Request {
+    pub client: Label,
+    pub verb: Verb,
+    pub key: Label,
+}
+
+impl Request {
+    pub fn keys(&self) -> impl Iterator<Item = &Label> {
+        let last = if let Verb::Range(last) = &self.verb { Some(last) } else { None };
+        [&self.key].into_iter().chain(last)
+    }
+
+    /// Without its client: `write price 12`.
+    pub fn describe(&self) -> String {
+        let argument = self.verb.argument().map(|argument| format!(" {argument}"));
+        format!("{} {}{}", self.verb.name(), self.key, argument.unwrap_or_default())
+    }
+}
+
+impl TryFrom<Vec<Value>> for Request {
+    type Error = String;
+
+    fn try_from(list: Vec<Value>) -> Result<Request, String> {
+        let [client, Value::String(name), arguments @ ..] = list.as_slice() else {
+            return Err(
+                "a request is a list of client, verb and arguments, such as [\"ada\", \"read\", \"price\"]"
+                    .to_string(),
+            );
+        };
+        let Some((_, form)) = VERBS.iter().find(|(verb, _)| verb == name) else {
+            return Err(UnknownName::new("verb", name, verb_names()).to_string());
+        };
+        let label = |what: &str, value: &Value| {
+            Label::try_from(value.clone()).map_err(|problem| format!("the {what} {problem}"))
+        };
+        let verb = match (name.as_str(), arguments) {
+            ("read", [_]) => Verb::Read,
+            ("write", [_, value]) => Verb::Write(number(value)?),
+            ("add", [_, amount]) => Verb::Add(number(amount)?),
+            ("insert", [_, value]) => Verb::Insert(number(value)?),
+            ("delete", [_]) => Verb::Delete,
+            ("range", [_, last]) => Verb::Range(label("key", last)?),
+            _ => return Err(format!("has {} entries; it must be [CLIENT, \"{name}\", {form}]", list.len())),
+        };
+        Ok(Request { client: label("client", client)?, verb, key: label("key", &arguments[0])? })
+    }
+}
+
+impl From<Request> for Vec<Value> {
+    fn from(Request { client, verb, key }: Request) -> Vec<Value> {
+        [client.into(), verb.name().into(), key.into()]
+            .into_iter()
+            .chain(verb.argument().map(Value::from))
+            .collect()
+    }
+}
+
+/// `12.0` is 12, as everywhere in a scenario.
+fn whole(value: &Value) -> Option<i64> {
+    crate::document::read(value).ok()
+}
+
+fn number(value: &Value) -> Result<Number, String> {
+    let number = whole(value).and_then(|number| number.try_into().ok());
+    number.ok_or_else(|| {
+        format!("the value {} must be a whole number from {} to {}", shown(value), Number::MIN, Number::MAX)
+    })
+}
+
+fn shown(value: &Value) -> String {
+    shortened(&value.to_string())
+}
+
+#[cfg(not(target_arch = "wasm32"))]
+mod described {
+    use super::{Label, Request, VERBS};
+    use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
+    use std::borrow::Cow;
+
+    impl JsonSchema for Label {
+        fn schema_name() -> Cow<'static, str> {
+            "Label".into()
+        }
+
+        fn json_schema(_: &mut SchemaGenerator) -> Schema {
+            json_schema!({"description": "A client or a key: a name or a whole number.", "type": ["string", "integer"]})
+        }
+    }
+
+    impl JsonSchema for Request {
+        fn schema_name() -> Cow<'static, str> {
+            "ScriptRequest".into()
+        }
+
+        fn json_schema(generator: &mut SchemaGenerator) -> Schema {
+            let forms = VERBS.map(|(verb, form)| format!("[CLIENT, \"{verb}\", {form}]")).join(", ");
+            let label = generator.subschema_for::<Label>();
+            json_schema!({
+                "description": format!("One of {forms}."), "type": "array", "minItems": 3, "maxItems": 4,
+                "prefixItems": [label, {"enum": VERBS.map(|(verb, _)| verb)}, label, label],
+            })
+        }
+    }
+}

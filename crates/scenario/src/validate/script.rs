@@ -1,0 +1,283 @@
+//! Checks a script against the designs that it runs on.
+
+use super::{Checked, faults, rings};
+use crate::design::{Content, Design};
+use crate::error::ScenarioError;
+use crate::limits::{DURATION_MS_MAX, SENTENCE_CHARS_MAX};
+use crate::names::{Post, seats};
+use crate::schema::{Scenario, VersionsMode};
+use crate::script::{
+    Action, CLIENTS_MAX, KEYS_MAX, Label, Lifted, Messages, Request, STEPS_MAX, Script, Step, Verb,
+    WAIT_MS_MAX,
+};
+use faultline_engine::fault::ACTIVE_FAULTS_MAX;
+use faultline_setting::{above_zero, between, characters};
+use serde_json::Value;
+
+/// The fields of an answer, and the verdict of the checker beside them.
+const EXPECTED: [&str; 8] =
+    ["value", "siblings", "rows", "matched", "error", "skipped", "blocked_until", "stale"];
+
+pub(super) fn check(scenario: &Scenario, script: &Script) -> Checked {
+    limits(scenario, script)?;
+    let known = Known::of(scenario, script);
+    for (index, step) in script.steps.iter().enumerate() {
+        let path = format!("script.steps[{index}]");
+        known.action(&path, index, &step.action)?;
+        if let Some(problem) = characters(0, SENTENCE_CHARS_MAX).problem(&step.say) {
+            return Err(ScenarioError::wrong(format!("{path}.say"), problem));
+        }
+        expectation(&format!("{path}.expect"), step, scenario.clusters.len())?;
+    }
+    Ok(())
+}
+
+fn limits(scenario: &Scenario, script: &Script) -> Checked {
+    let faults = script.steps.iter().filter(|step| matches!(step.action, Action::Do { .. })).count();
+    for (what, count, most) in [
+        ("steps", script.steps.len(), STEPS_MAX),
+        ("rows", script.rows.len(), KEYS_MAX),
+        ("keys", script.all_keys().len(), KEYS_MAX),
+        ("clients", script.all_clients().len(), CLIENTS_MAX),
+        ("faults", faults, ACTIVE_FAULTS_MAX.saturating_sub(scenario.faults.len())),
+    ] {
+        if count > most {
+            return Err(ScenarioError::wrong(
+                "script",
+                format!("has too many {what}; at most {most} are allowed"),
+            ));
+        }
+    }
+    let start = between(0.0, DURATION_MS_MAX);
+    if !start.contains(script.start_ms) {
+        return Err(ScenarioError::wrong("script.start_ms", start.problem(script.start_ms, false)));
+    }
+    let waits = script.steps.iter().map(|step| if let Action::Wait { ms } = step.action { ms } else { 0.0 });
+    if waits.sum::<f64>() > WAIT_MS_MAX {
+        return Err(ScenarioError::wrong(
+            "script",
+            format!("waits too long; all `wait_ms` together must be at most {WAIT_MS_MAX}"),
+        ));
+    }
+    let (clients, nodes) = (script.all_clients().len(), scenario.workload.clients);
+    if clients > nodes as usize {
+        let problem = format!("is {nodes}, and the script has {clients} clients; each of them needs one");
+        return Err(ScenarioError::wrong("workload.clients", problem));
+    }
+    for (index, (key, _)) in script.rows.iter().enumerate() {
+        if script.rows[..index].iter().any(|(other, _)| other == key) {
+            return Err(ScenarioError::wrong(
+                format!("script.rows[{index}]"),
+                format!("has the key {key} again; each key stands once"),
+            ));
+        }
+    }
+    if scenario.counts_views() { videos(scenario, script) } else { Ok(()) }
+}
+
+/// The keys of a counting service are the numbers of its videos.
+fn videos(scenario: &Scenario, script: &Script) -> Checked {
+    if !script.rows.is_empty() {
+        return Err(ScenarioError::wrong(
+            "script.rows",
+            "must be empty: a counting service starts without views",
+        ));
+    }
+    let videos = i64::from(scenario.workload.keys);
+    match script
+        .all_keys()
+        .into_iter()
+        .find(|key| !matches!(key, Label::Number(video) if (0..videos).contains(video)))
+    {
+        Some(key) => {
+            let problem = format!(
+                "has the key {key}; a counting service knows its videos by number, from 0 to {}",
+                videos - 1
+            );
+            Err(ScenarioError::wrong("script", problem))
+        }
+        None => Ok(()),
+    }
+}
+
+fn expectation(path: &str, step: &Step, designs: usize) -> Checked {
+    let each = match &step.expect {
+        None => return Ok(()),
+        Some(_) if !matches!(step.action, Action::Send(_)) => {
+            return Err(ScenarioError::wrong(
+                path,
+                "stands in a step without an answer; it belongs beside `send`",
+            ));
+        }
+        Some(Value::Array(each)) if each.len() == designs => each.as_slice(),
+        Some(one) => std::slice::from_ref(one),
+    };
+    for expected in each {
+        let Some(fields) = expected.as_object() else {
+            let problem = format!(
+                "must be an object such as {{\"value\": 10}}, or a list of {designs}, one for each design"
+            );
+            return Err(ScenarioError::wrong(path, problem));
+        };
+        if let Some(field) = fields.keys().find(|field| !EXPECTED.contains(&field.as_str())) {
+            return Err(ScenarioError::unknown(path, "field", field, EXPECTED.map(String::from).to_vec()));
+        }
+    }
+    Ok(())
+}
+
+/// What the steps of a script may name.
+struct Known<'a> {
+    scenario: &'a Scenario,
+    script: &'a Script,
+    nodes: Vec<String>,
+    /// Those of them that users call.
+    endpoints: Vec<String>,
+    /// A ring of counters: its path, and whether they only grow.
+    counters: Option<(String, bool)>,
+}
+
+impl Known<'_> {
+    fn of<'a>(scenario: &'a Scenario, script: &'a Script) -> Known<'a> {
+        let (mut nodes, mut endpoints) = (Vec::new(), Vec::new());
+        for design in scenario.clusters.iter().map(Design::of) {
+            for seat in seats(&design, &scenario.workload) {
+                let (name, part) = (design.node_name(seat), usize::from(seat.part));
+                let is_called = design
+                    .callers_of(part)
+                    .any(|caller| matches!(design.parts[caller].content, Content::Users(_)));
+                if is_called
+                    && is_entrance(&design.parts[part].content, seat.post)
+                    && !endpoints.contains(&name)
+                {
+                    endpoints.push(name.clone());
+                }
+                if !nodes.contains(&name) {
+                    nodes.push(name);
+                }
+            }
+        }
+        let counters = rings(scenario).into_iter().filter_map(|(path, ring)| match ring.versions {
+            VersionsMode::GCounter => Some((path, true)),
+            VersionsMode::PnCounter => Some((path, false)),
+            _ => None,
+        });
+        Known { scenario, script, nodes, endpoints, counters: counters.max_by_key(|(_, grows)| *grows) }
+    }
+
+    fn action(&self, path: &str, index: usize, action: &Action) -> Checked {
+        let at = |field: &str| format!("{path}.{field}");
+        let before = &self.script.steps[..index];
+        let problem = match action {
+            Action::Send(request) => return self.request(path, request),
+            Action::Do { for_ms: Some(ms), .. } if !above_zero(DURATION_MS_MAX).contains(*ms) => {
+                ("for_ms", above_zero(DURATION_MS_MAX).problem(*ms, false))
+            }
+            Action::Do { fault, .. } => return faults::check_at(self.scenario, &at("do"), fault),
+            Action::Lift(Lifted::Step(step))
+                if !before.get(*step).is_some_and(|step| matches!(step.action, Action::Do { .. })) =>
+            {
+                (
+                    "lift",
+                    format!(
+                        "is {step}; it must be \"all\", or the index of an earlier step with `do`, counted from 0"
+                    ),
+                )
+            }
+            Action::Wait { ms } if *ms < 0.0 => ("wait_ms", between(0.0, WAIT_MS_MAX).problem(*ms, false)),
+            Action::Next(_) if before.last().is_none_or(|step| matches!(step.action, Action::Next(_))) => {
+                ("next", "must follow a step that it can interrupt, such as a request".to_string())
+            }
+            Action::Hold(messages) => return self.messages(&at("hold"), messages),
+            Action::Deliver(messages) => return self.messages(&at("deliver"), messages),
+            Action::Lose(messages) => return self.messages(&at("lose"), messages),
+            Action::Ask { node: Some(node), .. } if !self.endpoints.contains(node) => {
+                return Err(ScenarioError::unknown(
+                    at("asks"),
+                    "node that users call",
+                    node,
+                    self.endpoints.clone(),
+                ));
+            }
+            _ => return Ok(()),
+        };
+        Err(ScenarioError::wrong(at(problem.0), problem.1))
+    }
+
+    fn request(&self, path: &str, request: &Request) -> Checked {
+        let problem = match (&request.verb, &self.counters) {
+            (Verb::Read | Verb::Add(1), _) => return Ok(()),
+            _ if self.scenario.counts_views() => {
+                "cannot be sent to a counting service, which takes only `add KEY 1` (one view) and `read`"
+                    .to_string()
+            }
+            (Verb::Add(amount), Some((ring, true))) if *amount < 0 => {
+                format!(
+                    "takes something away, and the counters of {ring} only grow; with pn_counter they can go down"
+                )
+            }
+            (Verb::Write(_) | Verb::Insert(_) | Verb::Delete, Some((ring, _))) => {
+                format!("cannot {} a counter of {ring}; a counter changes only by `add`", request.verb.name())
+            }
+            (Verb::Range(_), _)
+                if self
+                    .scenario
+                    .clusters
+                    .iter()
+                    .map(Design::of)
+                    .any(|design| self.is_in_objects(&design, &request.key)) =>
+            {
+                "asks an object store for a range; it reads one key at a time".to_string()
+            }
+            _ => return Ok(()),
+        };
+        Err(ScenarioError::wrong(path, problem))
+    }
+
+    fn is_in_objects(&self, design: &Design, key: &Label) -> bool {
+        let workload = &self.scenario.workload;
+        let data = workload.kinds_of_data().nth(workload.kind_of(key)).unwrap_or_default();
+        design
+            .record_of(data)
+            .is_some_and(|part| matches!(design.parts[part].content, Content::ObjectStore(_)))
+    }
+
+    fn messages(&self, path: &str, messages: &Messages) -> Checked {
+        let clients = self.script.all_clients();
+        for (field, end) in [("from", &messages.from), ("to", &messages.to)] {
+            if let Some(end) =
+                end.as_ref().filter(|end| !clients.contains(end) && !self.nodes.contains(&end.to_string()))
+            {
+                let possible =
+                    clients.iter().map(ToString::to_string).chain(self.nodes.iter().cloned()).collect();
+                return Err(ScenarioError::unknown(
+                    format!("{path}.{field}"),
+                    "node or client",
+                    &end.to_string(),
+                    possible,
+                ));
+            }
+        }
+        let keys = self.script.all_keys();
+        match messages.key.as_ref().filter(|key| !keys.contains(key)) {
+            Some(key) => Err(ScenarioError::unknown(
+                format!("{path}.key"),
+                "key",
+                &key.to_string(),
+                keys.iter().map(ToString::to_string).collect(),
+            )),
+            None => Ok(()),
+        }
+    }
+}
+
+/// Whether callers of a part send their requests to the node with this post.
+fn is_entrance(content: &Content, post: Post) -> bool {
+    let Content::Database(sql) = content else { return true };
+    match post {
+        Post::QueryProxy(_) => true,
+        Post::ShardProxy { .. } => sql.query_proxies == 0,
+        Post::Mysql { .. } => sql.query_proxies == 0 && sql.proxies_per_shard() == 0,
+        _ => false,
+    }
+}

@@ -1,0 +1,97 @@
+//! Runs of scenarios with a script. Such a run lasts until its last step has settled, which only running it tells.
+
+use super::{Session, bucket_for};
+use crate::script::Script as Schedule;
+use crate::state::State;
+use faultline_cluster::script::Runner;
+use faultline_engine::{SimDuration, SimTime};
+use faultline_scenario::error::ScenarioError;
+use faultline_scenario::schema::Scenario;
+use faultline_scenario::script::{Action, Script};
+use faultline_scenario::validate::validate;
+use std::rc::Rc;
+
+/// A scripted run ends at a multiple of this.
+const STRIDE: SimDuration = SimDuration::from_ms(100);
+/// Beyond its start and its waits: how long a script is expected to take, and after how long it is ended.
+const EXPECTED: SimDuration = SimDuration::from_ms(20_000);
+const LONGEST: SimDuration = SimDuration::from_ms(600_000);
+
+fn time(ms: f64) -> SimTime {
+    SimTime::ZERO + SimDuration::from_ms_f64(ms)
+}
+
+fn end_with(scenario: &Scenario, more: SimDuration) -> SimTime {
+    let scripted = scenario.script.as_ref().map(|script| {
+        let waits =
+            script.steps.iter().map(|step| if let Action::Wait { ms } = step.action { ms } else { 0.0 });
+        time(script.start_ms + waits.sum::<f64>()) + more
+    });
+    time(scenario.duration_ms).max(scripted.unwrap_or_default())
+}
+
+/// The end of a scenario's run at the latest.
+pub fn latest_end(scenario: &Scenario) -> SimTime {
+    end_with(scenario, LONGEST)
+}
+
+/// The end that the width of buckets is chosen for.
+pub(super) fn expected_end(scenario: &Scenario) -> SimTime {
+    end_with(scenario, EXPECTED)
+}
+
+/// Runs on until the script has settled in every cluster, and the scenario's own duration is over.
+pub(super) fn run_until_settled(state: &mut State, scenario: &Scenario, schedule: &Schedule) {
+    let limit = latest_end(scenario);
+    let is_settled =
+        |state: &State| state.clusters.iter().all(|run| run.runner().and_then(Runner::settled_at).is_some());
+    state.run_until(time(scenario.duration_ms).max(state.now), schedule);
+    while !is_settled(state) && state.now < limit {
+        state.run_until(SimTime((state.now.0 / STRIDE.0 + 1) * STRIDE.0).min(limit), schedule);
+    }
+}
+
+/// Plays one script after the other. What comes before their first step is run once, as long as only the steps change.
+#[derive(Default)]
+pub struct ScriptPlayer {
+    /// The last run, and its state where its script began.
+    last: Option<(Session, State)>,
+}
+
+impl ScriptPlayer {
+    /// The whole run of a scenario: the same as that of [`Session::open`], at its end.
+    ///
+    /// # Errors
+    /// If the scenario is not valid.
+    pub fn play(&mut self, scenario: Scenario) -> Result<&Session, ScenarioError> {
+        validate(&scenario)?;
+        let Some(start) = scenario.script.as_ref().map(|script| time(script.start_ms)) else {
+            return Err(ScenarioError::wrong("script", "is missing"));
+        };
+        let (mut session, begun) = match self.last.take() {
+            Some((session, begun)) if begins_alike(&session, &scenario) => (session, begun),
+            _ => {
+                let mut session = Session::prepare(scenario.clone(), None, Vec::new(), None)?;
+                session.state.run_until(start, &session.futures[0].script);
+                let begun = session.state.clone();
+                (session, begun)
+            }
+        };
+        session.state = begun.clone();
+        session.state.clusters.iter_mut().for_each(|run| run.replace_script(&scenario));
+        run_until_settled(&mut session.state, &scenario, &session.futures[0].script);
+        (session.end, session.futures[0].frontier) = (session.state.now, session.state.now);
+        session.scenario = Rc::new(scenario);
+        Ok(&self.last.insert((session, begun)).0)
+    }
+}
+
+/// Whether a scenario runs as a session's does, until the first step is sent.
+fn begins_alike(session: &Session, scenario: &Scenario) -> bool {
+    let without_steps = |scenario: &Scenario| {
+        let script = scenario.script.as_ref().map(|script| script.with_steps(Vec::new()));
+        (Scenario { script, ..scenario.clone() }, scenario.script.as_ref().map(Script::only_adds))
+    };
+    session.bucket == bucket_for(expected_end(scenario))
+        && without_steps(&session.scenario) == without_steps(scenario)
+}

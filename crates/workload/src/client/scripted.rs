@@ -1,0 +1,71 @@
+//! Operations that a script asks for. They take the same way as generated ones, and report the values that they return.
+
+use super::{Client, ClientHost, Waiting};
+use crate::client_event::ClientEvent;
+use crate::operation::{Got, KeyId, OperationId, Request, Selected};
+use faultline_engine::{Context, NodeId};
+
+/// One request of a script.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct ScriptedRequest {
+    /// It has the client's [next identity](Client::next_id).
+    pub request: Request,
+    /// Whether the client reads the row first, because the store neither checks a precondition nor adds.
+    pub reads_first: bool,
+    /// The node to ask, in place of the client's own choice.
+    pub asks: Option<NodeId>,
+}
+
+impl Client {
+    pub fn on_scripted<P: ClientHost>(&mut self, scripted: ScriptedRequest, ctx: &mut Context<P>) {
+        let ScriptedRequest { mut request, reads_first, asks } = scripted;
+        if self.settings.service.is_some() && request.is_write() {
+            request.after = ctx.monotonic().0;
+        }
+        let waiting = self.invoked(request, ctx);
+        let asked = self.route.endpoints().iter().position(|node| Some(*node) == asks);
+        let waiting = Waiting {
+            endpoint: asked.map_or(waiting.endpoint, |endpoint| endpoint as u16),
+            is_reading: waiting.is_reading || reads_first,
+            is_scripted: true,
+            ..waiting
+        };
+        let Some(ticket) = self.admit(waiting, ctx) else { return };
+        // A write replaces the siblings that its client has read, and no others (Dynamo, section 4.4).
+        let context = request.is_write().then(|| self.contexts.remove(&request.key)).flatten();
+        match context.filter(|got| request.rejection(got.response.result.number).is_none()) {
+            Some(got) => self.write_back(ticket, got.response.result, Some(&got), ctx),
+            None => self.send_first(ticket, ctx),
+        }
+        self.arm_time_out(ctx);
+    }
+
+    /// The nodes that it can be told to ask.
+    pub fn endpoints(&self) -> &[NodeId] {
+        self.route.endpoints()
+    }
+
+    /// Whether an operation is under way.
+    pub fn awaits(&self, id: OperationId) -> bool {
+        self.ticket_of(id).is_some_and(|ticket| self.pending.get(ticket).is_some())
+    }
+
+    /// The rows of a range have come.
+    pub fn on_selected<P: ClientHost>(&mut self, selected: &Selected, ctx: &mut Context<P>) {
+        let id = selected.response.id;
+        if self.awaits(id) {
+            for row in selected.rows.iter() {
+                ctx.output(ClientEvent::Returned { id, key: row.key, number: row.number });
+            }
+        }
+        self.on_response(selected.response, ctx);
+    }
+
+    /// Reports the siblings of a read, and keeps their context for the next write.
+    pub(super) fn keep_context<P: ClientHost>(&mut self, key: KeyId, got: &Got, ctx: &mut Context<P>) {
+        for sibling in got.siblings.iter() {
+            ctx.output(ClientEvent::Returned { id: got.response.id, key, number: sibling.number });
+        }
+        self.contexts.insert(key, got.clone());
+    }
+}
