@@ -62,7 +62,8 @@ test("what is done by hand can be undone, reloaded, compared, and played on the 
   await press(hand, client(hand, "Bob"), "Read");
   await finish(hand);
   const played = JSON.parse(await runCommandLine("script", page.url(), "--json"));
-  assert.deepEqual(played.clusters[0].answers, [{ matched: 1 }, { value: 12 }]);
+  const answers = played.clusters[0].answers.filter((answer) => Object.keys(answer).length > 0);
+  assert.deepEqual(answers, [{ matched: 1 }, { value: 12 }]);
 
   await page.reload();
   await client(hand, "Bob").getByText("12", { exact: true }).first().waitFor();

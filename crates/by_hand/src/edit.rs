@@ -32,7 +32,9 @@ pub fn with_step(script: &Script, playback: &Playback, place: Place, action: Act
     let sent = &order[..place.steps_sent.min(order.len())];
     let quiet_ns = playback.designs.iter().map(|design| quiet_since_turn(design, place));
     let quiet_ns = quiet_ns.collect::<Option<Vec<u64>>>().and_then(|all| all.into_iter().max());
-    // A time means the same in every design, and a number of moments does not.
+    // A number of moments is exact in one design. With several, a time is better: it means the same in all of them.
+    let quiet_ns = quiet_ns
+        .filter(|_| playback.designs.len() > 1 || playback.scenes_at(place).all(|scene| scene.is_turn));
     let moments = (quiet_ns.is_none() && !sent.is_empty()).then_some(place.since_step);
     let mut script = script.up_to(sent, moments);
     if playback.scenes_at(place).all(|scene| scene.caption.is_empty()) {

@@ -108,6 +108,7 @@ fn held(subject: &Subject, moment: &Moment, node: NodeId) -> Option<String> {
     let state = &moment.nodes[node.index()];
     let rows = subject.rows(&state.holdings.iter().collect::<Vec<_>>()).into_iter().map(|row| {
         match row.note.as_str() {
+            _ if row.key.is_empty() => row.note.clone(),
             "" => format!("{} = {}", row.key, row.chip.text),
             note => format!("{} = {} ({note})", row.key, row.chip.text),
         }

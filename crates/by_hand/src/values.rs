@@ -90,18 +90,26 @@ impl<'a> Subject<'a> {
         Chip { text: value_text(value), hue: self.hue(value.write), is_outline: value.number.is_none() }
     }
 
-    /// A version vector belongs to all siblings together, and stands at the last of them.
+    /// A version vector belongs to all siblings together, and gets a row without a value below them.
     pub fn rows(&self, holdings: &[&Holding]) -> Vec<Row> {
-        let row = |(index, holding): (usize, &&Holding)| match holdings.get(index + 1) {
-            Some(next)
-                if matches!(next.version, Version::Vector(_))
-                    && (next.key, next.keeping) == (holding.key, holding.keeping) =>
-            {
-                Row { note: text!("hand.kept.sibling").to_string(), ..self.row(holding) }
-            }
-            _ => self.row(holding),
+        let are_siblings = |one: &&Holding, next: &&Holding| {
+            matches!(one.version, Version::Vector(_)) && (one.key, one.keeping) == (next.key, next.keeping)
         };
-        holdings.iter().enumerate().map(row).collect()
+        let mut rows = Vec::new();
+        for group in holdings.chunk_by(are_siblings) {
+            let first = self.row(group[0]);
+            if group.len() == 1 {
+                rows.push(first);
+                continue;
+            }
+            rows.extend(
+                group
+                    .iter()
+                    .map(|sibling| Row { note: text!("hand.kept.sibling").to_string(), ..self.row(sibling) }),
+            );
+            rows.push(Row { note: text!("hand.kept.together", note = first.note), ..Row::default() });
+        }
+        rows
     }
 
     fn row(&self, holding: &Holding) -> Row {

@@ -7,7 +7,7 @@ use faultline_cluster::script::{Answer, Happening, Moment, Passage, Standing, Un
 use faultline_engine::NodeId;
 use faultline_measure::cause::describe;
 use faultline_quantity::Unit;
-use faultline_scenario::script::{Action, Label, Lifted, Request, Verb};
+use faultline_scenario::script::{Action, Label, Lifted, Messages, Request, Verb};
 use faultline_texts::text;
 use faultline_workload::operation::{Cause, OperationKind, Outcome};
 
@@ -79,7 +79,29 @@ impl Subject<'_> {
         let client = |label: &Label| cast.client(label).map(|node| self.named(node)).unwrap_or_default();
         let found = || list(messages.iter().map(|message| self.message(message)));
         let count = messages.len();
+        let directory = &self.run.blueprint().directory;
+        let node = |label: &Label| cast.client(label).or_else(|| directory.find(&label.to_string()));
+        let way = |named: &Messages| {
+            let from = named
+                .from
+                .as_ref()
+                .and_then(node)
+                .map(|node| text!("hand.said.from", node = self.named(node)));
+            let to =
+                named.to.as_ref().and_then(node).map(|node| text!("hand.said.to", node = self.named(node)));
+            from.unwrap_or_default() + &to.unwrap_or_default()
+        };
         match &steps[index].action {
+            Action::Do { fault, .. }
+                if !fault.selectors().is_empty() && directory.acts_on(fault).is_empty() =>
+            {
+                text!("hand.said.no-such-node").to_string()
+            }
+            Action::Hold(named) | Action::Lose(named) | Action::Deliver(named)
+                if named.from.iter().chain(&named.to).any(|end| node(end).is_none()) =>
+            {
+                text!("hand.said.no-such-node").to_string()
+            }
             Action::Send(request) => self.request(request, sent.first().copied(), &client(&request.client)),
             Action::Do { fault, .. } => text!("hand.said.fault", fault = self.fault(fault)),
             Action::Lift(Lifted::Step(step)) if let Action::Do { fault, .. } = &steps[*step].action => {
@@ -87,8 +109,8 @@ impl Subject<'_> {
             }
             Action::Lift(_) => text!("hand.said.all-lifted").to_string(),
             Action::Wait { .. } => text!("hand.said.waits").to_string(),
-            Action::Hold(_) if messages.is_empty() => text!("hand.said.holds-next").to_string(),
-            Action::Lose(_) if messages.is_empty() => text!("hand.said.loses-next").to_string(),
+            Action::Hold(named) if messages.is_empty() => text!("hand.said.holds-next", way = way(named)),
+            Action::Lose(named) if messages.is_empty() => text!("hand.said.loses-next", way = way(named)),
             Action::Deliver(_) if messages.is_empty() => text!("hand.said.nothing-held").to_string(),
             Action::Hold(_) => text!("hand.said.holds", messages = found(), count),
             Action::Lose(_) => text!("hand.said.loses", messages = found(), count),
@@ -133,6 +155,8 @@ impl Subject<'_> {
         };
         let from = self.named(message.from);
         let mut said = Vec::from_iter(self.kept_instead(message, moment));
+        let heard =
+            if matches!(message.cargo.purpose, Purpose::Response(_, Outcome::Ok)) { heard } else { &[] };
         if matches!(heard, [only] if only.from == message.from) {
             said.push(text!("hand.said.own-copy", from));
         } else if !heard.is_empty() {

@@ -22,7 +22,7 @@ A script is a list of single requests, faults, and messages that are held, deliv
     [\"ada\", \"write\", \"price\", 12],
     {\"send\": [\"bob\", \"read\", \"price\"], \"expect\": {\"value\": 10}}]}
 
-docs/scripts.md has all steps. Exit code 1: a step did not get the answer that it expects.")]
+`faultline schema` lists all steps. Exit code 1: a step did not get the answer that it expects.")]
 pub struct ScriptOptions {
     #[command(flatten)]
     run: WhichRun,

@@ -180,7 +180,7 @@ impl CargoReader {
             Message::Sql(message) => self.sql(route, message),
             Message::Ring(message) => self.ring(route, message),
             Message::Front(message) => self.cache(message),
-            Message::Log(message) => self.log(route, message),
+            Message::Log(message) => self.event_log(route, message),
             Message::Refused(refused) => {
                 let refused = self.read(world, blueprint, (to, from), refused)?;
                 Some(Cargo { purpose: Purpose::ConnectionRefused, values: Vec::new(), ..refused })
@@ -374,7 +374,7 @@ impl CargoReader {
         Some(Cargo { purpose, key, operation: Some(id), values: values.into_iter().collect() })
     }
 
-    fn log(&self, route: Route, message: &LogMessage) -> Option<Cargo> {
+    fn event_log(&self, route: Route, message: &LogMessage) -> Option<Cargo> {
         let events = |purpose, batches: &mut dyn Iterator<Item = (&Batch, u64)>| {
             let events = batches.flat_map(|(batch, skipped)| batch.events.iter().skip(skipped as usize));
             self.carried(

@@ -11,7 +11,7 @@ use faultline_learn::hand_in::HandIn;
 use faultline_learn::lesson::{Block, Lesson};
 use faultline_learn::lessons::{self, LESSONS};
 use faultline_learn::task::Task;
-use faultline_learn::text::{Address, Inline, lines, words};
+use faultline_learn::text::{Address, Inline, Text, lines, words};
 use faultline_learn::trial::Trial;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -44,26 +44,40 @@ fn the_index_lists_them_in_order_as_they_call_themselves() {
     }
 }
 
+fn word_count(blocks: &[Block]) -> usize {
+    let mut text = String::new();
+    let mut add = |line: &[Inline]| text.extend([" ", &words(line)]);
+    for block in blocks {
+        match block {
+            Block::Text(part) => lines(std::slice::from_ref(part), &mut add),
+            Block::Hint(part) => lines(part, &mut add),
+            Block::Figure(figure) => add(&figure.assumes),
+            Block::Question(asked) => add(&asked.question),
+            Block::Task(task) => [&task.goal, &task.done].into_iter().for_each(|line| add(line)),
+            Block::Predict(asked) => {
+                [&asked.question, &asked.right, &asked.wrong].into_iter().for_each(|line| add(line));
+            }
+        }
+    }
+    text.split_whitespace().count()
+}
+
 #[test]
 fn every_lesson_is_short_and_has_something_to_predict_to_reach_and_to_play_with() {
     for (name, lesson) in every_lesson() {
-        let mut text = String::new();
-        let mut add = |line: &[Inline]| text.extend([" ", &words(line)]);
-        for block in &lesson.blocks {
-            match block {
-                Block::Text(part) => lines(std::slice::from_ref(part), &mut add),
-                Block::Hint(part) => lines(part, &mut add),
-                Block::Figure(figure) => add(&figure.assumes),
-                Block::Question(asked) => add(&asked.question),
-                Block::Task(task) => [&task.goal, &task.done].into_iter().for_each(|line| add(line)),
-                Block::Predict(asked) => {
-                    [&asked.question, &asked.right, &asked.wrong].into_iter().for_each(|line| add(line));
-                }
-            }
-        }
-        let count = text.split_whitespace().count();
-        assert!((300..=700).contains(&count), "{name} has {count} words");
-        assert!((2..=4).contains(&lesson.figures().count()), "{name}");
+        // An opening for practice, up to the first heading, is counted by itself.
+        let heading =
+            lesson.blocks.iter().position(|block| matches!(block, Block::Text(Text::Heading { .. })));
+        let has_opening = lesson.all_tasks().any(|task| task.is_practice);
+        let (opening, rest) = lesson.blocks.split_at(heading.filter(|_| has_opening).unwrap_or(0));
+        assert!(word_count(opening) <= 200, "{name} has {} words in its opening", word_count(opening));
+        // The heading belongs to the opening too.
+        let rest = &rest[usize::from(has_opening)..];
+        assert!((300..=700).contains(&word_count(rest)), "{name} has {} words", word_count(rest));
+        assert!(
+            (2..=4).contains(&rest.iter().filter(|block| matches!(block, Block::Figure(_))).count()),
+            "{name}"
+        );
         assert!(lesson.predictions().count() >= 1 && lesson.tasks().count() >= 1, "{name}");
         let playground = &lesson.figures().last().expect("it has figures").figure;
         assert!(playground.faults.len() + playground.switches.len() >= 4, "{name} ends without a playground");
@@ -247,7 +261,7 @@ fn is_won_by(lesson: &Lesson, task: &Task, switch: &str, value: Value) -> bool {
 fn all_content_every_switch_of_a_task_wins_and_loses_as_it_is_listed() {
     let (mut wrong, mut rows) = (Vec::new(), 0);
     for (name, lesson) in every_lesson() {
-        for task in lesson.tasks() {
+        for task in lesson.tasks().filter(|task| task.solution.steps.is_none()) {
             let switches = &lesson.figure(&task.figure).expect("a task has a figure").figure.switches;
             for switch in switches {
                 let field = switch.splitn(3, '.').last().expect("a path has a step");

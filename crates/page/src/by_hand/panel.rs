@@ -26,9 +26,11 @@ impl ByHand {
         ) else {
             return Html::default();
         };
+        let designs: Vec<&str> = open.playback.designs.iter().map(|design| design.name.as_str()).collect();
         let clients = (0..first.nodes.len()).filter(|node| first.nodes[*node].hue.is_some());
         html! {
             <div class="hand-panel">
+                if designs.len() > 1 { <p class="quiet">{ text!("hand.answers-of", designs = designs.join(" · ")) }</p> }
                 { self.keys_to_choose(script) }
                 { for clients.map(|client| self.client(open, script, client, figure)) }
                 { self.messages(open) }
@@ -195,6 +197,7 @@ impl ByHand {
     }
 
     fn messages(&self, open: &Open) -> Html {
+        let is_several = open.playback.designs.len() > 1;
         let lines = open.playback.designs.iter().flat_map(|design| {
             let all = &design.scenes[design.scene_at(open.place)].messages;
             let line = move |(index, message): (usize, &Message)| {
@@ -209,7 +212,7 @@ impl ByHand {
                 let values: Vec<&str> = message.chips.iter().map(|chip| chip.text.as_str()).collect();
                 let what = if values.is_empty() { message.label.clone() } else { values.join(", ") };
                 let way = text!("hand.way", from = design.nodes[message.from].title, to = design.nodes[message.to].title);
-                Some(html! { <li><span><b class={hue(message.hue)}>{ what }</b>{ " " }{ way }</span>{ for buttons }</li> })
+                Some(html! { <li><span><b class={hue(message.hue)}>{ what }</b>{ " " }{ way }if is_several { <span class="quiet">{ format!(" ({})", design.name) }</span> }</span>{ for buttons }</li> })
             };
             all.iter().enumerate().take(MESSAGES_SHOWN).filter_map(line)
         });

@@ -111,6 +111,9 @@ fn chip(chip: &Chip, centre: Point, is_outline: bool) -> Html {
 
 /// A value with its key and its note, from `left` on.
 fn row(row: &Row, (left, y): Point, width: f64) -> Html {
+    if row.chip.text.is_empty() {
+        return words("note", &row.note, (left, y), width, 6.1);
+    }
     let (chip_width, has_note) = (chip_width(&row.chip), !row.note.is_empty());
     let (x, room) = (left + chip_width + 7.0, width - chip_width - 7.0);
     html! {
@@ -179,6 +182,12 @@ fn message(message: &Message, curve: Curve, offset: Point, index: u32) -> Html {
     let degrees = |from: Point, to: Point| js_sys::Math::atan2(to.1 - from.1, to.0 - from.0).to_degrees();
     let (middle, heading) = (curve.at(0.5), degrees(curve.from, curve.to));
     let is_stopped = message.state != MessageState::Travels;
+    // Several that are stopped on one line would cover each other with the same word.
+    let has_label = if is_stopped {
+        index == 0 || message.state == MessageState::Held
+    } else {
+        !message.chips.is_empty()
+    };
     let width: f64 = message.chips.iter().take(2).map(|own| chip_width(own) + 2.0).sum();
     let mut left = -width / 2.0;
     let chips = message.chips.iter().take(2).map(|own| {
@@ -198,7 +207,7 @@ fn message(message: &Message, curve: Curve, offset: Point, index: u32) -> Html {
                     <text class="on-pill" y="4">{ message.label.clone() }</text>
                 }
                 { chips }
-                if is_stopped || !message.chips.is_empty() { <text class="label" y="-18">{ label.to_string() }</text> }
+                if has_label { <text class="label" y="-18">{ label.to_string() }</text> }
             </g></g></g>
         </g>
     }

@@ -17,6 +17,7 @@ impl ByHand {
         html! {
             <div ref={self.element.clone()} class="hand-around">
                 if let (Source::Link(_), Some(open)) = (source, open) { { self.tools(open) } }
+                if self.shows_settings { { self.settings() } }
                 <figure class={classes!("hand", has_panel.then_some("with-panel"))} aria-busy={self.asked.is_some().to_string()}
                     onkeydown={open.filter(|_| waits_for.is_none()).map(|open| self.keys(open))}>
                     if let Some(open) = open {
@@ -40,7 +41,6 @@ impl ByHand {
                         </figcaption>
                     }
                 </figure>
-                if self.shows_settings { { self.settings() } }
             </div>
         }
     }
@@ -64,7 +64,7 @@ impl ByHand {
         let (send, (back, next)) = (self.send.clone(), neighbours(open));
         Callback::from(move |event: KeyboardEvent| {
             let place = match event.key().as_str() {
-                _ if crate::keys::is_within(&event, "input, select") => return,
+                _ if crate::keys::is_within(&event, "input,select") => return,
                 "ArrowLeft" => back,
                 "ArrowRight" => next,
                 _ => return,

@@ -36,7 +36,6 @@ pub struct Progress {
     /// By the task's name: what was done to its figure when it was last reached.
     pub tasks: BTreeMap<String, Reached>,
     /// The same of tasks for practice, which count for nothing.
-    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub practice: BTreeMap<String, Reached>,
     /// Free-text answers, by the question's name.
     pub answers: BTreeMap<String, Written>,
@@ -88,7 +87,6 @@ pub struct Judged {
 pub struct Reached {
     pub changes: BTreeMap<String, Value>,
     pub commands: Vec<LoggedCommand>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub steps: Option<Vec<Step>>,
     /// Numbers of that run, where what is said of it has the solution's: by their expression.
     pub told: BTreeMap<String, String>,

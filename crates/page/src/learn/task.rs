@@ -32,7 +32,7 @@ pub fn task(open: &Open, task: &Task, is_apart: bool, send: &Callback<Message>) 
             if let Some(live) = live.filter(|_| is_apart && !is_by_hand && !open.waits(&task.figure)) {
                 <LiveFigure figure={live.figure.clone()} on_report={live.hears.clone()} reports_on_the_way=true is_in_task=true />
             }
-            if let Some(run) = run { { so_far(task, run, is_by_hand, open.lesson.notation) } }
+            if let Some(run) = run.filter(|_| !is_by_hand || reached.is_none()) { { so_far(task, run, is_by_hand, open.lesson.notation) } }
             if let Some(search) = search { { searched(task, search, send) } }
             // Only what it comes to is read out, not every number on the way.
             <div class="outcome" role="status">

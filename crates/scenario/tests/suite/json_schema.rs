@@ -24,6 +24,15 @@ fn fits(root: &Value, schema: &Value, instance: &Value, at: &str) -> Result<(), 
                 Value::Array(types) => types.iter().any(|one| is_of(one, instance)),
                 one => is_of(one, instance),
             },
+            ("if", _) => true,
+            ("else", _) => {
+                fits(root, &keywords["if"], instance, at).is_ok() || fits(root, value, instance, at).is_ok()
+            }
+            ("prefixItems", _) => {
+                let mut entries =
+                    value.as_array().expect("a list").iter().zip(instance.as_array().into_iter().flatten());
+                entries.all(|(one, instance)| fits(root, one, instance, at).is_ok())
+            }
             ("const", _) => value == instance,
             ("enum", _) => value.as_array().expect("a list").contains(instance),
             ("anyOf" | "oneOf", _) => {
@@ -380,4 +389,14 @@ fn its_ranges_are_those_that_the_program_keeps() {
         }
     });
     assert!(ranges > 80, "{ranges} bounds were tried");
+}
+
+#[test]
+fn only_a_scenario_with_a_script_may_lack_its_duration_and_workload() {
+    let schema = json_schema();
+    let mut scenario: Value =
+        serde_json::from_str(include_str!("../../../../tests/released/3/script.json")).expect("it is JSON");
+    assert_eq!(fits(&schema, &schema, &scenario, ""), Ok(()));
+    scenario.as_object_mut().expect("an object").remove("script");
+    assert!(fits(&schema, &schema, &scenario, "").is_err());
 }

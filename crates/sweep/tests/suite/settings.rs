@@ -117,5 +117,5 @@ fn the_table_says_path_range_default_and_purpose() {
     let row = table.lines().find(|line| line.starts_with("clusters.gossip_ring.r ")).expect("it is listed");
     let cells: Vec<&str> = row.split("  ").map(str::trim).filter(|cell| !cell.is_empty()).collect();
     assert_eq!(&cells[..3], ["clusters.gossip_ring.r", "1 to 16", "1"]);
-    assert!(cells[3].starts_with("Replies that a read waits for"), "{row}");
+    assert!(cells[3].starts_with("How many replicas a read waits for"), "{row}");
 }
