@@ -74,9 +74,7 @@ impl<'a> Subject<'a> {
 
     fn client_of(&self, id: OperationId) -> Option<NodeId> {
         let mut seats = self.run.blueprint().directory.seats.iter();
-        seats
-            .position(|seat| seat.post == Post::Client(u32::from(id.client()) + 1))
-            .map(|node| NodeId(node as u16))
+        seats.position(|seat| seat.post == Post::Client(id.client() + 1)).map(|node| NodeId(node as u16))
     }
 
     /// The colour of an operation's client. Rows of the start, and writes that are not watched, have none.
