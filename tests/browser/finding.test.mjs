@@ -36,7 +36,7 @@ for (const [name, screen] of Object.entries(screens)) {
     await keyboard.press("Escape");
     await open();
     await field.fill("connection pool");
-    await first.filter({ hasText: "Connection pool" }).click();
+    await page.getByRole("option").filter({ hasText: /^Connection poolsetting/ }).click();
     await page.getByRole("button", { name: /^Connection pool/ }).waitFor();
 
     await open();

@@ -136,7 +136,9 @@ fn in_every_bundled_scenario_a_change_by_hand_is_confirmed_and_read() {
         script.steps = steps.map(Step::of).into();
         for run in faultline_test_runs::run(scenario).clusters() {
             let report = ScriptReport::of(run).expect("it has a script");
-            let expected = [json!({}), json!({"matched": 1}), json!({}), json!({"value": before + 1})];
+            // A batch of an hour has not run yet.
+            let added = i32::from((preset.name, run.name()) != ("stream-or-batch", "Every hour"));
+            let expected = [json!({}), json!({"matched": 1}), json!({}), json!({"value": before + added})];
             if report.answers != expected {
                 wrong.push(format!("{}, {}: {:?}", preset.name, run.name(), report.answers));
             }

@@ -68,7 +68,7 @@ impl App {
                 // In a list of their own: one more cluster must not make the boards' editor anew.
                 <div class="pictures">{ for (0..run.clusters.len()).map(|index| self.cluster(run, index)) }</div>
                 { draw(Tools {
-                    shows_palette: self.shows_palette, shows_settings: self.boards.sought.is_some(), changed: self.changed,
+                    shows_palette: self.shows_palette, shows_settings: self.boards.sought.is_some(), changed: self.changed, offers_by_hand: run.clusters.len() < 4,
                     is_own: matches!(Route::current(), Route::Build | Route::Link(_)), can_undo: self.history.can_undo, can_redo: self.history.can_redo, send: self.send.clone(),
                 }) }
                 if self.is_drawing {

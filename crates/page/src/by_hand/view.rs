@@ -36,7 +36,7 @@ impl ByHand {
                             if !props.figure.caption.is_empty() { <p>{ props.figure.caption.clone() }</p> }
                             { props.children.clone() }
                             if let Some(open) = open.filter(|_| has_panel) {
-                                <a href={format!("./#{}{}", super::BY_HAND, open.playback.link)} target="_blank" rel="noopener">{ text!("hand.open") }</a>
+                                <a href={format!("./#{}{}", super::BY_HAND, open.playback.link)} target="_blank" rel="noopener">{ text!("figure.open") }</a>
                             }
                         </figcaption>
                     }

@@ -51,6 +51,7 @@ impl View for DesignMenu {
                     { order("gallery", text!("board.select-all").to_string(), Order::SelectAll) }
                     { order("file", text!("board.paste").to_string(), Order::Paste) }
                 }
+                { entry(send, "step", text!("hand.send"), || Message::SendByHand) }
                 { order("duplication", text!("board.design-duplicate").to_string(), Order::DuplicateDesign) }
                 if self.layout.clusters.len() > 1 { { order("close", text!("board.design-remove", design = name), Order::RemoveDesign) } }
                 { save("save", text!("board.save-svg"), "svg") }

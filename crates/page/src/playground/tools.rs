@@ -15,6 +15,8 @@ pub struct Tools {
     pub changed: usize,
     /// Whether this is somebody's own board, or one that they have changed or were sent.
     pub is_own: bool,
+    /// Four designs bring so many controls that only their menus offer it.
+    pub offers_by_hand: bool,
     pub can_undo: bool,
     pub can_redo: bool,
     pub send: Callback<Message>,
@@ -33,7 +35,9 @@ impl View for Tools {
                     { text!("design.title") }
                     if self.changed > 0 { <b>{ self.changed }<span class="hidden">{ text!("transport.changed") }</span></b> }
                 </button>
-                <button class="to-by-hand" aria-label={text!("hand.send")} title={text!("hand.about")} onclick={press(|| Message::SendByHand)}>{ text!("hand.by-hand") }</button>
+                if self.offers_by_hand {
+                    <button class="to-by-hand" aria-label={text!("hand.send")} title={text!("hand.about")} onclick={press(|| Message::SendByHand)}>{ text!("hand.by-hand") }</button>
+                }
                 if self.is_own {
                     <button class="to-designs" aria-haspopup="dialog" onclick={press(|| Message::OpenPopup(Popup::Designs, None))}>{ text!("designs.title") }</button>
                 }
