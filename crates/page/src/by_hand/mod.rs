@@ -19,7 +19,6 @@ use faultline_by_hand::edit;
 use faultline_by_hand::geometry::Geometry;
 use faultline_by_hand::playback::{Place, Playback};
 use faultline_learn::figure::Figure;
-use faultline_quantity::typed::Typed;
 use faultline_scenario::parse::from_tree;
 use faultline_scenario::script::{Action, Step, Verb};
 use faultline_scenario::{Scenario, ScenarioError};
@@ -350,10 +349,7 @@ impl ByHand {
     }
 
     fn change_design(&mut self, change: Change) {
-        let is_by_reader = match &change {
-            Change::Type(_, typed) => !matches!(typed, Typed::Unclear(_)),
-            change => matches!(change, Change::Set(..) | Change::Reset(_)),
-        };
+        let is_by_reader = change.is_by_reader();
         let mut new = (*self.design).clone();
         new.change(change);
         if is_by_reader && new.pending > 0 && self.asked.is_none() {

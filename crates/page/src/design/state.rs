@@ -69,6 +69,16 @@ pub enum Change {
     },
 }
 
+impl Change {
+    /// Whether somebody has set a switch to a value that can be run with. What is no number yet has to be cleared up first.
+    pub fn is_by_reader(&self) -> bool {
+        match self {
+            Change::Type(_, typed) => !matches!(typed, Typed::Unclear(_)),
+            change => matches!(change, Change::Set(..) | Change::Reset(_)),
+        }
+    }
+}
+
 impl Design {
     pub fn change(&mut self, change: Change) {
         if !matches!(change, Change::Search(_) | Change::Reveal(_)) {

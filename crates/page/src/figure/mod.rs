@@ -25,7 +25,6 @@ use super::shared::Shared;
 use super::{gallery, instance, site, theme};
 use faultline_engine::SimDuration;
 use faultline_learn::figure::Figure;
-use faultline_quantity::typed::Typed;
 use faultline_report::expression::Expression;
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_scenario::script::Step;
@@ -463,11 +462,7 @@ impl WithTraffic {
 
     /// What is changed is applied at once: the run begins anew, with the same seed.
     fn change_design(&mut self, change: Change) {
-        let is_by_reader = match &change {
-            // What is no number yet has to be cleared up first.
-            Change::Type(_, typed) => !matches!(typed, Typed::Unclear(_)),
-            change => matches!(change, Change::Set(..) | Change::Reset(_)),
-        };
+        let is_by_reader = change.is_by_reader();
         let mut new = (*self.design).clone();
         new.change(change);
         if is_by_reader && new.pending > 0 {
