@@ -12,8 +12,8 @@ import { launchBrowser, long, openPage } from "./harness.mjs";
 import { SITE, serve } from "./host.mjs";
 
 const DEEP = "/courses/2026/databases/faultline/";
-/** Everything for use without a network, compressed. */
-const BYTES_MAX = 3_000_000;
+/** Everything for use without a network, compressed: no more than the release with a second, fast module kept (2.3 and 1.3 MB). */
+const BYTES_MAX = 3_600_000;
 
 /** Chromium may wait with a new service worker until the old one has been idle for half a minute. */
 const IDLE_MS = 90_000;
