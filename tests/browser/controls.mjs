@@ -74,3 +74,15 @@ export async function drag({ mouse }, from, to) {
   await mouse.move(to.x, to.y, { steps: 4 });
   await mouse.up();
 }
+
+/**
+ * A figure begins only while it is on the screen, and those above it push it off as they grow. So it is scrolled to until `sign` shows.
+ * @type {(figure: import("playwright-core").Locator, sign: import("playwright-core").Locator) => Promise<void>}
+ */
+export async function seeFigure(figure, sign) {
+  for (let tries = 0; tries < 60 && !(await sign.isVisible()); tries++) {
+    await figure.scrollIntoViewIfNeeded();
+    await sign.waitFor({ timeout: 500 }).catch(() => {});
+  }
+  await sign.waitFor();
+}

@@ -5,6 +5,7 @@ import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 
+import { seeFigure } from "./controls.mjs";
 import { launchBrowser, long, openPage, runCommandLine, screens, settings } from "./harness.mjs";
 
 /** A lesson of the tests' own, as a teacher adds one: its file, and its line in the index. */
@@ -195,8 +196,7 @@ test("every lesson of the site has its figures, and fits a phone, also with text
     await opened.page.goto(`${settings.url}#/learn/${file.replace(".md", "")}`);
     await opened.page.getByRole("heading", { name: title, level: 1 }).waitFor();
     for (const figure of await opened.page.getByRole("figure").filter({ hasText: " assumes: " }).all()) {
-      await figure.scrollIntoViewIfNeeded();
-      await figure.getByRole("link", { name: "Open in Faultline" }).waitFor();
+      await seeFigure(figure, figure.getByRole("link", { name: "Open in Faultline" }));
     }
     await assertFits(opened);
     await opened.page.evaluate(() => (document.documentElement.style.fontSize = "200%"));

@@ -10,7 +10,7 @@ import { after, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 
-import { traceOf } from "../controls.mjs";
+import { seeFigure, traceOf } from "../controls.mjs";
 import { launchBrowser, openPage, runCommandLine, runToTheEnd } from "../harness.mjs";
 import { serve } from "../host.mjs";
 
@@ -34,6 +34,12 @@ async function freePort() {
   return port;
 }
 
+/** The first figure of a lesson that runs by itself shows its nodes. */
+async function seeRun(page) {
+  const figure = page.getByRole("figure").filter({ hasText: "Six nodes in three zones" }).first();
+  await seeFigure(figure, figure.locator(".picture .node").first());
+}
+
 /** Plays a run, and uses what only the hook of Trunk.toml adds. Returns the open page. */
 async function plays(url, options) {
   const opened = await openPage(browser, { url: `${url}#/s/primary-crash`, keepsFiles: true, ...options });
@@ -42,7 +48,7 @@ async function plays(url, options) {
   const { trace_hash } = JSON.parse(await runCommandLine("run", "primary-crash", "--json"));
   assert.equal(await traceOf(page), trace_hash);
   await page.goto(`${url}#/learn/quorums`);
-  await page.locator("figure .picture .node").first().waitFor();
+  await seeRun(page);
   for (const file of ["embed.html", "static/model-cards/mysql.txt", "version.txt"]) {
     assert.ok((await fetch(url + file)).ok, `${file} is missing`);
   }
@@ -65,7 +71,7 @@ test("trunk serve plays, and reloads the page when a file has changed", async (c
   const styles = path.join(ROOT, "static/styles.css");
   await writeFile(styles, await readFile(styles));
   await reloaded;
-  await opened.page.locator("figure .picture .node").first().waitFor();
+  await seeRun(opened.page);
   await opened.close();
 });
 

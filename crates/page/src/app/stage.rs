@@ -107,7 +107,9 @@ impl App {
 
     fn rail(&self, run: &Run) -> Html {
         let replays = self.replayed().map(|(file, _)| text!("traffic.replays", file));
-        let question = replays.unwrap_or_else(|| run.titled(None, &run.layout.question));
+        // The figures of a run that has ended are still those of the file.
+        let asks = || run.titled(None, &run.layout.question);
+        let about = replays.or_else(|| (!run.moment.is_finished).then(asks)).unwrap_or_default();
         let things: Vec<String> =
             run.layout.things_to_try.iter().map(|thing| run.titled(None, thing)).collect();
         html! {
@@ -117,8 +119,8 @@ impl App {
                     { later!(board, ChallengePanel { name: name.clone(), running: self.running.clone(), send: self.send.clone() }) }
                 } else if self.is_interviewed {
                     { self.interview() }
-                } else if !question.is_empty() && !run.moment.is_finished {
-                    <p class="about">{ question }</p>
+                } else if !about.is_empty() {
+                    <p class="about">{ about }</p>
                 }
                 if run.moment.is_finished {
                     { later!(panels, EndingPanel {
