@@ -196,7 +196,9 @@ test("every lesson of the site has its figures, and fits a phone, also with text
     await opened.page.goto(`${settings.url}#/learn/${file.replace(".md", "")}`);
     await opened.page.getByRole("heading", { name: title, level: 1 }).waitFor();
     for (const figure of await opened.page.getByRole("figure").filter({ hasText: " assumes: " }).all()) {
-      await seeFigure(figure, figure.getByRole("link", { name: "Open in Faultline" }));
+      // A script that waits for a prediction has no link yet, which would give the answer away.
+      const sign = figure.getByRole("link", { name: "Open in Faultline" }).or(figure.getByText("Say what you expect first"));
+      await seeFigure(figure, sign.first());
     }
     await assertFits(opened);
     await opened.page.evaluate(() => (document.documentElement.style.fontSize = "200%"));

@@ -44,7 +44,8 @@ fn a_drawing_that_cannot_run_is_in_the_link_until_it_runs() {
     for message in [ToWorker::Redraw { scenario: drawn.to_string() }, ToWorker::Restart { seed: Some(2) }] {
         let shared = shared_after(message);
         assert_eq!(as_on_board(&json!(shared)), drawn, "the link has another board");
-        assert_eq!(shared.without_draft(), running, "the link has another run");
+        assert_eq!(shared.workload.rate_per_s, 400.0, "all of the drawing runs but its idle part");
+        assert_eq!(shared.rest_of_draft(), Some(shared.without_draft()), "the link has another run");
         assert_eq!(marks(shared), ["app!", "db", "people"]);
     }
     assert_eq!(shared_after(ToWorker::Redraw { scenario }), running, "the draft outlived its undoing");

@@ -10,7 +10,7 @@ use anyhow::{Context, Result};
 use crate::checkout;
 
 /// Role name and the module whose doc is its model card.
-const CARDS: [(&str, &str); 17] = [
+const CARDS: [(&str, &str); 24] = [
     // Of no role: the search shows it.
     ("fault-model", "crates/scenario/src/fault_model.rs"),
     ("client", "crates/workload/src/client/mod.rs"),
@@ -28,6 +28,14 @@ const CARDS: [(&str, &str); 17] = [
     ("load-balancer", "crates/front/src/balancer/mod.rs"),
     ("service", "crates/front/src/application/mod.rs"),
     ("cache", "crates/front/src/cache.rs"),
+    // Of a cache that is the store itself.
+    ("memory-store", "crates/front/src/memory_store.rs"),
+    ("edge", "crates/front/src/edge.rs"),
+    ("queue", "crates/front/src/queue.rs"),
+    ("index-node", "crates/front/src/search_index.rs"),
+    ("third-party", "crates/front/src/third_party.rs"),
+    ("connector", "crates/front/src/consumer/capture.rs"),
+    ("autoscaler", "crates/front/src/autoscaler.rs"),
     // Of a worker where nobody counts views.
     ("consumer", "crates/front/src/consumer/mod.rs"),
 ];

@@ -5,6 +5,7 @@
 
 use super::drawing::{Drawing, ends, fields, inner};
 use super::requests::data_of_requests;
+use faultline_scenario::meaning::Meaning;
 use serde_json::{Map, Value, json};
 
 /// The kind of whatever no wire names.
@@ -30,6 +31,29 @@ impl Drawing {
 
     pub fn set_caching(&mut self, wire: (&str, &str), caching: Option<&str>) {
         set_on_wire(self.design_mut(), wire, "cache", caching.map(Value::from));
+    }
+
+    /// Says what a wire does; with none, it does the usual.
+    pub fn set_meaning(&mut self, wire: (&str, &str), meaning: Option<Meaning>) {
+        set_on_wire(self.design_mut(), wire, "as", meaning.map(|meaning| meaning.name().into()));
+        if meaning != Some(Meaning::Derives) {
+            ["fan_out", "into"]
+                .into_iter()
+                .for_each(|field| set_on_wire(self.design_mut(), wire, field, None));
+        }
+        if meaning.is_some_and(|meaning| meaning != Meaning::Caches) {
+            self.set_caching(wire, None);
+        }
+    }
+
+    /// What a wire says beside its ends: `as`, `fan_out` …
+    pub fn said_on(&self, wire: (&str, &str), field: &str) -> Option<&Value> {
+        self.design()["wires"].as_array()?.iter().find(|other| ends(other) == Some(wire))?.get(field)
+    }
+
+    /// Lets workers write so many rows of their own for each event.
+    pub fn set_fan_out(&mut self, wire: (&str, &str), rows: u32) {
+        set_on_wire(self.design_mut(), wire, "fan_out", Some(rows.into()));
     }
 
     /// See [`data_of`].
@@ -152,14 +176,23 @@ pub(super) fn know_kinds(scenario: &mut Value) {
     let (mut kinds, mut has_others) = (Vec::new(), false);
     for cluster in scenario["clusters"].as_array().into_iter().flatten() {
         let wires = cluster["design"]["wires"].as_array().map_or(&[][..], Vec::as_slice);
-        kinds.extend(wires.iter().flat_map(named).map(str::to_string));
+        kinds.extend(
+            wires
+                .iter()
+                .flat_map(|wire| named(wire).into_iter().chain(wire["into"].as_str()))
+                .map(str::to_string),
+        );
         let caller = |wire: &Value| ends(wire).map(|(from, _)| from.to_string());
         let names = |wire: &&Value| !named(wire).is_empty();
         let splits = |one: &Value| wires.iter().filter(names).any(|other| caller(other) == caller(one));
         // What a cache or an event log has is kept elsewhere as well.
         let keeps = |wire: &&Value| {
             let called = ends(wire).and_then(|(_, to)| cluster["design"]["parts"].get(to));
-            called.is_some_and(|part| part.get("cache").or(part.get("event_log")).is_none())
+            called.is_some_and(|part| {
+                ["cache", "event_log", "queue", "search_index", "third_party"]
+                    .iter()
+                    .all(|kind| part.get(kind).is_none())
+            })
         };
         has_others |= wires.iter().filter(|wire| !names(wire)).filter(keeps).any(splits);
     }

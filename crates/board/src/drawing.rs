@@ -1,8 +1,9 @@
 //! The `design` section of a scenario, and what people do to its parts and wires.
 
 use super::PARTS_MAX;
-use super::kind::Kind;
-use super::wire::{go_together, is_way_of_events, may_call, why_not};
+use super::kind::{Kind, is_basic};
+use super::wire::{go_together, is_way_of_events, leads, may_call, why_not};
+use faultline_scenario::meaning::Meaning;
 use faultline_texts::text;
 use serde_json::{Map, Value};
 
@@ -174,6 +175,7 @@ impl Drawing {
         for key in &gone {
             fields(inner(&mut self.design, "parts")).remove(key);
             fields(inner(inner(&mut self.design, "board"), "places")).remove(key);
+            self.set_regions(key, "");
         }
         let is_gone = |key: &str| gone.iter().any(|gone| gone == key);
         self.keep_wires(|from, to| !is_gone(from) && !is_gone(to));
@@ -190,6 +192,7 @@ impl Drawing {
         let (kind, section) = (part.kind, part.section_of_copy());
         let copy = self.put(kind, section)?;
         self.name_apart(&copy);
+        self.set_regions(&copy, &self.regions_of(key));
         if let Some((x, y)) = self.place(key) {
             self.move_to(&copy, (x, y + BESIDE / 2.0));
         }
@@ -216,12 +219,22 @@ impl Drawing {
         if let Some(why) = why_not(self, from, to) {
             return Err(why);
         }
-        if self.kind(from) == Some(Kind::Users) {
+        if self.kind(from) == Some(Kind::Users) && !self.is_further_entry(from, to) {
             self.lead_users(from, to);
         } else {
             self.push_wire(from, to);
         }
         Ok(())
+    }
+
+    /// Whether users are to choose between a part and those that they ask already. A part that calls nobody yet, or that leads to
+    /// those or from them, takes their place instead.
+    fn is_further_entry(&self, users: &str, to: &str) -> bool {
+        let can_be_chosen =
+            |key: &str| matches!(self.kind(key), Some(Kind::Cdn | Kind::LoadBalancer | Kind::Service));
+        let is_beside =
+            |asked: &&str| can_be_chosen(asked) && !leads(self, to, asked) && !leads(self, asked, to);
+        can_be_chosen(to) && !self.called(to).is_empty() && self.called(users).iter().all(is_beside)
     }
 
     pub fn unwire(&mut self, from: &str, to: &str) {
@@ -328,6 +341,9 @@ impl Drawing {
     /// Joins a new part to one that is there: between that and its callers or whom it calls, where this can be.
     fn join(&mut self, new: &str, there: &str) -> Result<(), String> {
         let (Some(kind), Some(other)) = (self.kind(new), self.kind(there)) else { return Ok(()) };
+        if matches!(kind, Kind::Cdn | Kind::Queue | Kind::SearchIndex | Kind::ThirdParty) {
+            return self.join_further(new, there);
+        }
         if other == Kind::Users
             && let Some(asked) = self.called(there).first().map(|asked| asked.to_string())
         {
@@ -341,16 +357,23 @@ impl Drawing {
             self.lead_readers(there, new);
             return Ok(());
         }
-        if may_call(other, kind) && !is_pair {
+        if other == Kind::Workers && kind == Kind::Cache {
+            return self.wire(there, new);
+        }
+        if (is_basic(other, kind)
+            || other == Kind::Cdn && may_call(other, kind) && self.called(there).is_empty())
+            && !is_pair
+        {
             return self.wire(there, new);
         }
         if kind == Kind::Workers {
             self.join_workers(new, there);
             return Ok(());
         }
-        if may_call(kind, other) && !is_pair {
-            let callers = self.callers(there, |caller| {
-                matches!(caller, Kind::Users | Kind::LoadBalancer) && may_call(caller, kind)
+        if is_basic(kind, other) && !is_pair {
+            let callers = self.callers(there, |caller| match caller {
+                Kind::Cdn => may_call(caller, kind),
+                _ => caller.is_router() && is_basic(caller, kind),
             });
             self.push_wire(new, there);
             if callers.is_empty() && kind == Kind::Service && self.callers(there, |_| true).len() > 1 {
@@ -370,7 +393,9 @@ impl Drawing {
         let takes_writes = kind == Kind::EventLog && keeps(other);
         let mut callers = self.callers(there, |_| is_pair || takes_writes);
         callers.retain(|caller| {
-            why_not(self, caller, new).is_none() && (!kind.is_store() || !has_store(caller))
+            self.kind(caller).is_some_and(|caller| is_basic(caller, kind))
+                && why_not(self, caller, new).is_none()
+                && (!kind.is_store() || !has_store(caller))
         });
         if callers.is_empty() {
             if keeps(kind) && keeps(other) {
@@ -383,17 +408,65 @@ impl Drawing {
         Ok(())
     }
 
-    /// Workers read the log that they are put beside, or one that nobody reads. They write to the store that they are put beside,
+    /// A CDN goes between users and whom they ask. A queue, an index and a provider are called by the part that they are put beside, or else
+    /// by the service that is nearest to it.
+    fn join_further(&mut self, new: &str, there: &str) -> Result<(), String> {
+        let first = |kind: Kind| {
+            self.parts().into_iter().find(|part| part.kind == kind).map(|part| part.key.to_string())
+        };
+        if self.kind(new) == Some(Kind::Cdn) {
+            let users = Some(there.to_string())
+                .filter(|_| self.kind(there) == Some(Kind::Users))
+                .or_else(|| first(Kind::Users));
+            if self.kind(there) == Some(Kind::ObjectStore)
+                && users.as_ref().is_some_and(|users| !self.has_wire(users, there))
+            {
+                self.push_wire(new, there);
+            }
+            let users = users.ok_or_else(|| text!("board.cdn-alone").to_string())?;
+            let can_be_origin =
+                |asked: &&str| self.kind(asked).is_some_and(|asked| may_call(Kind::Cdn, asked));
+            return if self.called(&users).iter().all(can_be_origin) {
+                self.wire(&users, new)
+            } else {
+                Err(text!("board.cdn-alone").to_string())
+            };
+        }
+        let is_caller = |kind: Kind| matches!(kind, Kind::Service | Kind::Workers);
+        let beside = Some(there.to_string()).filter(|_| self.kind(there).is_some_and(is_caller));
+        let caller = beside
+            .or_else(|| self.callers(there, is_caller).into_iter().next())
+            .or_else(|| first(Kind::Service));
+        let caller = caller.ok_or_else(|| text!("board.no-caller", part = self.name(new)))?;
+        // Workers read their first queue, so somebody else has to fill it.
+        let is_channel = |key: &str| self.kind(key).is_some_and(Kind::is_channel);
+        let is_read = is_channel(new)
+            && self.kind(&caller) == Some(Kind::Workers)
+            && !self.called(&caller).into_iter().any(is_channel);
+        if let Some(service) = first(Kind::Service).filter(|_| is_read) {
+            self.push_wire(&service, new);
+        }
+        self.wire(&caller, new)
+    }
+
+    /// Workers read the log or the queue that they are put beside, or one that nobody reads. They write to the store that they are put beside,
     /// and where those read who write to the log.
     fn join_workers(&mut self, workers: &str, there: &str) {
         let is_store = |key: &&str| self.keeps_rows(key);
         let is_unread = |part: &Part| {
-            part.kind == Kind::EventLog && self.callers(part.key, |caller| caller == Kind::Workers).is_empty()
+            part.kind.is_channel() && self.callers(part.key, |caller| caller == Kind::Workers).is_empty()
         };
-        let log = Some(there).filter(|there| self.kind(there) == Some(Kind::EventLog));
+        let log = Some(there).filter(|there| self.kind(there).is_some_and(Kind::is_channel));
         let log = log.or_else(|| self.parts().into_iter().find(is_unread).map(|part| part.key));
         let writers = log.map_or_else(Vec::new, |log| self.callers(log, |caller| caller == Kind::Service));
-        let stores = writers.iter().flat_map(|writer| self.called(writer)).chain([there]).filter(is_store);
+        // A second group would write the same rows again.
+        let is_first = log.is_none_or(|log| self.callers(log, |caller| caller == Kind::Workers).is_empty());
+        let stores =
+            writers.iter().filter(|_| is_first).flat_map(|writer| self.called(writer)).filter(is_store);
+        let is_written = |key: &&str| {
+            is_store(key) || matches!(self.kind(key), Some(Kind::SearchIndex | Kind::ThirdParty))
+        };
+        let stores = stores.chain(Some(there).filter(is_written));
         let called: Vec<String> = log.into_iter().chain(stores).map(str::to_string).collect();
         called.iter().for_each(|called| self.push_wire(workers, called));
     }
@@ -417,9 +490,9 @@ impl Drawing {
         let (Some(kind), Some(other)) = (self.kind(new), self.kind(asked)) else { return Ok(()) };
         if kind == Kind::Users {
             self.push_wire(new, asked);
-        } else if may_call(Kind::Users, kind) && may_call(kind, other) {
+        } else if is_basic(Kind::Users, kind) && is_basic(kind, other) {
             self.lead_users(users, new);
-        } else if may_call(other, kind) {
+        } else if is_basic(other, kind) {
             self.push_wire(asked, new);
         } else {
             return Err(text!("board.one-place", users = self.name(users), asked = self.name(asked)));
@@ -452,9 +525,9 @@ impl Drawing {
             for caller in self.callers(key, |_| true).into_iter().filter(|caller| stays(&caller.as_str())) {
                 let is_left = !self.called(&caller).iter().any(stays);
                 let may = |next: &&str| {
-                    self.kind(&caller)
-                        .zip(self.kind(next))
-                        .is_some_and(|(caller, next)| may_call(caller, next))
+                    self.kind(&caller).zip(self.kind(next)).is_some_and(|(caller, next)| {
+                        is_basic(caller, next) || caller == Kind::Cdn && may_call(caller, next)
+                    })
                 };
                 let next = self.called(key).into_iter().filter(stays).find(may);
                 if let Some(next) = next.filter(|_| is_left && !wires.iter().any(|(from, _)| *from == caller))
@@ -508,9 +581,31 @@ impl Drawing {
         {
             self.set(to, "query_proxies", 1.into());
         }
-        if !self.has_wire(from, to) {
-            let wire = [from, to].map(|end| Value::String(end.to_string())).to_vec();
-            list(inner(&mut self.design, "wires")).push(Value::Array(wire));
+        if self.has_wire(from, to) {
+            return;
+        }
+        // In a file, a service writes every row to each service that it calls. People who draw a second one mean it to have its own.
+        let is_service = |key: &str| self.kind(key) == Some(Kind::Service);
+        let has_store =
+            |key: &str| is_service(key) && self.called(key).into_iter().any(|called| self.keeps_rows(called));
+        let gateways = if self.keeps_rows(to) && is_service(from) && !has_store(from) {
+            self.callers(from, |kind| kind == Kind::Service)
+        } else {
+            Vec::new()
+        };
+        let gateway = Some((from.to_string(), to)).filter(|_| is_service(from) && has_store(to));
+        let mut owners: Vec<(String, &str)> =
+            gateways.into_iter().map(|gateway| (gateway, from)).chain(gateway).collect();
+        owners.retain(|(gateway, own)| {
+            self.called(gateway)
+                .into_iter()
+                .any(|other| other != *own && (has_store(other) || self.keeps_rows(other)))
+        });
+        let names_data = self.wires().into_iter().any(|wire| !self.data_of(wire).is_empty());
+        let wire = [from, to].map(|end| Value::String(end.to_string())).to_vec();
+        list(inner(&mut self.design, "wires")).push(Value::Array(wire));
+        for (gateway, own) in owners.iter().filter(|_| !names_data) {
+            self.set_meaning((gateway, own), Some(Meaning::OwnData));
         }
     }
 

@@ -18,6 +18,7 @@ pub mod load;
 mod notes;
 pub mod ready_made;
 pub mod refusal;
+pub mod regions;
 pub mod requests;
 pub mod routes;
 pub mod wire;
@@ -30,6 +31,7 @@ pub use faultline_scenario::limits::{NOTES_MAX, PARTS_MAX};
 pub use history::{HISTORY_BYTES_MAX, History};
 pub use kind::{Count, Kind, OF_COUNTING_WORKERS, OF_PLAIN_WORKERS};
 pub use notes::{NOTE_CHARS_MAX, Note};
+pub use regions::forget_lost_regions;
 
 /// The width and height of a board, in the units of its places.
 pub const BOARD: (f32, f32) = (884.0, 520.0);

@@ -11,9 +11,11 @@ use serde_json::Value;
 /// Fixes that are offered at once.
 const FIXES_MAX: usize = 2;
 /// Parts that are tried beside one that cannot run, the most usual first.
-const TRIED: [Kind; 4] = [Kind::Database, Kind::Service, Kind::Workers, Kind::EventLog];
+const TRIED: [Kind; 6] =
+    [Kind::Database, Kind::Service, Kind::Workers, Kind::EventLog, Kind::Cache, Kind::LoadBalancer];
 /// Behind these, a word such as `cache` is an ordinary word, and no key of a part.
-const ARTICLES: [&str; 8] = ["a", "an", "the", "one", "no", "each", "event", "its"];
+const ARTICLES: [&str; 11] =
+    ["a", "an", "the", "one", "no", "each", "event", "its", "second", "shared", "other"];
 
 /// The same sentence without the syntax of files. `label` gives what the page calls a setting, if it has one of that path.
 pub fn in_words(problem: &str, drawing: &Drawing, mut label: impl FnMut(&str) -> Option<String>) -> String {
@@ -65,6 +67,10 @@ pub enum Fix {
     /// A query proxy for a database that has none.
     QueryProxy(String),
     Remove(String),
+    Unwire {
+        from: String,
+        to: String,
+    },
 }
 
 impl Fix {
@@ -75,6 +81,10 @@ impl Fix {
             Fix::Add { kind, beside } => drawing.add(*kind, Some(beside), None)?.unwired.map_or(Ok(()), Err),
             Fix::QueryProxy(key) => {
                 drawing.set(key, "query_proxies", 1.into());
+                Ok(())
+            }
+            Fix::Unwire { from, to } => {
+                drawing.unwire(from, to);
                 Ok(())
             }
             Fix::Remove(key) => {

@@ -11,9 +11,9 @@ pub fn go_together(one: Kind, other: Kind) -> bool {
     matches!((one, other), (Kind::Collectors, Kind::Readers) | (Kind::Readers, Kind::Collectors))
 }
 
-/// Whether a wire is drawn from an event log to workers, as events go: it is the workers that ask.
+/// Whether a wire is drawn from an event log or a queue to workers, as events go: it is the workers that ask.
 pub fn is_way_of_events(drawing: &Drawing, from: &str, to: &str) -> bool {
-    (drawing.kind(from), drawing.kind(to)) == (Some(Kind::EventLog), Some(Kind::Workers))
+    drawing.kind(from).is_some_and(Kind::is_channel) && drawing.kind(to) == Some(Kind::Workers)
 }
 
 /// Why there can be no wire from one part to another, in a sentence; none if there can be one.
@@ -34,12 +34,10 @@ pub fn why_not(drawing: &Drawing, from: &str, to: &str) -> Option<String> {
     if drawing.has_wire(from, to) {
         return Some(text!("board.wired-already", from = caller_name, to = called_name));
     }
-    if leads(drawing, to, from) {
-        return Some(text!("board.no-circle", from = caller_name, to = called_name));
-    }
-    let is_cache = |called: &&str| drawing.kind(called) == Some(Kind::Cache);
-    let cache = drawing.called(from).into_iter().find(is_cache).filter(|_| called == Kind::Cache);
-    cache.map(|cache| text!("board.one-cache", service = caller_name, cache = drawing.name(cache)))
+    // Databases may send each other their writes, and workers that read a log lead nowhere by that.
+    let is_call = caller != Kind::Database && !called.is_channel() && !called.is_store();
+    (is_call && leads(drawing, to, from))
+        .then(|| text!("board.no-circle", from = caller_name, to = called_name))
 }
 
 /// Why no part of one kind calls any of another.
@@ -51,6 +49,8 @@ fn why_never(from: Kind, to: Kind, caller: &str) -> String {
         (Users, _) => text!("board.no-wire-users-inside"),
         (LoadBalancer, _) => text!("board.no-wire-balancer"),
         (Service, _) => text!("board.no-wire-service"),
+        (Cdn, _) => text!("board.no-wire-cdn"),
+        (Database, _) => text!("board.no-wire-database"),
         (Cache, _) => text!("board.no-wire-cache"),
         (Collectors, _) => text!("board.no-wire-collectors"),
         (Workers, _) => text!("board.no-wire-workers"),
@@ -61,7 +61,7 @@ fn why_never(from: Kind, to: Kind, caller: &str) -> String {
 }
 
 /// Whether wires lead from one part to another, whichever way round.
-fn leads(drawing: &Drawing, from: &str, to: &str) -> bool {
+pub(super) fn leads(drawing: &Drawing, from: &str, to: &str) -> bool {
     let wires = drawing.wires();
     let mut reached = vec![from];
     let mut next = 0;

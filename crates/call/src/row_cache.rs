@@ -91,6 +91,14 @@ impl RowCache {
         (kept.expires > now).then_some(kept.cell)
     }
 
+    /// How long a row that is there is still served.
+    pub fn time_left(&self, key: KeyId, now: SimTime) -> SimDuration {
+        self.kept
+            .get(key)
+            .filter(|kept| kept.expires > now)
+            .map_or(SimDuration::ZERO, |kept| kept.expires.since(now))
+    }
+
     pub fn put(&mut self, key: KeyId, cell: Cell, now: SimTime) {
         if !self.is_on() {
             return;

@@ -22,7 +22,11 @@ use std::collections::BTreeMap;
 const DESIGN: &str = "clusters[0].design";
 
 /// Facts beside those whose names end in `service`, which are core times.
-const FACTS: [&str; 14] = [
+const FACTS: [&str; 18] = [
+    "latency",
+    "errors",
+    "usd_per_call",
+    "boot_ms",
     "disk",
     "disk_mb_per_s",
     "clock_offset",

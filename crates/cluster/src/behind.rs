@@ -11,7 +11,9 @@ use super::losses::left_of;
 use super::run::ClusterRun;
 use super::watcher::Notable;
 use faultline_check::violation::{Broken, Violation};
+use faultline_engine::NodeId;
 use faultline_measure::effort::Incident;
+use faultline_scenario::kind::Kind;
 use faultline_workload::operation::{KeyId, Versioned};
 use std::collections::BTreeMap;
 
@@ -134,10 +136,29 @@ impl ClusterRun {
         }
     }
 
+    /// What these nodes of a memory store have of a row; none while that depends on which of them comes back or takes over.
+    pub(super) fn in_memory(&self, nodes: &[NodeId], key: KeyId) -> Option<Versioned> {
+        let stores =
+            nodes.iter().filter_map(|node| Some((*node, self.world.process(*node).as_memory_store()?)));
+        let own: Vec<_> = stores.filter(|(node, store)| store.is_for(*node, key)).collect();
+        let is_up = |node: &NodeId| !self.world.body(*node).is_down();
+        let primaries = own.iter().filter(|(node, store)| is_up(node) && store.primary_since().is_some());
+        match primaries.max_by_key(|(_, store)| store.primary_since()) {
+            Some((_, primary)) => Some(primary.row(key, self.world.now()).content),
+            None => (!own.is_empty()
+                && own.iter().all(|(node, store)| !is_up(node) && !store.is_persistent()))
+            .then(Versioned::default),
+        }
+    }
+
     /// What a store has of a row.
     fn left_in(&self, store: usize) -> Box<dyn Fn(KeyId) -> Option<Versioned> + '_> {
         if let Some(objects) = self.objects_of(store) {
             return Box::new(|key| Some(objects.row(key).content));
+        }
+        if self.blueprint().design.kind_of(store) == Kind::Cache {
+            let nodes: Vec<NodeId> = self.nodes_of(Some(store)).collect();
+            return Box::new(move |key| self.in_memory(&nodes, key));
         }
         let members = self.members_of(Some(store));
         if !members.is_empty() {

@@ -49,6 +49,7 @@ impl ClusterRun {
             let place = &mut used[self.role_of(node)];
             place.traffic.cross_zone += traffic.cross_zone;
             place.traffic.cross_region_out += traffic.cross_region_out;
+            place.metered.add(&self.metered(node, now));
             place.backup_bytes += self.stored_bytes_of(node);
             if let Some(store) = self.world().process(node).as_object_store() {
                 let (puts, gets) = store.puts_and_gets();

@@ -78,7 +78,7 @@ impl Blueprint {
 /// What a node runs on, and its disk where it has one of its own.
 pub fn machine_of(design: &Design, seat: Seat) -> Option<(&MachineSection, Option<&DiskSection>)> {
     match (&design.parts[usize::from(seat.part)].content, seat.post) {
-        (_, Post::Client(_) | Post::BackupStore | Post::ObjectStore) => None,
+        (_, Post::Client(_) | Post::BackupStore | Post::ObjectStore | Post::Autoscaler) => None,
         (Content::Database(sql), Post::Mysql { .. }) => Some((&sql.mysql_machine, Some(&sql.disk))),
         (Content::Database(sql), _) => Some((&sql.proxy_machine, Some(&sql.disk))),
         (Content::Ring(ring), _) => Some((&ring.machine, Some(&ring.disk))),
@@ -89,7 +89,9 @@ pub fn machine_of(design: &Design, seat: Seat) -> Option<(&MachineSection, Optio
         (Content::Workers(workers), _) => Some((&workers.machine, Some(&workers.disk))),
         (Content::Collectors(_), _) => Some((&design.service()?.collectors.machine, None)),
         (Content::Readers(_), _) => Some((&design.service()?.readers.machine, None)),
-        (Content::Users(_) | Content::ObjectStore(_), _) => None,
+        (Content::Queue(queue), _) => Some((&queue.machine, None)),
+        (Content::SearchIndex(index), _) => Some((&index.machine, None)),
+        (Content::Users(_) | Content::ObjectStore(_) | Content::Cdn(_) | Content::ThirdParty(_), _) => None,
     }
 }
 
@@ -106,12 +108,22 @@ pub fn start_ms_of(design: &Design, seat: Seat) -> f64 {
         (Content::Workers(workers), _) => workers.start_ms,
         (Content::Collectors(_), _) => design.service().map_or(0.0, |service| service.collectors.start_ms),
         (Content::Readers(_), _) => design.service().map_or(0.0, |service| service.readers.start_ms),
-        (Content::Users(_) | Content::ObjectStore(_), _) => 0.0,
+        (Content::Cdn(cdn), _) => cdn.start_ms,
+        (Content::Queue(queue), _) => queue.start_ms,
+        (Content::SearchIndex(index), _) => index.start_ms,
+        (Content::Users(_) | Content::ObjectStore(_) | Content::ThirdParty(_), _) => 0.0,
     }
+}
+
+/// Whether a node is a process that runs only when an autoscaler has started it.
+pub fn stands_by(design: &Design, seat: Seat) -> bool {
+    matches!((&design.parts[usize::from(seat.part)].content, seat.post), (Content::Service(service), Post::Service(number)) if number > service.nodes)
 }
 
 /// What a cluster costs whether or not it is used, and what its use costs.
 pub fn tariff(design: &Design, seats: &[Seat], prices: &PriceSheet) -> Tariff {
-    let machine = |seat: &Seat| machine_of(design, *seat).map(|(machine, _)| machine);
+    let machine = |seat: &Seat| {
+        machine_of(design, *seat).filter(|_| !stands_by(design, *seat)).map(|(machine, _)| machine)
+    };
     Tariff::of(prices, seats.iter().map(|seat| (seat.role(), machine(seat))))
 }

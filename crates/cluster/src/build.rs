@@ -15,7 +15,12 @@ use faultline_engine::{
     DiskSpeed, Distribution, NetworkSpec, NodeId, NodeSpec, Purpose, SimDuration, Stream, World,
 };
 use faultline_event_log::settings::Log;
+use faultline_front::edge::EdgeSettings;
+use faultline_front::memory_store::MemorySettings;
+use faultline_front::queue::QueueSettings;
+use faultline_front::search_index::IndexSettings;
 use faultline_front::settings::{AppSettings, BalancerSettings, CacheSettings, ConsumerSettings};
+use faultline_front::third_party::ThirdPartySettings;
 use faultline_ring::message::{
     CLASS_READ_REQUEST, CLASS_READ_RESPONSE, CLASS_WRITE_ACKNOWLEDGEMENT, CLASS_WRITE_REQUEST, LAST_CLASS,
 };
@@ -23,6 +28,7 @@ use faultline_ring::ring_node::RingNode;
 use faultline_ring::settings::RingSettings;
 use faultline_ring::token_ring::TokenRing;
 use faultline_scenario::design::{Content, Design, Wire};
+use faultline_scenario::meaning::Meaning;
 use faultline_scenario::names::{Post, Seat, seats};
 use faultline_scenario::requests;
 use faultline_scenario::schema::{
@@ -42,8 +48,12 @@ use faultline_workload::data::{Carried, Kinds};
 use faultline_workload::generator::{Generated, Generator, QueryShares, Source, Traffic};
 use faultline_workload::keys::KeySpace;
 use faultline_workload::recorded::Recording;
+use faultline_workload::shape::Shape;
 use faultline_workload::zipf::Zipf;
 use std::rc::Rc;
+
+/// The rows that workers make of others where no kind of data is named for them. A new one takes the place of an old one.
+const DERIVED_ROWS: u32 = 1_024;
 
 /// The traffic that all clusters of a run share.
 pub fn traffic(scenario: &Scenario, recording: Option<Rc<Recording>>) -> Rc<Traffic> {
@@ -65,13 +75,60 @@ pub fn traffic(scenario: &Scenario, recording: Option<Rc<Recording>>) -> Rc<Traf
                 payload_bytes,
                 requests: requests::kinds(workload),
                 contention: workload.contention,
+                shape: Shape {
+                    ramp: workload
+                        .ramp
+                        .as_ref()
+                        .map(|ramp| (ramp.from, SimDuration::from_ms_f64(ramp.over_ms))),
+                    day: workload
+                        .day
+                        .as_ref()
+                        .map(|day| (day.night, SimDuration::from_ms_f64(day.length_ms))),
+                },
             };
             (KeySpace::generated(workload.keys), Source::Generated(generated))
         }
     };
     let shares: Vec<f64> = workload.data.values().map(|data| data.share).collect();
-    let (keys, data) = with_keys_of(scenario, keys, Kinds::new(&shares));
-    Rc::new(Traffic { keys, data, source, clients: workload.clients, counts: workload.counts })
+    let derives = |cluster| {
+        Design::of(cluster).wires.iter().any(|wire| wire.meaning == Meaning::Derives && wire.into.is_none())
+    };
+    let derived = if scenario.clusters.iter().any(derives) { DERIVED_ROWS } else { 0 };
+    let name = |row: u32| format!("{}-derived-{row}", char::from(b'A' + (row % 26) as u8));
+    let (keys, data) = with_keys_of(scenario, keys, Kinds::new(&shares), (0..derived).map(name).collect());
+    let mut sizes: Vec<Option<u32>> = workload.data.values().map(|data| data.bytes).collect();
+    if sizes.iter().all(Option::is_none) {
+        sizes.clear();
+    }
+    let derived = keys.len() as u32 - derived..keys.len() as u32;
+    Rc::new(Traffic {
+        keys,
+        data,
+        source,
+        clients: workload.clients,
+        counts: workload.counts,
+        sizes,
+        derived,
+    })
+}
+
+/// The traffic of one client: that of all, but with the rate and the mix of its group.
+fn traffic_of(plan: &Plan, client: u32) -> Rc<Traffic> {
+    let workload = &plan.scenario.workload;
+    let group = workload.clients_of_groups().find(|(.., clients)| clients.contains(&client));
+    let (Some((_, group, clients)), Source::Generated(all)) = (group, &plan.traffic.source) else {
+        return Rc::clone(plan.traffic);
+    };
+    let share = group.share / workload.groups.values().map(|group| group.share).sum::<f64>();
+    let mut own = workload.clone();
+    own.requests.retain(|name, _| group.requests.is_empty() || group.requests.contains(name));
+    let generated = Generated {
+        rate_per_s: all.rate_per_s * share * f64::from(workload.clients) / clients.len() as f64,
+        reads: group.reads.unwrap_or(all.reads),
+        requests: if group.requests.is_empty() { all.requests.clone() } else { requests::kinds(&own) },
+        ..all.clone()
+    };
+    Rc::new(Traffic { source: Source::Generated(generated), ..Traffic::clone(plan.traffic) })
 }
 
 fn queries(workload: &WorkloadSection) -> QueryShares {
@@ -99,6 +156,8 @@ pub(super) struct Plan<'a> {
     pub design: &'a Design,
     pub seats: &'a [Seat],
     pub traffic: &'a Rc<Traffic>,
+    /// Of which of the design's kinds of data each row is.
+    pub data: Kinds,
     pub seed: u64,
 }
 
@@ -112,8 +171,13 @@ impl Plan<'_> {
 
     /// The kinds of data that go along a wire.
     pub fn carried(&self, wire: &Wire) -> Carried {
-        let kinds = self.scenario.workload.kinds_of_data().enumerate();
-        Carried::of(kinds.filter(|(_, name)| self.design.carries(wire, name)).map(|(kind, _)| kind))
+        self.kinds_where(|data| self.design.carries(wire, data))
+    }
+
+    /// The kinds of data that something is true of.
+    pub fn kinds_where(&self, is_meant: impl Fn(&str) -> bool) -> Carried {
+        let kinds = self.design.kinds(&self.scenario.workload).enumerate();
+        Carried::of(kinds.filter(|(_, name)| is_meant(name)).map(|(kind, _)| kind))
     }
 
     /// Nodes with some post in any part.
@@ -123,6 +187,7 @@ impl Plan<'_> {
 }
 
 /// What a part is set up with. The parts of a counting service share one.
+#[derive(Clone)]
 pub(super) enum Setup {
     Database(Rc<SqlSettings>),
     Ring(Rc<RingSettings>),
@@ -134,18 +199,32 @@ pub(super) enum Setup {
     EventLog(Rc<Log>),
     Workers(Rc<ConsumerSettings>),
     ObjectStore(Rc<ObjectStoreSpeed>),
+    MemoryStore(Rc<MemorySettings>),
+    Cdn(Rc<EdgeSettings>),
+    Queue(Rc<QueueSettings>),
+    SearchIndex(Rc<IndexSettings>),
+    ThirdParty(Rc<ThirdPartySettings>),
+}
+
+/// Of which of a design's kinds of data each row is.
+pub(super) fn data_of(scenario: &Scenario, design: &Design, traffic: &Traffic) -> Kinds {
+    match design.has_own_kinds() {
+        true => Kinds::new(&vec![1.0; design.kinds(&scenario.workload).count()]),
+        false => traffic.data.clone(),
+    }
 }
 
 /// Builds one cluster.
 pub fn build(scenario: &Scenario, design: &Design, traffic: &Rc<Traffic>, seed: u64) -> Built {
     let seats = seats(design, &scenario.workload);
-    let plan = Plan { scenario, design, seats: &seats, traffic, seed };
+    let plan =
+        Plan { scenario, design, seats: &seats, traffic, data: data_of(scenario, design, traffic), seed };
     let setups = set_up(&plan);
     let nodes = seats.iter().enumerate().map(|(node, seat)| {
         let name = design.node_name(*seat);
         let offset =
             clocks(design, usize::from(seat.part)).map_or(0, |clocks| clock_offset_ns(clocks, seed, &name));
-        let process = role(&plan, (NodeId(node as u16), *seat), &setups[usize::from(seat.part)]);
+        let process = role(&plan, (NodeId(node as u16), *seat), &setups);
         (node_spec(scenario, design, *seat, offset), process)
     });
     let network = match design.ring() {
@@ -217,19 +296,24 @@ fn set_up(plan: &Plan) -> Vec<Setup> {
 }
 
 /// What a node runs.
-fn role(plan: &Plan, (node, seat): (NodeId, Seat), setup: &Setup) -> Role {
-    let region = || plan.scenario.region_of(plan.design, seat);
+fn role(plan: &Plan, (node, seat): (NodeId, Seat), setups: &[Setup]) -> Role {
+    let (region, setup) = (|| plan.scenario.region_of(plan.design, seat), &setups[usize::from(seat.part)]);
     match (seat.post, setup) {
         (Post::Client(number), Setup::Users(settings)) => {
             // Every design of a run is asked for the same things, whatever its users are called.
             let name = seat.post.name();
-            let region = if plan.design.ring().is_some() { region() } else { 0 };
-            let generator = Generator::new(Rc::clone(plan.traffic), plan.seed, number - 1, &name);
+            let region = match () {
+                () if settings.way.nearest.is_some() => plan.scenario.zone_of(plan.design, seat),
+                () if plan.design.ring().is_some() => region(),
+                () => 0,
+            };
+            let generator = Generator::new(traffic_of(plan, number - 1), plan.seed, number - 1, &name);
             Role::Client(Box::new(Client::new(Rc::clone(settings), generator, plan.seed, (&name, region))))
         }
         (Post::RingNode(number), Setup::Ring(settings)) => {
             Role::Ring(Box::new(RingNode::new(Rc::clone(settings), number as u16 - 1)))
         }
+        (Post::Connector, _) => callers::connector(plan, (node, seat), setups),
         (post, Setup::Database(settings)) => sql_role(post, Rc::clone(settings)),
         _ => callers::role(plan, (node, seat), setup),
     }

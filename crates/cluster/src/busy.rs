@@ -41,8 +41,12 @@ fn look_into(role: &Role, busy: &mut Busy) -> bool {
             balancer.pool_share() >= CROWDED
         }
         // The time until it has partitions is no spare time.
-        Role::Consumer(worker) if worker.partitions().next().is_none() => {
+        Role::Consumer(worker) if worker.threads() == 0 => {
             busy.looks -= 1;
+            false
+        }
+        Role::Consumer(worker) if !worker.reads_log() => {
+            busy.pool_shares += worker.busy_partitions().count() as f32 / worker.threads() as f32;
             false
         }
         Role::Consumer(worker) => {

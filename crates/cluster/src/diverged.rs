@@ -9,7 +9,7 @@ use super::losses::left_at;
 use super::run::ClusterRun;
 use faultline_engine::NodeId;
 use faultline_ring::row::Row;
-use faultline_workload::operation::KeyId;
+use faultline_workload::operation::{DERIVED, KeyId};
 use std::collections::BTreeSet;
 
 impl ClusterRun {
@@ -21,12 +21,12 @@ impl ClusterRun {
             return None;
         }
         let clients = self.world.node_ids().filter_map(|node| self.world.process(node).as_client());
-        let open: BTreeSet<KeyId> =
-            clients.flat_map(|client| client.open_operations()).map(|operation| operation.key).collect();
+        let open = clients.flat_map(|client| client.open_operations()).map(|operation| operation.key);
+        let open: BTreeSet<KeyId> = open.chain(self.rows_on_their_way()).collect();
         // Also those that no client was told of: it is there that stores come apart.
         let held = self.held_behind();
         let is_settled = |key: &KeyId| !open.contains(key) && held(*key).is_none();
-        let keys = (0..traffic.keys.len() as KeyId).filter(is_settled);
+        let keys = (0..traffic.derived.start).filter(is_settled);
         let nodes = |part: usize| -> Vec<NodeId> { self.nodes_of(Some(part)).collect() };
         let nodes: Vec<Vec<NodeId>> = (0..design.parts.len()).map(nodes).collect();
         let differs = |key: &KeyId| {
@@ -37,7 +37,14 @@ impl ClusterRun {
     }
 
     /// What the nodes of a store have in a row: its primary, or all nodes of a ring together.
-    fn value_at(&self, nodes: &[NodeId], key: KeyId) -> u64 {
+    pub(super) fn value_at(&self, nodes: &[NodeId], key: KeyId) -> u64 {
+        self.marked_value_at(nodes, key) & !DERIVED
+    }
+
+    fn marked_value_at(&self, nodes: &[NodeId], key: KeyId) -> u64 {
+        if let Some(row) = self.in_memory(nodes, key) {
+            return row.value;
+        }
         let mut merged: Option<Row> = None;
         let mut primary = None;
         for node in nodes {

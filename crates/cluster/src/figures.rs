@@ -65,6 +65,9 @@ impl ClusterRun {
 
     /// What is paid for by use, since the start.
     pub(super) fn paid_use(&self, now: SimTime) -> PaidUse {
-        PaidUse::of(self.world.network().traffic(), self.off_time(now), self.object_requests())
+        let mut used =
+            PaidUse::of(self.world.network().traffic(), self.off_time(now), self.object_requests());
+        used.metered_usd = self.world.node_ids().map(|node| self.metered(node, now).total()).sum();
+        used
     }
 }

@@ -48,6 +48,19 @@ impl ClusterRun {
         self.watcher.failed_at[users].is_some_and(|at| self.world.now().since(at) <= span)
     }
 
+    /// By part: the requests or events that it was sent by other parts; of one that gets none, those that it has sent.
+    pub fn handled(&self) -> Vec<u64> {
+        let mut counts = vec![[0, 0]; self.blueprint().design.parts.len()];
+        for (from, to, tally) in self.world.network().tallies() {
+            let (from, to) = (self.part_of(from), self.part_of(to));
+            if from != to {
+                counts[to][0] += u64::from(tally.requests);
+                counts[from][1] += u64::from(tally.requests);
+            }
+        }
+        counts.into_iter().map(|[got, sent]| if got > 0 { got } else { sent }).collect()
+    }
+
     /// The average over the last second, between two parts by their places in the design.
     pub fn flow(&self, from: usize, to: usize) -> Flow {
         let [oldest, _, newest] = &self.flows.0;

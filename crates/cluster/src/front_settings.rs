@@ -1,23 +1,27 @@
-//! From load balancers, services, caches and workers of a design to what their nodes are set up with.
+//! From load balancers, services and caches of a design to what their nodes are set up with.
 
+use super::blueprint::stands_by;
 use super::build::{Plan, Setup};
 use super::service_settings::log_of;
-use super::ways::way_to;
+use super::ways::{shards, takers, way_to};
 use faultline_call::breaker::Breaker;
+use faultline_call::limiter::{Algorithm, Limit};
 use faultline_call::pool::Pool;
 use faultline_call::retry::Retries;
 use faultline_call::row_cache::Room;
 use faultline_engine::{NodeId, SimDuration};
 use faultline_event_log::settings::{Acks, Producing};
+use faultline_front::gate::Limiting;
 use faultline_front::settings::{
-    AppSettings, BalancerSettings, Behind, CacheNodes, CacheSettings, CacheWay, Caching, Callee,
-    ConsumerSettings, HealthCheck, PublishAcks, Publishing, Semantics, Telling,
+    AppSettings, BalancerSettings, Behind, CacheSettings, CacheWay, Caching, Callee, HealthCheck,
+    PublishAcks, Publishing, Semantics, Shedding, Side,
 };
 use faultline_scenario::design::{Content, Wire};
-use faultline_scenario::names::Post;
+use faultline_scenario::kind::Kind;
+use faultline_scenario::meaning::Meaning;
 use faultline_scenario::schema::{
-    AppSection, BalancerSection, CachePartSection, CircuitBreakerSection, Delivery, RetriesSection,
-    VersionsMode, WorkersSection,
+    AppSection, BalancerSection, CachePartSection, CircuitBreakerSection, LimitAlgorithm, RetriesSection,
+    VersionsMode,
 };
 use faultline_workload::data::Carried;
 use std::rc::Rc;
@@ -35,21 +39,29 @@ const BATCH_EVENTS: usize = 160;
 const LINGER: SimDuration = SimDuration::from_ms(5);
 const REQUEST_TIMEOUT: SimDuration = SimDuration::from_ms(1_000);
 
-fn ms(ms: f64) -> SimDuration {
+pub(super) fn ms(ms: f64) -> SimDuration {
     SimDuration::from_ms_f64(ms)
 }
 
 pub(super) fn balancer_settings(plan: &Plan, part: usize, balancer: &BalancerSection) -> BalancerSettings {
+    let design = plan.design;
     let nodes = |wire: &Wire| {
-        let carried = plan.carried(wire);
-        let nodes = plan.nodes(wire.to, |post| matches!(post, Post::Service(_)));
-        nodes.into_iter().map(move |node| (node, carried))
+        let carried = [false, true]
+            .map(|is_write| plan.kinds_where(|data| design.routes(part, data, is_write).contains(&wire.to)));
+        takers(plan, wire.to).into_iter().map(move |node| (node, carried))
     };
-    let (backends, carried) = plan.design.called_by(part).flat_map(nodes).unzip();
+    let (backends, carried): (Vec<NodeId>, _) =
+        design.called_by(part).filter(|wire| wire.meaning.asks()).flat_map(nodes).unzip();
     BalancerSettings {
+        standing_by: backends
+            .iter()
+            .copied()
+            .filter(|node| stands_by(design, plan.seats[node.index()]))
+            .collect(),
+        limiting: limiting(plan, part),
         backends,
         carried,
-        data: plan.traffic.data.clone(),
+        data: plan.data.clone(),
         balancing: balancer.balancing,
         check: balancer.health_check.as_ref().map(|check| HealthCheck {
             interval: ms(check.interval_ms),
@@ -69,6 +81,20 @@ pub(super) fn balancer_settings(plan: &Plan, part: usize, balancer: &BalancerSec
     }
 }
 
+fn limiting(plan: &Plan, part: usize) -> Option<Rc<Limiting>> {
+    let section = plan.design.rate_limit(part)?;
+    let algorithm = match section.algorithm {
+        LimitAlgorithm::TokenBucket => Algorithm::TokenBucket,
+        LimitAlgorithm::FixedWindow => Algorithm::FixedWindow,
+        LimitAlgorithm::SlidingWindow => Algorithm::SlidingWindow,
+    };
+    let cache = plan.design.counter_of(part).filter(|_| section.shared);
+    Some(Rc::new(Limiting {
+        limit: Limit { algorithm, requests: section.requests, window: ms(section.window_ms) },
+        counters: cache.map_or_else(Vec::new, |cache| shards(plan, cache).all().to_vec()),
+    }))
+}
+
 pub(super) fn app_settings(
     plan: &Plan,
     part: usize,
@@ -76,21 +102,21 @@ pub(super) fn app_settings(
     stores: &[Option<Setup>],
 ) -> AppSettings {
     let design = plan.design;
-    let is_cache = |wire: &&Wire| matches!(design.parts[wire.to].content, Content::Cache(_));
-    let is_log = |wire: &&Wire| matches!(design.parts[wire.to].content, Content::EventLog(_));
-    let cache = design.called_by(part).find(is_cache);
-    let log = design.called_by(part).find(is_log);
-    let called = design.called_by(part).filter(|wire| !is_cache(wire) && !is_log(wire));
-    let mut callees: Vec<Callee> = called.map(|wire| callee(plan, wire, stores)).collect();
-    let cache = cache.map(|wire| CacheWay {
+    let meaning = |meaning: Meaning| design.called_by(part).filter(move |wire| wire.meaning == meaning);
+    let is_log = |wire: &&Wire| design.kind_of(wire.to) == Kind::EventLog;
+    let mut callees: Vec<Callee> = design
+        .called_by(part)
+        .filter(|wire| wire.meaning.asks())
+        .map(|wire| callee(plan, wire, stores))
+        .collect();
+    let cache = meaning(Meaning::Caches).next().map(|wire| CacheWay {
         caching: plan.design.caching(wire),
         carried: plan.carried(wire),
-        nodes: Rc::new(CacheNodes::new(
-            plan.nodes(wire.to, |post| matches!(post, Post::Cache(_))),
-            plan.traffic.keys.clone(),
-        )),
+        nodes: Rc::new(shards(plan, wire.to)),
     });
-    if let Some(cache) = cache.as_ref().filter(|cache| cache.caching == Caching::WriteBehind) {
+    if let Some(cache) =
+        cache.as_ref().filter(|cache| cache.caching == Caching::WriteBehind && !callees.is_empty())
+    {
         // It takes writes in place of the first store.
         let (way, written) = (Rc::new(cache.nodes.way()), cache.carried);
         callees[0].written = callees[0].written.without(written);
@@ -105,10 +131,54 @@ pub(super) fn app_settings(
         };
         callees.insert(1, own);
     }
+    for wire in meaning(Meaning::Instead).filter(|wire| !is_log(wire)) {
+        let written = plan.kinds_where(|data| design.published_to(part, data) == Some(wire.to));
+        callees.iter_mut().for_each(|callee| callee.written = callee.written.without(written));
+        callees.push(Callee {
+            carried: Carried::default(),
+            written,
+            semantics: Semantics::Overwrites,
+            ..callee(plan, wire, stores)
+        });
+    }
+    let (mut sides, mut searches) = (Vec::new(), None);
+    for wire in design.called_by(part).filter(|wire| !is_log(wire)) {
+        let side = match wire.meaning {
+            Meaning::Consults => Side::Consulted,
+            Meaning::Notifies | Meaning::Indexes | Meaning::Searches => Side::Notified,
+            _ => continue,
+        };
+        if let Content::SearchIndex(index) = &design.parts[wire.to].content {
+            searches = Some((callees.len(), index.searches));
+        }
+        let callee = callee(plan, wire, stores);
+        callees.push(Callee {
+            written: if wire.meaning == Meaning::Searches { Carried::default() } else { callee.written },
+            ..callee
+        });
+        sides.push(side);
+    }
+    let low = plan.scenario.workload.clients_of_groups().filter(|(_, group, _)| group.low_priority);
+    let clients = low.map(|(.., clients)| clients).collect();
+    let room = f64::from(service.in_flight_max + service.queue_max);
+    let acks = match service.acks {
+        PublishAcks::Leader => Acks::Leader,
+        PublishAcks::All => Acks::All,
+    };
     AppSettings {
         callees,
-        publishing: log.map(|wire| publishing(plan, wire, service)),
-        data: plan.traffic.data.clone(),
+        sides,
+        calls_at_once: service.calls_at_once,
+        searches,
+        limiting: limiting(plan, part),
+        shedding: service
+            .shed_above
+            .map(|share| Shedding { above: ((share * room) as usize).max(1), clients }),
+        publishing: design
+            .called_by(part)
+            .find(is_log)
+            .map(|wire| publishing(plan, wire, (acks, LINGER), ms(service.timeout_ms))),
+        data: plan.data.clone(),
         cache,
         in_flight_max: service.in_flight_max as usize,
         queue_max: service.queue_max as usize,
@@ -131,7 +201,7 @@ pub(super) fn app_settings(
     }
 }
 
-fn callee(plan: &Plan, wire: &Wire, stores: &[Option<Setup>]) -> Callee {
+pub(super) fn callee(plan: &Plan, wire: &Wire, stores: &[Option<Setup>]) -> Callee {
     let called = wire.to;
     let (is_pooled, told_by) = match (&plan.design.parts[called].content, &stores[called]) {
         (Content::Database(sql), Some(Setup::Database(settings))) => {
@@ -158,13 +228,14 @@ fn callee(plan: &Plan, wire: &Wire, stores: &[Option<Setup>]) -> Callee {
 /// A service in between passes a call on to the store of the first kind of data on its wire.
 fn semantics(plan: &Plan, wire: &Wire) -> Semantics {
     let design = plan.design;
-    let mut carried = plan.scenario.workload.kinds_of_data().filter(|data| design.carries(wire, data));
+    let mut carried = design.kinds(&plan.scenario.workload).filter(|data| design.carries(wire, data));
     let behind = || {
         carried.next().filter(|data| !design.is_written_later(data)).and_then(|data| design.record_of(data))
     };
     let store = Some(wire.to).filter(|part| design.is_store(*part)).or_else(behind);
     match store.map(|store| &design.parts[store].content) {
         Some(Content::Database(_)) => Semantics::Database,
+        Some(Content::Cache(_)) => Semantics::Atomic,
         Some(Content::Ring(ring)) if ring.versions == VersionsMode::CompareAndSet => Semantics::CompareAndSet,
         Some(Content::Ring(ring))
             if matches!(ring.versions, VersionsMode::GCounter | VersionsMode::PnCounter) =>
@@ -177,57 +248,28 @@ fn semantics(plan: &Plan, wire: &Wire) -> Semantics {
 
 /// How a service writes to a log, which it gives up waiting for after a while. Otherwise as Kafka's producers do by default:
 /// batches wait 5 ms for more, and with `acks=all` they are sent again without doubles.
-fn publishing(plan: &Plan, wire: &Wire, service: &AppSection) -> Publishing {
-    let timeout = ms(service.timeout_ms);
+pub(super) fn publishing(
+    plan: &Plan,
+    wire: &Wire,
+    (acks, linger): (Acks, SimDuration),
+    timeout: SimDuration,
+) -> Publishing {
+    let taken = if wire.meaning == Meaning::Instead { plan.carried(wire) } else { Carried::default() };
     let Content::EventLog(log) = &plan.design.parts[wire.to].content else {
         unreachable!("only an event log is written to like this")
     };
     Publishing {
         log: Rc::new(log_of(plan, wire.to, log)),
         producing: Producing {
-            acks: match service.acks {
-                PublishAcks::Leader => Acks::Leader,
-                PublishAcks::All => Acks::All,
-            },
+            acks,
             is_idempotent: true,
             batch_events: BATCH_EVENTS,
-            linger: LINGER,
+            linger,
             request_timeout: REQUEST_TIMEOUT.min(timeout),
             delivery_timeout: timeout,
         },
-        carried: plan.carried(wire),
-    }
-}
-
-pub(super) fn consumer_settings(
-    plan: &Plan,
-    part: usize,
-    workers: &WorkersSection,
-    stores: &[Option<Setup>],
-) -> ConsumerSettings {
-    let design = plan.design;
-    let mut called = design.called_by(part);
-    let log = called.find_map(|wire| match &design.parts[wire.to].content {
-        Content::EventLog(log) => Some(log_of(plan, wire.to, log)),
-        _ => None,
-    });
-    let written = design.called_by(part).filter(|wire| design.is_store(wire.to));
-    ConsumerSettings {
-        log: Rc::new(log.expect("valid workers read a log")),
-        stores: written.map(|wire| callee(plan, wire, stores)).collect(),
-        data: plan.traffic.data.clone(),
-        telling: match workers.delivery {
-            Delivery::AtMostOnce => Telling::First,
-            Delivery::AtLeastOnce => Telling::Every(ms(workers.checkpoint_ms)),
-            Delivery::EffectivelyOnce => Telling::Each,
-        },
-        fetch_events: workers.fetch_views,
-        timeout: ms(workers.write_timeout_ms),
-        backoff_first: ms(workers.backoff_ms),
-        backoff_max: ms(workers.backoff_ms_max),
-        attempts: Some(workers.attempts as u8).filter(|attempts| *attempts > 0),
-        has_one_thread: workers.one_thread,
-        service: workers.service.clone(),
+        carried: taken,
+        notified: plan.carried(wire).without(taken),
     }
 }
 

@@ -8,7 +8,7 @@
 //! for a while, and [`errand`] says it in words. A [`script`] sends single requests, and watches their rows.
 //!
 //! What no node can see is looked at from outside: [`replicas`], which nodes are [`busy`], the [`outage`]s that users notice, what a service has
-//! [`counted`], [`losses`] of a ring and of a cache that writes [`behind`], where stores have [`diverged`], what [`transactions`] have to keep, and [`truth`],
+//! [`counted`], [`losses`] of a ring and of a cache that writes [`behind`], where stores have [`diverged`], what derived [`copies`] lack, what [`transactions`] have to keep, and [`truth`],
 //! which holds what there is against what was promised. [`figures`] puts everything together, [`bill`] says what it costs
 //! and would need.
 
@@ -19,6 +19,8 @@ pub mod blueprint;
 pub mod build;
 mod busy;
 mod callers;
+mod consumer_settings;
+pub mod copies;
 pub mod counted;
 mod diverged;
 pub mod errand;
@@ -30,7 +32,9 @@ mod loads;
 pub mod lock_waits;
 mod logged;
 mod losses;
+mod meter;
 mod outage;
+mod part_settings;
 pub mod records;
 mod replicas;
 pub mod resolve;

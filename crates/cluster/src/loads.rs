@@ -1,10 +1,12 @@
 //! How much of everything that it can run out of each node has used, for the [`Forecast`].
 
+use super::blueprint::stands_by;
 use super::role::Role;
 use super::run::ClusterRun;
 use faultline_engine::{Heaviest, NodeId, SimDuration, SimTime};
 use faultline_measure::forecast::Forecast;
 use faultline_measure::load::{FULL, NodeLoad, Resource, Spare};
+use faultline_scenario::kind::Kind;
 use faultline_workload::generator::Source;
 
 /// A queue or a pool is full if it turned this share of its work away, however empty it was between bursts.
@@ -16,14 +18,22 @@ impl ClusterRun {
         let (blueprint, counts) = (self.blueprint(), self.recorder().counts);
         let (mut loads, loaded) = self.loads_until(now);
         // Workers that leave a backlog are full, however idle their cores are: they may be down, or wait for a store.
-        for part in self.backlogs(now).into_iter().flat_map(|log| blueprint.design.callers_of(log)) {
+        let is_behind = |part: &usize| {
+            self.progress_of(*part)
+                .filter(|_| blueprint.design.service().is_none())
+                .is_some_and(|progress| progress.is_backlog(now.0 as f64 / 1e9))
+        };
+        for part in (0..blueprint.design.parts.len()).filter(is_behind) {
+            let is_of_queue = blueprint
+                .design
+                .source_of(part)
+                .is_some_and(|source| blueprint.design.kind_of(source) == Kind::Queue);
+            let full = if is_of_queue { Resource::Pool } else { Resource::LogPartition };
             let shares = loads
                 .iter_mut()
                 .filter(|load| usize::from(load.seat.part) == part)
                 .flat_map(|load| &mut load.shares);
-            shares
-                .filter(|(resource, _)| *resource == Resource::LogPartition)
-                .for_each(|(_, share)| *share = 1.0);
+            shares.filter(|(resource, _)| *resource == full).for_each(|(_, share)| *share = 1.0);
         }
         let run = (loaded.0 as f64 / 1e9, counts.invoked, counts.ok);
         Forecast::of(&blueprint.design, &loads, &self.split(now), run, blueprint.tariff.hours_per_month)
@@ -53,8 +63,8 @@ impl ClusterRun {
             Source::Generated(_) => now,
         };
         let nodes = self.world().node_ids().zip(self.world().network().wire_times());
-        let paid =
-            nodes.filter(|(node, _)| blueprint.machine(blueprint.directory.seats[node.index()]).is_some());
+        let is_paid = |seat| blueprint.machine(seat).is_some() && !stands_by(&blueprint.design, seat);
+        let paid = nodes.filter(|(node, _)| is_paid(blueprint.directory.seats[node.index()]));
         let loads: Vec<NodeLoad> = paid.map(|(node, on_wire)| self.load_of(node, on_wire, loaded)).collect();
         (loads, loaded)
     }
@@ -107,7 +117,7 @@ impl ClusterRun {
                     of_run(worker.partitions_worked.total()) * part_of(&worker.videos_counted);
                 load.shares.push((Resource::LogPartition, of_run(worker.partitions_worked.most())));
             }
-            Role::Consumer(worker) => {
+            Role::Consumer(worker) if worker.reads_log() => {
                 let busiest = of_looks(busy.partitions.most());
                 load.hot_key_share =
                     busiest.min(of_looks(busy.partitions.total()) * part_of(&worker.keys_begun));

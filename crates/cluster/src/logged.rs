@@ -1,11 +1,13 @@
-//! What event logs have for stores that do not have it yet: looked at from outside, as none of their nodes could.
+//! What event logs and queues have for stores that do not have it yet: looked at from outside, as none of their nodes could.
 
 use super::run::ClusterRun;
 use faultline_engine::{NodeId, SimTime};
 use faultline_event_log::broker::Broker;
+use faultline_front::consumer::Consumer;
 use faultline_front::settings::PublishAcks;
 use faultline_scenario::design::Content;
-use faultline_workload::operation::{KeyId, Versioned};
+use faultline_scenario::kind::Kind;
+use faultline_workload::operation::{KeyId, Request, Versioned};
 use std::collections::BTreeMap;
 
 /// Writes that are in event logs, and that no worker has done.
@@ -36,7 +38,11 @@ impl LogNow {
 impl ClusterRun {
     /// Acknowledged writes that wait in event logs for a worker; none without a log.
     pub fn writes_waiting(&self) -> Option<u64> {
-        self.logs_now().iter().map(|(_, log)| log.written - log.done).reduce(|sum, waiting| sum + waiting)
+        let design = &self.blueprint().design;
+        let taking = self.logs_now().into_iter().filter(|(log, _)| {
+            design.writers(*log).next().is_some() || design.callers_of(*log).next().is_none()
+        });
+        taking.map(|(_, log)| log.written - log.done).reduce(|sum, waiting| sum + waiting)
     }
 
     /// The event logs that have a backlog, by their parts.
@@ -46,7 +52,7 @@ impl ClusterRun {
     }
 
     /// Event logs on their own; that of a counting service has views.
-    fn logs(&self) -> impl Iterator<Item = usize> + '_ {
+    pub(super) fn logs(&self) -> impl Iterator<Item = usize> + '_ {
         let design = &self.blueprint().design;
         let is_log = |part: &usize| matches!(design.parts[*part].content, Content::EventLog(_));
         (0..design.parts.len()).filter(move |part| design.service().is_none() && is_log(part))
@@ -57,13 +63,19 @@ impl ClusterRun {
         let is_acknowledged_early = self.blueprint().design.parts.iter().any(
             |part| matches!(&part.content, Content::Service(service) if service.acks == PublishAcks::Leader),
         );
-        for log in self.logs() {
+        let design = &self.blueprint().design;
+        for node in self.world().node_ids() {
+            let Some(queue) = self.world().process(node).as_queue() else { continue };
+            let taken = self.messages_of(node).into_iter().filter(|(_, event)| queue.takes(event.key));
+            logged.waiting.extend(taken.map(|(number, event)| (event.key, event.written_blindly(number))));
+        }
+        for (log, workers) in self.logs().filter_map(|log| Some((log, design.writers(log).next()?))) {
             for (partition, knows) in self.partitions_of(log) {
                 let Some(broker) = knows else {
                     logged.is_silent = true;
                     continue;
                 };
-                let from = self.done_of(log, partition, broker);
+                let from = self.done_of(workers, partition, broker);
                 // What a leader has acknowledged alone is not lost while a broker still has it.
                 let holders = self.brokers_up(log).filter(|_| is_acknowledged_early);
                 let uncommitted = holders.flat_map(|holder| holder.uncommitted_entries(partition));
@@ -80,20 +92,60 @@ impl ClusterRun {
         logged
     }
 
-    /// Every event log on its own, by its part.
+    /// The messages of a queue with their numbers; of one that is down, those on its disk.
+    pub(super) fn messages_of(&self, node: NodeId) -> Vec<(u64, Request)> {
+        let body = self.world().body(node);
+        match self.world().process(node).as_queue().filter(|_| !body.is_down()) {
+            Some(queue) => queue.messages().map(|(number, event)| (number, *event)).collect(),
+            None => body
+                .disk()
+                .image()
+                .journal()
+                .messages
+                .iter()
+                .map(|(number, event)| (*number, *event))
+                .collect(),
+        }
+    }
+
+    /// Every event log on its own and every queue, by its part. A log is as far as its slowest group.
     pub fn logs_now(&self) -> Vec<(usize, LogNow)> {
-        let now = |log: usize| {
-            let known = self
-                .partitions_of(log)
-                .into_iter()
-                .filter_map(|(partition, broker)| Some((partition, broker?)));
-            known.fold(LogNow::default(), |sum, (partition, broker)| {
-                let written = broker.committed_offset(partition);
-                let done = self.done_of(log, partition, broker).min(written);
-                LogNow { written: sum.written + written, done: sum.done + done }
-            })
+        let design = &self.blueprint().design;
+        let now = |channel: usize| {
+            design.readers(channel).filter_map(|workers| self.progress_of(workers)).min_by_key(|now| now.done)
         };
-        self.logs().map(|log| (log, now(log))).collect()
+        self.logs()
+            .chain(design.parts_of(Kind::Queue))
+            .map(|channel| (channel, now(channel).unwrap_or_default()))
+            .collect()
+    }
+
+    /// How far some workers are with their log or queue; none of other parts.
+    pub fn progress_of(&self, workers: usize) -> Option<LogNow> {
+        let (design, world) = (&self.blueprint().design, self.world());
+        let source = design.source_of(workers)?;
+        if design.kind_of(source) == Kind::Queue {
+            let node = self.nodes_of(Some(source)).next()?;
+            let queue = world.process(node).as_queue().filter(|_| !world.body(node).is_down());
+            let waiting = queue.map_or_else(
+                || world.body(node).disk().image().journal().messages.len(),
+                |queue| queue.messages().len(),
+            );
+            let readers = design.readers(source).flat_map(|part| self.nodes_of(Some(part)));
+            let done = readers.filter_map(|node| world.process(node).as_consumer()).map(Consumer::done).sum();
+            return Some(LogNow { written: done + waiting as u64, done });
+        }
+        let known = self
+            .partitions_of(source)
+            .into_iter()
+            .filter_map(|(partition, broker)| Some((partition, broker?)));
+        Some(known.fold(LogNow::default(), |sum, (partition, broker)| {
+            let written = broker.committed_offset(partition);
+            LogNow {
+                written: sum.written + written,
+                done: sum.done + self.done_of(workers, partition, broker).min(written),
+            }
+        }))
     }
 
     fn brokers_up(&self, log: usize) -> impl Iterator<Item = &Broker> {
@@ -102,7 +154,7 @@ impl ClusterRun {
     }
 
     /// The partitions of a log, each with the broker that is up and knows most to be committed.
-    fn partitions_of(&self, log: usize) -> Vec<(u16, Option<&Broker>)> {
+    pub(super) fn partitions_of(&self, log: usize) -> Vec<(u16, Option<&Broker>)> {
         let partitions = match &self.blueprint().design.parts[log].content {
             Content::EventLog(log) => log.partitions as u16,
             _ => 0,
@@ -115,13 +167,13 @@ impl ClusterRun {
     }
 
     /// What is before this offset is done: as the worker knows who has the partition, or else the log.
-    fn done_of(&self, log: usize, partition: u16, broker: &Broker) -> u64 {
-        let workers = self.blueprint().design.callers_of(log).flat_map(|part| self.nodes_of(Some(part)));
-        let up = workers.filter(|node| !self.world().body(*node).is_down());
+    fn done_of(&self, workers: usize, partition: u16, broker: &Broker) -> u64 {
+        let group = self.nodes_of(Some(workers)).next().map_or(0, |node| broker.settings().group_of(node));
+        let up = self.nodes_of(Some(workers)).filter(|node| !self.world().body(*node).is_down());
         let own = up.filter_map(|node| {
             let mut partitions = self.world().process(node).as_consumer()?.partitions();
             partitions.find(|(own, ..)| *own == partition).map(|(_, next, _)| next)
         });
-        own.max().unwrap_or_else(|| broker.done_offset(partition))
+        own.max().unwrap_or_else(|| broker.done_by(group, partition))
     }
 }

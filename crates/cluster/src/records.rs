@@ -5,6 +5,8 @@
 
 use faultline_check::writes_behind::WritesBehind;
 use faultline_scenario::design::{Content, Design};
+use faultline_scenario::kind::Kind;
+use faultline_scenario::meaning::Meaning;
 use faultline_sql::shard_map::ShardMap;
 use faultline_workload::data::{Carried, Kinds};
 use faultline_workload::operation::KeyId;
@@ -21,6 +23,8 @@ pub struct Records {
     shards: usize,
     /// Kinds of data whose writes are taken before their store has them.
     later: Carried,
+    /// Kinds of data without one source of truth, which no checker judges.
+    unjudged: Carried,
 }
 
 impl Records {
@@ -32,8 +36,14 @@ impl Records {
         maps: &[Option<Rc<ShardMap>>],
     ) -> Records {
         let kinds = names.clone().enumerate();
-        let later =
-            Carried::of(kinds.filter(|(_, name)| design.is_written_later(name)).map(|(kind, _)| kind));
+        let kinds_where = |is_meant: &dyn Fn(&str) -> bool| {
+            Carried::of(kinds.clone().filter(|(_, name)| is_meant(name)).map(|(kind, _)| kind))
+        };
+        // A store in memory can lose a write after its answer, as a cache that writes behind can.
+        let is_in_memory =
+            |name: &str| design.record_of(name).is_some_and(|store| design.kind_of(store) == Kind::Cache);
+        let later = kinds_where(&|name| design.is_written_later(name) || is_in_memory(name));
+        let unjudged = kinds_where(&|name| design.service().is_none() && !design.is_judged(name));
         let (of_kind, copies): (Vec<_>, Vec<_>) = match design.service() {
             Some(_) => (vec![design.record()], vec![Vec::new()]),
             None => names.map(|name| (design.record_of(name), copies(design, name))).unzip(),
@@ -48,7 +58,18 @@ impl Records {
             })
         };
         let first_shard = maps.iter().enumerate().map(first).collect();
-        Records { data, of_kind, copies, first_shard, shards, later }
+        Records { data, of_kind, copies, first_shard, shards, later, unjudged }
+    }
+
+    /// Whether checkers judge a row.
+    #[inline]
+    pub fn is_judged(&self, key: KeyId) -> bool {
+        self.unjudged.is_empty() || !self.unjudged.has(self.data.of(key))
+    }
+
+    /// Whether they judge all rows.
+    pub fn is_all_judged(&self) -> bool {
+        self.unjudged.is_empty()
     }
 
     /// Further stores that are to have the same in a row.
@@ -117,8 +138,14 @@ fn copies(design: &Design, data: &str) -> Vec<usize> {
     let writes = |caller: &usize| {
         design.published_to(*caller, data).is_none() && design.asked_for(*caller, data).any(|to| to == record)
     };
-    let writers = design.callers_of(record).filter(writes);
-    let written = writers.flat_map(|writer| design.asked_for(writer, data));
+    let writers =
+        design.callers_of(record).filter(|caller| !design.kind_of(*caller).is_router()).filter(writes);
+    let mirrors = design
+        .copies_of(data)
+        .into_iter()
+        .filter(|wire| matches!(wire.meaning, Meaning::Writes | Meaning::Replicates));
+    let written =
+        writers.flat_map(|writer| design.asked_for(writer, data)).chain(mirrors.map(|wire| wire.to));
     let mut copies = Vec::new();
     for part in written.filter(|part| *part != record && design.is_store(*part)) {
         if !copies.contains(&part) {

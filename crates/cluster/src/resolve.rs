@@ -9,7 +9,7 @@ use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_scenario::names::{
     BROKER, CLIENT, CONFIG, MYSQL, Post, READER, RING_NODE, Seat, WORKER, ring_node_number,
 };
-use faultline_scenario::schema::Scenario;
+use faultline_scenario::schema::{RegionSection, Scenario};
 use faultline_service::reader::ReaderControl;
 use faultline_service::worker::WorkerControl;
 use faultline_sql::event::Admin;
@@ -29,6 +29,7 @@ pub struct Directory {
     /// Zone of each node, as an index.
     pub zones_of: Vec<u8>,
     pub zone_names: Vec<String>,
+    regions: Vec<RegionSection>,
 }
 
 impl Directory {
@@ -43,6 +44,7 @@ impl Directory {
             parts: design.parts.iter().map(|part| part.key.clone()).collect(),
             zones_of: seats.iter().map(|seat| scenario.zone_of(design, *seat)).collect(),
             zone_names: scenario.zones.clone(),
+            regions: scenario.regions.clone(),
             seats,
         }
     }
@@ -60,6 +62,10 @@ impl Directory {
             let zone = &self.zone_names[self.zones_of[*at] as usize];
             selector.all
                 || selector.zones.contains(zone)
+                || self
+                    .regions
+                    .iter()
+                    .any(|region| selector.regions.contains(&region.name) && region.zones.contains(zone))
                 || selector.roles.iter().any(|role| role == seat.role())
                 || selector.parts.contains(&self.parts[usize::from(seat.part)])
                 || selector.nodes.contains(&self.names[*at])
@@ -67,12 +73,20 @@ impl Directory {
         NodeSet::new(self.seats.len(), chosen.map(|(at, _)| NodeId(at as u16)))
     }
 
-    /// The same without clients and the object store, which have no machine that could crash or be slow.
+    /// The same without those that have no machine that could crash or be slow.
     pub fn machines(&self, selector: &Selector) -> NodeSet {
         let nodes = self.select(selector);
-        let has_machine = |seat: Seat| !matches!(seat.post, Post::Client(_) | Post::ObjectStore);
-        let machines = nodes.iter().filter(|node| has_machine(self.seats[node.index()]));
+        let machines = nodes.iter().filter(|node| self.seats[node.index()].post.has_machine());
         NodeSet::new(self.seats.len(), machines)
+    }
+
+    /// The named nodes that can answer with errors.
+    fn answering(&self, selector: &Selector) -> NodeSet {
+        let nodes = self.select(selector);
+        let answering = nodes
+            .iter()
+            .filter(|node| matches!(self.seats[node.index()].post, Post::Service(_) | Post::ThirdParty));
+        NodeSet::new(self.seats.len(), answering)
     }
 
     /// The named nodes whose clock can be wrong.
@@ -185,6 +199,11 @@ impl Directory {
             FaultSpec::ClockSkew { nodes, offset_ms } => {
                 FaultKind::ClockSkew { nodes: self.clocks(nodes), offset_ns: (offset_ms * 1e6) as i64 }
             }
+            FaultSpec::Errors { nodes, share } => FaultKind::Control {
+                nodes: self.answering(nodes),
+                begin: Control::Errors(*share),
+                lift: Control::Errors(0.0),
+            },
             FaultSpec::LoadSpike { factor } => FaultKind::Control {
                 nodes: self.clients(),
                 begin: Control::Client(ClientControl::LoadFactorBegins(*factor)),
@@ -270,6 +289,7 @@ impl Directory {
             | FaultSpec::SlowMachine { .. }
             | FaultSpec::SlowDisk { .. } => self.machines(selector),
             FaultSpec::ClockSkew { .. } => self.clocks(selector),
+            FaultSpec::Errors { .. } => self.answering(selector),
             _ => self.select(selector),
         };
         let sets: Vec<NodeSet> = fault.selectors().iter().map(set).collect();

@@ -8,6 +8,7 @@ use super::role::Role;
 use super::run::ClusterRun;
 use faultline_engine::{NodeId, SimDuration};
 use faultline_measure::load::FULL;
+use faultline_scenario::kind::Kind;
 use faultline_scenario::names::Post;
 use faultline_sql::settings::ReadRouting;
 use std::cmp::Reverse;
@@ -54,6 +55,8 @@ pub enum Trouble {
     HotRow,
     /// Queries queue behind a schema change.
     TableLock,
+    /// It answers a share of its requests with errors.
+    Errors,
     /// It is a cache that has come back empty.
     Cold,
     /// It is a load balancer without a backend, though one that it leaves out is well.
@@ -79,6 +82,7 @@ impl Trouble {
             Trouble::NoRoom => "no_room",
             Trouble::HotRow => "hot_row",
             Trouble::TableLock => "table_lock",
+            Trouble::Errors => "errors",
             Trouble::Cold => "cold",
             Trouble::LeavesOut { .. } => "leaves_out",
         }
@@ -170,7 +174,9 @@ impl ClusterRun {
         let has_cuts = self.world.active_faults().iter().any(|fault| fault.kind.is_on_links());
         let trouble_of = |node: NodeId| {
             let mut peers = self.world.node_ids().filter(|peer| has_cuts && self.talks_to(*peer, node));
-            self.outage_of(node).or_else(|| peers.find_map(|peer| self.link_trouble(peer, node)))
+            self.outage_of(node)
+                .or_else(|| peers.find_map(|peer| self.link_trouble(peer, node)))
+                .or_else(|| self.refusals_of(node))
         };
         let needed = self.world.node_ids().filter(|node| is_meant(*node) && self.is_on_request_path(*node));
         let missing: Vec<(NodeId, Trouble)> =
@@ -181,7 +187,7 @@ impl ClusterRun {
         };
         let has_stand_in = |(node, _): &&(NodeId, Trouble)| match self.post_of(*node) {
             Post::Mysql { .. } => !self.is_primary_by_map(*node),
-            Post::Cache(_) => true,
+            Post::Cache(_) => !self.blueprint().design.is_store(self.part_of(*node)),
             _ => self.world.node_ids().any(|other| {
                 group(other) == group(*node) && missing.iter().all(|(missing, _)| *missing != other)
             }),
@@ -197,6 +203,7 @@ impl ClusterRun {
             let restarted_at = self.world.body(*node).restarted_at();
             let mut callers = design.callers_of(self.part_of(*node));
             matches!(self.post_of(*node), Post::Cache(_))
+                && !design.is_store(self.part_of(*node))
                 && restarted_at.is_some_and(|at| self.world.now().since(at) <= WARMING_UP)
                 && callers
                     .any(|caller| design.callers_of(self.part_of(full.node)).any(|other| other == caller))
@@ -236,6 +243,18 @@ impl ClusterRun {
             () if is_recovering || !self.could_answer(node) => Trouble::Starting,
             () => return None,
         })
+    }
+
+    /// Why a node that runs answers at once that it cannot help.
+    pub fn refusals_of(&self, node: NodeId) -> Option<Trouble> {
+        match self.world.process(node) {
+            Role::Service(service) if service.errors > 0.0 => Some(Trouble::Errors),
+            Role::Service(service) if service.is_shedding() => Some(Trouble::NoRoom),
+            Role::ThirdParty(provider) if provider.throttles(self.world.now()) => Some(Trouble::NoRoom),
+            Role::ThirdParty(provider) if provider.error_share() > 0.0 => Some(Trouble::Errors),
+            Role::Queue(queue) if queue.is_full() => Some(Trouble::NoRoom),
+            _ => None,
+        }
     }
 
     /// Whether a cut parts a node from one that it works with.
@@ -300,7 +319,12 @@ impl ClusterRun {
                     || settings.reads != ReadRouting::Primary
                     || settings.confirmations() > 0
             }
+            Role::Queue(_) | Role::Index(_) | Role::ThirdParty(_) => {
+                let design = &self.blueprint().design;
+                design.callers_of(self.part_of(node)).any(|caller| design.kind_of(caller) == Kind::Service)
+            }
             Role::Client(_)
+            | Role::Autoscaler(_)
             | Role::Worker(_)
             | Role::Consumer(_)
             | Role::Config(_)

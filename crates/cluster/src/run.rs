@@ -2,10 +2,11 @@
 
 use super::blame::Blame;
 use super::blueprint::{Blueprint, tariff};
-use super::build::{Built, build};
+use super::build::{Built, build, data_of};
 use super::busy::BusyNodes;
 use super::flows::Flows;
 use super::losses::Losses;
+use super::meter::Meter;
 use super::outage::{Causes, Outage};
 use super::records::Records;
 use super::resolve::Directory;
@@ -88,6 +89,9 @@ pub struct ClusterRun {
     pub(super) outages: u32,
     pub(super) blame: Blame,
     pub(super) flows: Flows,
+    pub(super) meter: Meter,
+    /// When derived copies were last looked at, what each lacked and had twice then, and the conflicts.
+    pub(super) copies_told: (SimTime, Vec<[u64; 2]>, u64),
     /// How long users wait for an answer.
     patience: SimDuration,
     pub(super) losses: Losses,
@@ -121,8 +125,9 @@ impl ClusterRun {
         let directory = Directory::new(scenario, &design, seats);
         let nodes = directory.seats.len();
         let tariff = tariff(&design, &directory.seats, prices);
+        let data = data_of(scenario, &design, traffic);
         let blueprint = Blueprint {
-            records: Records::new(&design, scenario.workload.kinds_of_data(), traffic.data.clone(), &maps),
+            records: Records::new(&design, design.kinds(&scenario.workload), data.clone(), &maps),
             map: design.main_database().and_then(|part| maps[part].clone()),
             maps,
             database: design.main_database(),
@@ -145,6 +150,8 @@ impl ClusterRun {
                 Recorder::new(traffic.keys.len(), rows(scenario, &blueprint), later)
             }
         };
+        recorder.copies = super::copies::ledger(&blueprint.design, &scenario.workload, &data);
+        recorder.limits = super::copies::limits(&blueprint.design);
         if traffic.has_requests() && blueprint.service.is_none() {
             recorder.look_for_unseen();
         }
@@ -174,6 +181,8 @@ impl ClusterRun {
             outages: 0,
             blame: Blame::default(),
             flows: Flows::default(),
+            meter: Meter::default(),
+            copies_told: Default::default(),
             patience: SimDuration::from_ms_f64(scenario.workload.timeout_ms),
             losses: Losses::default(),
             audit: Audit::default(),
@@ -315,7 +324,10 @@ impl ClusterRun {
     /// Finished operations, then those still under way, if the history is kept.
     pub fn history(&self) -> impl Iterator<Item = Operation> + '_ {
         let open = self.world.node_ids().filter_map(|node| self.world.process(node).as_client());
-        let open = open.flat_map(|client| client.open_operations()).map(|done| operation(&done, None));
+        let open = open
+            .flat_map(|client| client.open_operations())
+            .filter(|done| self.blueprint().records.is_judged(done.key));
+        let open = open.map(|done| operation(&done, None));
         self.watcher.recorder.history().copied().chain(open)
     }
 
@@ -386,6 +398,8 @@ impl ClusterRun {
             }
             self.audit_ring();
         }
+        self.audit_copies();
+        self.read_meters();
         self.compare_views();
         self.look_at_replicas();
         let compared = self.watcher.recorder.service.as_ref().map(|service| service.compared);

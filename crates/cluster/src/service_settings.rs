@@ -49,7 +49,7 @@ pub(super) fn service_settings(plan: &Plan, service: &ServiceSection) -> Service
             service: service.collectors.service.clone(),
             hot_share: service.collectors.hot_share,
         },
-        log: Rc::new(log(&service.log, nodes(|post| matches!(post, Post::Broker(_))))),
+        log: Rc::new(log_with(&service.log, nodes(|post| matches!(post, Post::Broker(_))))),
         processing: Processing {
             workers: service.workers.nodes as usize,
             delivery: service.workers.delivery,
@@ -95,14 +95,17 @@ pub(super) fn service_settings(plan: &Plan, service: &ServiceSection) -> Service
 
 /// The same of a log on its own.
 pub(super) fn log_of(plan: &Plan, part: usize, section: &LogSection) -> Log {
-    log(section, plan.nodes(part, |post| matches!(post, Post::Broker(_))))
+    let further_groups =
+        plan.design.readers(part).skip(1).map(|workers| plan.nodes(workers, |_| true)).collect();
+    Log { further_groups, ..log_with(section, plan.nodes(part, |post| matches!(post, Post::Broker(_)))) }
 }
 
 /// What an event log with these brokers is set up with.
-fn log(log: &LogSection, brokers: Vec<NodeId>) -> Log {
+fn log_with(log: &LogSection, brokers: Vec<NodeId>) -> Log {
     let ms = SimDuration::from_ms_f64;
     Log {
         brokers,
+        further_groups: Vec::new(),
         partitions: log.partitions as u16,
         replication: log.replication as usize,
         sync: match log.sync {

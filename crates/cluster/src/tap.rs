@@ -13,6 +13,7 @@ use faultline_engine::{NodeId, SimTime, Ticket, World};
 use faultline_event_log::batch::Batch;
 use faultline_event_log::message::LogMessage;
 use faultline_event_log::replica::ReplicaMessage;
+use faultline_front::feed::FeedMessage;
 use faultline_measure::recorder::operation;
 use faultline_ring::message::RingMessage;
 use faultline_ring::row::Row;
@@ -270,6 +271,8 @@ impl Tap {
             }
             Message::Front(message) => message.operation().into_iter().collect(),
             Message::Log(message) => logged(message),
+            Message::Feed(FeedMessage::Received { message: Some((_, event)), .. }) => vec![event.id.trunk()],
+            Message::Feed(_) => Vec::new(),
             Message::Refused(refused) => self.about(world, to, from, refused),
             Message::Topology(_) | Message::Heartbeat(_) | Message::Service(_) | Message::Reset => Vec::new(),
         }

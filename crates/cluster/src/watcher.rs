@@ -20,7 +20,7 @@ use faultline_service::message::ServiceEvent;
 use faultline_sql::binlog::Position;
 use faultline_sql::event::SqlEvent;
 use faultline_workload::client_event::{ClientEvent, Completed};
-use faultline_workload::operation::{Cause, KeyId, Number};
+use faultline_workload::operation::{Cause, KeyId, Number, Outcome};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
@@ -122,6 +122,20 @@ pub enum Notable {
     Gone {
         is_of_ring: bool,
         lost: u64,
+    },
+    /// A derived copy lacks so many writes for good.
+    CopyLacks {
+        part: usize,
+        writes: u64,
+    },
+    /// So many writes have taken effect there a second time.
+    CopyRepeats {
+        part: usize,
+        writes: u64,
+    },
+    /// So often two primaries have written one row, each without knowing of the other's write.
+    Conflicts {
+        conflicts: u64,
     },
     /// Something promised was broken, and these operations show it.
     Violated(Violation),
@@ -231,8 +245,30 @@ impl Watcher {
             Output::Front(FrontEvent::BuildsUpon { id, key, seen }) => {
                 self.recorder.builds_upon(id, key, seen)
             }
+            // Without a store, a write counts only once it is confirmed.
+            Output::Front(FrontEvent::Stored { key, .. }) if self.blueprint.records.of(key).is_none() => {}
+            Output::Front(FrontEvent::Stored { key, write }) => {
+                self.recorder.copies.iter_mut().for_each(|ledger| ledger.written(key, write, now))
+            }
+            Output::Front(FrontEvent::Captured { key, write }) => {
+                let database = self.part_of(node);
+                self.recorder.copies.iter_mut().for_each(|ledger| ledger.captured(database, key, write, now));
+            }
+            Output::Front(FrontEvent::Applied { node: at, key, write }) => {
+                let parts = (self.part_of(at), self.part_of(node));
+                self.recorder.copies.iter_mut().for_each(|ledger| ledger.applied(parts, key, write, now));
+            }
+            Output::Front(FrontEvent::Admitted { client }) => {
+                let part = self.part_of(node);
+                self.recorder
+                    .limits
+                    .iter_mut()
+                    .filter(|ledger| ledger.part == part)
+                    .for_each(|ledger| ledger.admitted(client, now));
+            }
             Output::Front(event) => {
-                self.has_skipped |= matches!(event, FrontEvent::Skipped { .. });
+                self.has_skipped |=
+                    matches!(event, FrontEvent::Skipped { .. } | FrontEvent::DeadLetter { .. });
                 self.tell(now, Notable::Front(event));
             }
             Output::Client(ClientEvent::Invoked { kind, key, .. }) => self.recorder.invoked(kind, key, now),
@@ -263,9 +299,9 @@ impl Watcher {
             Output::Client(ClientEvent::Saw { value, .. }) => self.recorder.saw(value),
             Output::Client(ClientEvent::Completed(done)) => {
                 self.note_failure(now, node, &done);
-                self.ended(now, done, Recorder::completed);
+                self.ended(now, done, true);
             }
-            Output::Client(ClientEvent::Step(done)) => self.ended(now, done, Recorder::stepped),
+            Output::Client(ClientEvent::Step(done)) => self.ended(now, done, false),
             Output::Sql(event) => {
                 if let SqlEvent::SnapshotBegins { errant, .. } | SqlEvent::Diverged { errant, .. } = event
                     && !self.incidents.knows_diverged(node)
@@ -348,14 +384,20 @@ impl Watcher {
         }
     }
 
-    /// An operation has ended, and the recorder takes it in.
-    fn ended(
-        &mut self,
-        now: SimTime,
-        mut done: Completed,
-        take_in: fn(&mut Recorder, &Completed, SimTime) -> Option<Finding>,
-    ) {
+    /// An operation has ended, and the recorder takes it in. It is all of its request, or a step of it.
+    fn ended(&mut self, now: SimTime, mut done: Completed, is_whole: bool) {
         let records = &self.blueprint.records;
+        if let Some(ledger) = self.recorder.copies.as_mut().filter(|_| done.kind.is_write()) {
+            match done.outcome {
+                Outcome::Ok => ledger.written(done.key, done.id.0, now),
+                Outcome::Unknown(_) => ledger.in_doubt(done.key, done.id.0, now),
+                Outcome::Failed(_) => {}
+            }
+        }
+        if !records.is_judged(done.key) || !done.served_by.has_row() {
+            return self.recorder.unjudged(&done, is_whole, now);
+        }
+        let take_in = if is_whole { Recorder::completed } else { Recorder::stepped };
         done.shard += records.of(done.key).and_then(|part| records.first_shard(part)).unwrap_or(0);
         if let Some(finding) = take_in(&mut self.recorder, &done, now) {
             self.found(now, done, finding);

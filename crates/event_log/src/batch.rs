@@ -18,6 +18,8 @@ pub struct Batch {
     pub events: Events,
     /// In place of events: what consumers are done with, up to this offset.
     pub done: Option<u64>,
+    /// The group of those consumers.
+    pub group: u8,
     /// In place of events, in the controller's own log: what it has decided.
     pub metadata: Option<Rc<Metadata>>,
     bytes: u32,
@@ -27,12 +29,17 @@ impl Batch {
     pub fn new(producer: u64, sequence: u32, events: impl IntoIterator<Item = Request>) -> Batch {
         let mut bytes = HEAD_BYTES;
         let events = events.into_iter().inspect(|event| bytes += event.bytes).collect();
-        Batch { producer, sequence, events, done: None, metadata: None, bytes }
+        Batch { producer, sequence, events, done: None, group: 0, metadata: None, bytes }
     }
 
     /// Consumers are done with all before this offset.
     pub fn done(offset: u64) -> Batch {
         Batch { done: Some(offset), ..Batch::new(0, 0, []) }
+    }
+
+    /// The same of one of several groups.
+    pub fn done_by(group: u8, offset: u64) -> Batch {
+        Batch { group, ..Batch::done(offset) }
     }
 
     pub fn of_metadata(metadata: Rc<Metadata>) -> Batch {

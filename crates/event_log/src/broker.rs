@@ -1,4 +1,4 @@
-//! A broker of the event log: its replicas of the partitions, and the consumer group if it leads partition 0.
+//! A broker of the event log: its replicas of the partitions, and the consumer groups if it leads partition 0.
 //!
 //! Partition p is on the brokers p, p + 1, ... (counted round); one more partition, after the last, is that
 //! of dead letters. [`event_log`](super::event_log) says what is modelled.
@@ -40,7 +40,8 @@ pub struct Broker {
     index: usize,
     /// By partition, dead letters last.
     replicas: Vec<Option<Replica>>,
-    coordinator: Option<Coordinator>,
+    /// One for each consumer group, or none.
+    coordinators: Vec<Coordinator>,
     /// By broker: when it was heard, or a new connection to it opened.
     heard: Vec<SimTime>,
     synced_at: SimTime,
@@ -62,7 +63,7 @@ impl Broker {
             settings,
             index,
             replicas,
-            coordinator: None,
+            coordinators: Vec::new(),
             heard,
             synced_at: SimTime::ZERO,
             controller: None,
@@ -115,9 +116,14 @@ impl Broker {
         self.replica(partition).map_or(0, Replica::committed_offset)
     }
 
-    /// Offset up to which consumers have said that they are done, as it knows; zero without a replica.
+    /// Offset up to which all consumer groups have said that they are done, as it knows; zero without a replica.
     pub fn done_offset(&self, partition: u16) -> u64 {
-        self.replica(partition).map_or(0, Replica::done_offset)
+        self.settings.groups().map(|group| self.done_by(group, partition)).min().unwrap_or(0)
+    }
+
+    /// The same of one group.
+    pub fn done_by(&self, group: u8, partition: u16) -> u64 {
+        self.replica(partition).map_or(0, |replica| replica.done_offset(group))
     }
 
     /// What it keeps of a partition and knows to be committed, in order. Some entries have no events.
@@ -139,9 +145,13 @@ impl Broker {
         self.replicas.iter().flatten().map(|replica| replica.entries().bytes()).sum()
     }
 
-    /// What coordinates the group, if this broker does.
+    /// What coordinates the first group, if this broker does.
     pub fn coordinator(&self) -> Option<&Coordinator> {
-        self.coordinator.as_ref()
+        self.coordinators.first()
+    }
+
+    fn coordinator_of(&mut self, member: NodeId) -> Option<&mut Coordinator> {
+        self.coordinators.get_mut(usize::from(self.settings.group_of(member)))
     }
 
     // What happens to it.
@@ -203,7 +213,7 @@ impl Broker {
         }
         self.control(ctx);
         self.coordinate(ctx);
-        if let Some(coordinator) = &mut self.coordinator {
+        for coordinator in &mut self.coordinators {
             coordinator.on_tick(self.settings.session_timeout, ctx);
         }
         let now = ctx.monotonic();
@@ -234,9 +244,9 @@ impl Broker {
             return;
         };
         let term = replica.is_settled().then(|| replica.term());
-        if term != self.coordinator.as_ref().map(Coordinator::term) {
-            self.coordinator = term
-                .map(|term| Coordinator::new(&self.settings, term, replica.leads_first(), ctx.monotonic()));
+        if term != self.coordinator().map(Coordinator::term) {
+            let new = |term| Coordinator::new(&self.settings, term, replica.leads_first(), ctx.monotonic());
+            self.coordinators = self.settings.groups().filter_map(|_| term.map(new)).collect();
         }
     }
 
@@ -272,7 +282,7 @@ impl Broker {
             }
             LogMessage::MemberLeaves => {
                 self.coordinate(ctx);
-                if let Some(coordinator) = &mut self.coordinator {
+                if let Some(coordinator) = self.coordinator_of(from) {
                     coordinator.left(from);
                 }
             }
@@ -288,7 +298,7 @@ impl Broker {
         ctx: &mut Context<P>,
     ) {
         self.coordinate(ctx);
-        match &mut self.coordinator {
+        match self.coordinator_of(from) {
             Some(coordinator) => {
                 if let Some((epoch, target)) = coordinator.on_alive(from, epoch, (owned, leaves), ctx) {
                     ctx.send(from, LogMessage::Assigned { epoch, target });
@@ -305,9 +315,7 @@ impl Broker {
 
     /// An operator has the group's partitions assigned anew; nothing happens unless this broker coordinates it.
     pub fn rebalance(&mut self) {
-        if let Some(coordinator) = &mut self.coordinator {
-            coordinator.assign_anew();
-        }
+        self.coordinators.iter_mut().for_each(Coordinator::assign_anew);
     }
 
     /// Too much waited for the broker's cores: who asked is told.

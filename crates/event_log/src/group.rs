@@ -23,7 +23,7 @@
 //! what members say: until a session time-out has passed it gives nobody what nobody says it has. Only the
 //! first coordinator ever knows that there is nothing to be learned. How far consumers are
 //! stands in the partition itself (Kafka has a log of its own for that, too), unless they keep it elsewhere, with what they have
-//! counted. One group, one topic.
+//! counted. A log is one topic. Each group has its own members, assignment and offsets.
 
 use crate::message::{LogEvent, LogHost};
 use crate::settings::Log;

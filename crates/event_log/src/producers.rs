@@ -39,8 +39,8 @@ pub enum Novelty {
 pub struct Producers {
     /// The last batches of each producer, the newest last.
     known: Table<[Known; BATCHES_KNOWN]>,
-    /// The offset up to which consumers are done.
-    done: u64,
+    /// By consumer group: the offset up to which it is done.
+    done: Table<u64>,
     /// In the controller's own log: its last decision.
     pub metadata: Option<std::rc::Rc<super::metadata::Metadata>>,
 }
@@ -57,9 +57,9 @@ impl Producers {
         producers
     }
 
-    /// The offset up to which consumers have said that they are done.
-    pub fn done(&self) -> u64 {
-        self.done
+    /// The offset up to which a consumer group has said that it is done.
+    pub fn done(&self, group: u8) -> u64 {
+        self.done.get(group.into()).copied().unwrap_or(0)
     }
 
     pub fn novelty(&self, producer: u64, sequence: u32) -> Novelty {
@@ -78,7 +78,10 @@ impl Producers {
     /// An entry was appended.
     pub fn note(&mut self, number: u64, entry: &Entry) {
         let batch = &entry.stored.batch;
-        self.done = self.done.max(batch.done.unwrap_or(0));
+        if let Some(offset) = batch.done {
+            let done = self.done.entry(batch.group.into(), || 0);
+            *done = offset.max(*done);
+        }
         if batch.metadata.is_some() {
             self.metadata.clone_from(&batch.metadata);
         }

@@ -65,6 +65,22 @@ pub struct Log {
     pub stop_the_world: bool,
     /// A member that works longer on one fetch leaves the group.
     pub poll_interval: Option<SimDuration>,
+    /// The members of the consumer groups after the first. Every other consumer belongs to the first.
+    pub further_groups: Vec<Vec<NodeId>>,
+}
+
+impl Log {
+    /// The group of a consumer. A real one names it in its messages.
+    pub fn group_of(&self, member: NodeId) -> u8 {
+        self.further_groups
+            .iter()
+            .position(|group| group.contains(&member))
+            .map_or(0, |place| place as u8 + 1)
+    }
+
+    pub fn groups(&self) -> impl Iterator<Item = u8> + use<> {
+        0..=self.further_groups.len() as u8
+    }
 }
 
 /// Replication to a set of in-sync replicas.

@@ -15,8 +15,11 @@
 //! single writes, not as one transaction. Queries over several rows ask the store, which may not have the latest writes
 //! yet.
 //!
-//! Left out: replicas of a cache, and Redis' persistence and other data types.
+//! A cache can also hold the counters of a rate limit.
+//!
+//! Left out: replicas and persistence, which a cache has only where it is the store itself, and Redis' other data types.
 
+use super::gate::Counters;
 use super::message::{FrontHost, FrontMessage, FrontTimer};
 use super::settings::{CacheSettings, Callee};
 use super::write_behind::WriteBehind;
@@ -33,6 +36,7 @@ pub struct CacheNode {
     rows: RowCache,
     /// What it has for its store, if it writes behind.
     behind: Option<WriteBehind>,
+    counters: Counters,
 }
 
 impl CacheNode {
@@ -43,6 +47,7 @@ impl CacheNode {
             rows: RowCache::new(settings.room),
             behind: behind
                 .map(|behind| WriteBehind::new(Rc::clone(behind), settings.keys, seed, (name, region))),
+            counters: Counters::default(),
             settings,
         }
     }
@@ -89,6 +94,9 @@ impl CacheNode {
                 self.rows.invalidate(key);
                 ctx.send(from, FrontMessage::Done { id });
             }
+            FrontMessage::Count { ticket, client, limit } => {
+                self.counters.answer(from, (ticket, client, limit), ctx)
+            }
             _ => {}
         }
     }
@@ -131,7 +139,6 @@ impl CacheNode {
         }
     }
 
-    /// The store has changed.
     /// The store that it writes to, if it writes behind.
     pub fn callee(&self) -> Option<&Callee> {
         self.behind.as_ref().map(|behind| behind.callee())

@@ -28,7 +28,7 @@ pub enum Next {
     /// Another one. If it writes a row that the request has had before, it builds upon what that was.
     Step(Request, Option<Versioned>),
     /// The answer to all.
-    Answer(NodeId, Stepped),
+    Answer(NodeId, Steps, Stepped),
 }
 
 impl Courses {
@@ -48,8 +48,8 @@ impl Courses {
         course.answers.push(response);
         let next = course.steps.0.get(course.answers.len()).filter(|_| response.outcome.is_ok());
         let Some(mut next) = next.copied() else {
-            let Course { client, answers, .. } = self.under_way.remove(&first)?;
-            return Some(Next::Answer(client, Stepped(answers.into())));
+            let Course { client, steps, answers } = self.under_way.remove(&first)?;
+            return Some(Next::Answer(client, steps, Stepped(answers.into())));
         };
         let done = course.steps.0.iter().zip(&course.answers).rev();
         let seen = done.into_iter().find(|(step, _)| step.key == next.key).map(|(_, answer)| answer.result);

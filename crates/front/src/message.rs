@@ -1,7 +1,10 @@
 //! What load balancers, services, caches and workers say to each other, set timers for and report.
 
 use crate::application::SagaRecord;
-use faultline_engine::{DiskImage, NodeId, Process, SimTime, Transport};
+use crate::feed::FeedMessage;
+use crate::journal::JournalRecord;
+use faultline_call::limiter::Limit;
+use faultline_engine::{DiskImage, NodeId, Process, SimTime, Ticket, Transport};
 use faultline_event_log::message::LogHost;
 use faultline_workload::heartbeat::Heartbeat;
 use faultline_workload::operation::{
@@ -14,27 +17,86 @@ use faultline_workload::transaction::TransactionEvent;
 #[derive(Clone, Copy, Debug)]
 pub enum FrontMessage {
     /// Service to cache: a row, for this operation.
-    Get { id: OperationId, key: KeyId },
+    Get {
+        id: OperationId,
+        key: KeyId,
+    },
     /// And back, if it is there.
-    Found { id: OperationId, cell: Option<Cell> },
+    Found {
+        id: OperationId,
+        cell: Option<Cell>,
+    },
     /// Service to cache: keep this row.
-    Put { id: OperationId, key: KeyId, cell: Cell },
+    Put {
+        id: OperationId,
+        key: KeyId,
+        cell: Cell,
+    },
     /// Service to cache: forget it.
-    Remove { id: OperationId, key: KeyId },
+    Remove {
+        id: OperationId,
+        key: KeyId,
+    },
     /// And back, for either.
-    Done { id: OperationId },
+    Done {
+        id: OperationId,
+    },
     /// Load balancer to a backend: are you there? In this round of checks.
-    Check { round: u32 },
+    Check {
+        round: u32,
+    },
     /// The same, by opening a connection and nothing more.
-    Connect { round: u32 },
+    Connect {
+        round: u32,
+    },
     /// And back, for either.
-    Healthy { round: u32 },
+    Healthy {
+        round: u32,
+    },
+    /// To a shared cache: count a request of this client.
+    Count {
+        ticket: Ticket,
+        client: u32,
+        limit: Limit,
+    },
+    /// And back.
+    Counted {
+        ticket: Ticket,
+        is_allowed: bool,
+    },
+    /// A node of a search index to each of the others: your hits for this search.
+    Query {
+        id: OperationId,
+        key: KeyId,
+    },
+    /// And back, with the row if that node has it.
+    Hits {
+        id: OperationId,
+        cell: Option<Cell>,
+    },
+    /// Autoscaler to a process: how many requests have you had? And back.
+    Poll,
+    Polled {
+        requests: u64,
+    },
+    /// Autoscaler to a load balancer: of the processes from `first` on, so many are in service, and the others up to `last` are not.
+    Scaled {
+        first: NodeId,
+        last: NodeId,
+        serving: u16,
+    },
+    /// A memory store to its callers: of this pair of nodes, the sender is the primary.
+    Primary {
+        pair: (NodeId, NodeId),
+    },
 }
 
 /// Message classes of this module.
 pub const CLASS_LOOK_UP: u8 = 50;
 pub const CLASS_LOOKED_UP: u8 = 51;
 pub const CLASS_CHECK: u8 = 52;
+pub const CLASS_FEED_ASKED: u8 = 53;
+pub const CLASS_FEED: u8 = 54;
 
 impl FrontMessage {
     pub fn transport(&self) -> Transport {
@@ -42,14 +104,17 @@ impl FrontMessage {
     }
 
     pub fn class(&self) -> u8 {
+        use FrontMessage::*;
         match self {
-            FrontMessage::Get { .. } | FrontMessage::Put { .. } | FrontMessage::Remove { .. } => {
-                CLASS_LOOK_UP
-            }
-            FrontMessage::Found { .. } | FrontMessage::Done { .. } => CLASS_LOOKED_UP,
-            FrontMessage::Check { .. } | FrontMessage::Connect { .. } | FrontMessage::Healthy { .. } => {
-                CLASS_CHECK
-            }
+            Get { .. } | Put { .. } | Remove { .. } | Count { .. } | Query { .. } => CLASS_LOOK_UP,
+            Found { .. } | Done { .. } | Counted { .. } | Hits { .. } => CLASS_LOOKED_UP,
+            Check { .. }
+            | Connect { .. }
+            | Healthy { .. }
+            | Poll
+            | Polled { .. }
+            | Scaled { .. }
+            | Primary { .. } => CLASS_CHECK,
         }
     }
 
@@ -61,9 +126,9 @@ impl FrontMessage {
         (HEADER_BYTES + 20).saturating_add(payload)
     }
 
-    /// Whether a cache sends it.
+    /// Whether a request waits for it.
     pub fn is_answer(&self) -> bool {
-        matches!(self, FrontMessage::Found { .. } | FrontMessage::Done { .. })
+        self.class() == CLASS_LOOKED_UP
     }
 
     /// The operation that it is about.
@@ -74,7 +139,7 @@ impl FrontMessage {
             | FrontMessage::Put { id, .. }
             | FrontMessage::Remove { id, .. }
             | FrontMessage::Done { id } => Some(*id),
-            FrontMessage::Check { .. } | FrontMessage::Connect { .. } | FrontMessage::Healthy { .. } => None,
+            _ => None,
         }
     }
 }
@@ -108,6 +173,14 @@ pub enum FrontTimer {
     Retry,
     /// It tells the log how far it is.
     Tell,
+    /// The oldest question to a shared counter may have run out of time.
+    Counts,
+    /// What a queue, an index, a memory store or an autoscaler does at an interval.
+    Tick,
+    /// A provider has worked on a call.
+    Served {
+        ticket: Ticket,
+    },
 }
 
 /// Work that has had its turn on a core or on a disk.
@@ -121,6 +194,8 @@ pub enum FrontToken {
     CallsExpire(SimTime),
     /// The log of a service has the next write of this saga.
     SagaLogged { id: OperationId },
+    /// The journal has the oldest write that waits for it.
+    Journalled,
 }
 
 /// Something worth telling.
@@ -173,6 +248,40 @@ pub enum FrontEvent {
     },
     /// A service reports what it has done for a program.
     Transaction(TransactionEvent),
+    /// A store has taken a write that a service has still to tell others of.
+    Stored {
+        key: KeyId,
+        write: u64,
+    },
+    /// A connector has read a write from a binlog.
+    Captured {
+        key: KeyId,
+        write: u64,
+    },
+    /// A write has taken effect in the derived copy that this node belongs to.
+    Applied {
+        node: NodeId,
+        key: KeyId,
+        write: u64,
+    },
+    /// A rate limit has let a request of a client through.
+    Admitted {
+        client: u32,
+    },
+    /// A queue has given up on a message.
+    DeadLetter {
+        queue: NodeId,
+    },
+    /// The replica of a memory store has made itself the primary.
+    Promoted {
+        node: NodeId,
+    },
+    /// An autoscaler wants another number of processes.
+    Scales {
+        autoscaler: NodeId,
+        from: u16,
+        to: u16,
+    },
 }
 
 impl FrontEvent {
@@ -199,6 +308,13 @@ impl FrontEvent {
             FrontEvent::StoreBack { worker } => word(9, worker, worker, 0),
             FrontEvent::Skipped { worker } => word(10, worker, worker, 0),
             FrontEvent::Transaction(event) => 11 << 40 ^ event.word(),
+            FrontEvent::Stored { write, .. } => 12 << 40 ^ write,
+            FrontEvent::Captured { write, .. } => 13 << 40 ^ write,
+            FrontEvent::Applied { node, write, .. } => word(14, node, node, write),
+            FrontEvent::Admitted { client } => 15 << 40 ^ u64::from(client),
+            FrontEvent::DeadLetter { queue } => word(16, queue, queue, 0),
+            FrontEvent::Promoted { node } => word(17, node, node, 0),
+            FrontEvent::Scales { autoscaler, to, .. } => word(18, autoscaler, autoscaler, to.into()),
         }
     }
 }
@@ -208,6 +324,7 @@ pub trait FrontHost:
     LogHost
     + Process<
         Message: From<FrontMessage>
+                     + From<FeedMessage>
                      + From<Request>
                      + From<Heartbeat>
                      + From<Response>
@@ -217,7 +334,7 @@ pub trait FrontHost:
         Timer: From<FrontTimer>,
         Token: From<FrontToken>,
         Output: From<FrontEvent>,
-        Disk: DiskImage<Record: From<SagaRecord>>,
+        Disk: DiskImage<Record: From<SagaRecord> + From<JournalRecord>>,
     >
 {
 }
@@ -225,6 +342,7 @@ impl<P> FrontHost for P where
     P: LogHost
         + Process<
             Message: From<FrontMessage>
+                         + From<FeedMessage>
                          + From<Request>
                          + From<Heartbeat>
                          + From<Response>
@@ -234,7 +352,7 @@ impl<P> FrontHost for P where
             Timer: From<FrontTimer>,
             Token: From<FrontToken>,
             Output: From<FrontEvent>,
-            Disk: DiskImage<Record: From<SagaRecord>>,
+            Disk: DiskImage<Record: From<SagaRecord> + From<JournalRecord>>,
         >
 {
 }

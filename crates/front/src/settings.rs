@@ -1,5 +1,6 @@
 //! What load balancers, services, caches and workers are set up with.
 
+use crate::gate::Limiting;
 use faultline_call::breaker::Breaker;
 use faultline_call::pool::Pool;
 use faultline_call::retry::Retries;
@@ -12,6 +13,7 @@ use faultline_workload::keys::KeySpace;
 use faultline_workload::operation::KeyId;
 use faultline_workload::route::{Owners, Topology, Way};
 use serde::{Deserialize, Serialize};
+use std::ops::Range;
 use std::rc::Rc;
 
 /// Who gets the next request of a load balancer.
@@ -70,8 +72,11 @@ pub enum PublishAcks {
 pub struct BalancerSettings {
     /// Those that requests are passed on to.
     pub backends: Vec<NodeId>,
-    /// Which kinds of data each of them is for, and of which kind each row is.
-    pub carried: Vec<Carried>,
+    /// Which kinds of data each of them is read for, and which it is written for; and of which kind each row is.
+    pub carried: Vec<[Carried; 2]>,
+    /// Those that an autoscaler has not started yet.
+    pub standing_by: Vec<NodeId>,
+    pub limiting: Option<Rc<Limiting>>,
     pub data: Kinds,
     pub balancing: Balancing,
     pub check: Option<HealthCheck>,
@@ -107,7 +112,15 @@ pub struct AppSettings {
     /// Stores or services that it calls for each request. All that take writes of a kind of data get every one of it, one
     /// after the other; the first that has such data answers reads.
     pub callees: Vec<Callee>,
-    /// An event log that takes writes in place of them.
+    /// The last of `callees` are called beside the stores, and say for what.
+    pub sides: Vec<Side>,
+    /// Whether those are called at once.
+    pub calls_at_once: bool,
+    /// A search index, by its place among `callees`, and the share of the reads that are searches.
+    pub searches: Option<(usize, f64)>,
+    pub limiting: Option<Rc<Limiting>>,
+    pub shedding: Option<Shedding>,
+    /// An event log that takes writes in place of the stores, or is told of them afterwards.
     pub publishing: Option<Publishing>,
     /// Of which kind each row is.
     pub data: Kinds,
@@ -129,8 +142,26 @@ pub struct AppSettings {
 pub struct Publishing {
     pub log: Rc<Log>,
     pub producing: Producing,
-    /// Kinds of data that go there.
+    /// Kinds of data that go there in place of the stores, and those that go there after them.
     pub carried: Carried,
+    pub notified: Carried,
+}
+
+/// What a part is called for that has not the last word on a row.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Side {
+    /// It has to agree before a request begins.
+    Consulted,
+    /// It is told of each write that the stores have taken.
+    Notified,
+}
+
+/// Which requests a busy service refuses first.
+pub struct Shedding {
+    /// Requests under way or waiting, from which on it does so.
+    pub above: usize,
+    /// The clients whose requests matter least. Without any, it is the reads of all.
+    pub clients: Vec<Range<u32>>,
 }
 
 /// A part that a service, a cache or a worker calls.
@@ -158,6 +189,8 @@ pub enum Semantics {
     Overwrites,
     CompareAndSet,
     Counters,
+    /// It checks and adds one row at a time, and has no transactions.
+    Atomic,
 }
 
 /// A cache that a service looks into.
@@ -196,26 +229,39 @@ impl CacheNodes {
         self.nodes[usize::from(self.place_of(key))]
     }
 
+    pub fn all(&self) -> &[NodeId] {
+        &self.nodes
+    }
+
     fn place_of(&self, key: KeyId) -> u16 {
         let at = self.points.partition_point(|(place, _)| *place < self.keys.hash_point(key));
         self.points[at % self.points.len()].1
     }
 
-    /// The way for writes to a cache that writes behind: each key to its node.
-    pub fn way(&self) -> Way {
+    /// The way for requests: each key to its node, among these endpoints.
+    pub fn way_among(&self, endpoints: Vec<NodeId>) -> Way {
+        let places: Vec<u16> = self
+            .nodes
+            .iter()
+            .map(|node| endpoints.iter().position(|other| other == node).unwrap_or(0) as u16)
+            .collect();
         let owners = match self.nodes.len() {
-            1 => Owners::of_all(vec![0]),
-            _ => Owners::new((0..self.keys.len() as KeyId).map(|key| self.place_of(key)).collect(), 1),
+            1 => Owners::of_all(places),
+            _ => Owners::new(
+                (0..self.keys.len() as KeyId).map(|key| places[usize::from(self.place_of(key))]).collect(),
+                1,
+            ),
         };
-        let topology = Topology { owners: Some(owners), ..Topology::default() };
         Way {
-            endpoints: self.nodes.clone(),
-            topology: Rc::new(topology),
-            regions: None,
-            tries_one_first: false,
-            sends_heartbeats: false,
-            stamps_writes: false,
+            endpoints,
+            topology: Rc::new(Topology { owners: Some(owners), ..Topology::default() }),
+            ..Way::default()
         }
+    }
+
+    /// The same among its own nodes.
+    pub fn way(&self) -> Way {
+        self.way_among(self.nodes.clone())
     }
 }
 
@@ -255,11 +301,50 @@ pub enum Telling {
     Each,
 }
 
-/// All workers of one part.
+/// Where a consumer takes its events from.
+pub enum Source {
+    Log(Rc<Log>),
+    /// With so many threads, each of which works on one message.
+    Queue {
+        node: NodeId,
+        threads: u16,
+    },
+    /// The servers of each shard of a database.
+    Binlog(Vec<Vec<NodeId>>),
+}
+
+/// What a consumer does with an event at one of its stores.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Delivery {
+    /// It writes the row. A derived copy is reported to the checker, unless it reports itself.
+    Write {
+        is_reported: bool,
+    },
+    /// The same at a second primary, which must not send the write back.
+    Replicate,
+    /// It writes so many other rows, drawn from these.
+    Derive {
+        rows: u16,
+        among: Rc<[KeyId]>,
+    },
+    /// It removes the row from a cache.
+    Invalidate,
+    Publish,
+}
+
+/// All workers of one part, or the connector of a database.
 pub struct ConsumerSettings {
-    pub log: Rc<Log>,
+    pub source: Source,
     /// Where events are written: to all that are for their kind of data, one after the other.
     pub stores: Vec<Callee>,
+    /// For each of them, what is made of an event there.
+    pub deliveries: Vec<Delivery>,
+    /// The event log that one of them is.
+    pub publishing: Option<Publishing>,
+    /// Kinds of data whose writes have their order from its log, which took them in place of the stores.
+    pub ordered: Carried,
+    /// Whether calls have the names of the requests that they are for. Those of several groups must not.
+    pub keeps_ids: bool,
     pub data: Kinds,
     pub telling: Telling,
     pub fetch_events: u32,
@@ -268,6 +353,8 @@ pub struct ConsumerSettings {
     pub backoff_max: SimDuration,
     /// Attempts to write an event before it is skipped; none: until it is written.
     pub attempts: Option<u8>,
+    /// Whether an event that cannot be read is skipped at once.
+    pub sets_aside: bool,
     /// Whether one thread does the events of all partitions.
     pub has_one_thread: bool,
     pub service: Distribution,

@@ -28,7 +28,7 @@ pub const CHANGES_MAX: usize = 50;
 
 /// The names of the figures above every design, above one without a counting service, and above one with it.
 const OF_ALL: [&str; 2] = ["failed / unknown", "a month"];
-const OF_STORES: [&str; 11] = [
+const OF_STORES: [&str; 15] = [
     "goodput",
     "read p99",
     "write p99",
@@ -40,6 +40,10 @@ const OF_STORES: [&str; 11] = [
     "in an anomaly",
     "done twice",
     "total",
+    "missing in copies",
+    "copy delay",
+    "effects twice",
+    "conflicts",
 ];
 const OF_COUNTING: [&str; 6] =
     ["views taken", "not counted", "in the log", "readable p99", "counted twice", "dead letters"];
@@ -387,7 +391,8 @@ fn no_switch(path: &str, switches: &Value) -> Option<Box<UnknownName>> {
 fn setting_of_part(path: &str) -> Option<(&'static str, &str)> {
     let (_key, of_part) = path.strip_prefix("parts.")?.split_once('.')?;
     let (kind, field) = of_part.split_once('.')?;
-    Some((Kind::of(kind)?.settings(), field))
+    // Those of workers are listed with a counting service's, below `workers`.
+    Some(if kind == "workers" { ("service", of_part) } else { (Kind::of(kind)?.settings(), field) })
 }
 
 /// An error for each name that is not among the possible ones.

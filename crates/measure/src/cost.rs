@@ -5,6 +5,8 @@
 //! says: each role pays for its own ends. Backups and objects cost what their stores hold now; of the run's few
 //! seconds, that is little. Objects that are rows also cost something each time that they are put and got. A month has the price sheet's number of hours.
 //!
+//! A CDN costs by the gigabyte that it sends and by the request, a provider by the call, and a machine that an autoscaler starts by the time that it runs.
+//!
 //! Workers of a counting service are switched off while they stand by, and between two jobs. Their machines cost
 //! nothing then, but for their volumes, unless the sheet has them paid beforehand (`pays_while_off`).
 //!
@@ -96,8 +98,10 @@ pub struct Tariff {
 }
 
 /// What one role has used of what is paid by the byte.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct RoleUse {
+    /// USD that it has run up otherwise: machines that an autoscaler started, a CDN's traffic, a provider's fees.
+    pub metered: CostKinds,
     pub traffic: NodeTraffic,
     /// Bytes of backups and objects that it keeps now.
     pub backup_bytes: u64,
@@ -114,8 +118,10 @@ pub struct ObjectRequests {
 }
 
 /// What a whole cluster pays for by use.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct PaidUse {
+    /// See [`RoleUse::metered`].
+    pub metered_usd: f64,
     /// Each end of what goes between zones.
     traffic: NodeTraffic,
     /// Workers that were switched off, all together.
@@ -128,7 +134,7 @@ impl PaidUse {
         // Out of one zone and into the other.
         let cross_zone = 2 * traffic.bytes_cross_zone;
         let traffic = NodeTraffic { cross_zone, cross_region_out: traffic.bytes_cross_region };
-        PaidUse { traffic, off, requests }
+        PaidUse { traffic, off, requests, metered_usd: 0.0 }
     }
 
     pub fn since(self, earlier: PaidUse) -> PaidUse {
@@ -138,6 +144,7 @@ impl PaidUse {
                 cross_zone: now.cross_zone - then.cross_zone,
                 cross_region_out: now.cross_region_out - then.cross_region_out,
             },
+            metered_usd: self.metered_usd - earlier.metered_usd,
             off: SimDuration(self.off.0 - earlier.off.0),
             requests: ObjectRequests {
                 puts: self.requests.puts - earlier.requests.puts,
@@ -215,7 +222,9 @@ impl Tariff {
                 place.paid_share = 1.0 - saved / place.usd_per_hour.compute;
                 place.usd_per_hour.compute -= saved;
             }
-            place.usd_per_hour.traffic = self.traffic_usd_per_hour(stretch_ns, used.traffic);
+            place.usd_per_hour.traffic = self.traffic_usd_per_hour(stretch_ns, used.traffic)
+                + per_hour(used.metered.traffic, stretch_ns);
+            place.usd_per_hour.compute += per_hour(used.metered.compute, stretch_ns);
             place.usd_per_hour.backups = used.backup_bytes as f64 * self.usd_per_backup_byte_hour
                 + self.requests_usd_per_hour(stretch_ns, used.requests);
         }
@@ -229,7 +238,7 @@ impl Tariff {
 
     fn requests_usd_per_hour(&self, stretch_ns: u64, requests: ObjectRequests) -> f64 {
         let usd = requests.puts as f64 * self.usd_per_put + requests.gets as f64 * self.usd_per_get;
-        if stretch_ns == 0 { 0.0 } else { usd / (stretch_ns as f64 / NANOS_PER_HOUR) }
+        per_hour(usd, stretch_ns)
     }
 
     fn traffic_usd_per_hour(&self, stretch_ns: u64, bytes: NodeTraffic) -> f64 {
@@ -248,6 +257,7 @@ impl Tariff {
         let usd_per_hour = self.standing_usd_per_hour() - self.saved_usd_per_hour(stretch_ns, used.off)
             + self.traffic_usd_per_hour(stretch_ns, used.traffic)
             + self.requests_usd_per_hour(stretch_ns, used.requests)
+            + per_hour(used.metered_usd, stretch_ns)
             + backup_bytes as f64 * self.usd_per_backup_byte_hour;
         Cost {
             usd_per_hour,
@@ -266,6 +276,10 @@ impl Tariff {
     pub fn since_start(&self, now: SimTime, used: PaidUse, backup_bytes: u64, succeeded: u64) -> Cost {
         self.over(now.0, used, backup_bytes, succeeded)
     }
+}
+
+fn per_hour(usd: f64, stretch_ns: u64) -> f64 {
+    if stretch_ns == 0 { 0.0 } else { usd / (stretch_ns as f64 / NANOS_PER_HOUR) }
 }
 
 /// A machine with its volume.

@@ -148,10 +148,12 @@ fn keep_partitions<'a>(steps: impl Iterator<Item = &'a mut Growth>) {
 fn grown(cost: &RoleCost, machines: u64, factor: f64) -> CostKinds {
     let CostKinds { compute, storage, provisioned_io, backups, traffic } = cost.usd_per_hour;
     let more = machines as f64 / f64::from(cost.machines.max(1));
+    // What has no machines is paid by the call.
+    let compute = if cost.machines == 0 { compute * factor } else { compute * more };
     let longer =
         if cost.paid_share > 0.0 { (cost.paid_share * factor).min(1.0) / cost.paid_share } else { 1.0 };
     CostKinds {
-        compute: compute * more * longer,
+        compute: compute * longer,
         storage: storage * more,
         provisioned_io: provisioned_io * more,
         backups: backups * factor,

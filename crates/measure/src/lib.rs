@@ -7,6 +7,7 @@
 
 pub mod cause;
 pub mod convergence;
+pub mod copies;
 pub mod cost;
 mod counts;
 pub mod durability;
@@ -14,6 +15,7 @@ pub mod effort;
 pub mod forecast;
 pub mod growth;
 pub mod latency;
+pub mod limits;
 pub mod load;
 pub mod off_time;
 mod recent;

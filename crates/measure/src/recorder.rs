@@ -6,7 +6,9 @@ use super::recent::Recent;
 use super::restores::Restores;
 use super::service::ServiceRecorder;
 use super::visibility::Visibility;
+use crate::copies::CopyLedger;
 use crate::durability::{Errant, PromotionLedger};
+use crate::limits::LimitLedger;
 use crate::transactions::{Effect, TransactionLedger};
 use crate::updates::UpdateLedger;
 use faultline_check::history::{HISTORY_MAX, Operation};
@@ -102,6 +104,11 @@ pub struct Recorder {
     pub service: Option<ServiceRecorder>,
     /// Where a run has transactions, or a promise about them.
     pub transactions: Option<Box<TransactionLedger>>,
+    /// Where a design has derived copies.
+    pub copies: Option<Box<CopyLedger>>,
+    pub limits: Vec<LimitLedger>,
+    /// Successful operations that no checker has judged.
+    pub unchecked: u64,
 }
 
 /// Quantiles of one bucket of the series.
@@ -169,6 +176,9 @@ impl Recorder {
             history: None,
             service: None,
             transactions: None,
+            copies: None,
+            limits: Vec::new(),
+            unchecked: 0,
         }
     }
 
@@ -294,6 +304,15 @@ impl Recorder {
         }
     }
 
+    /// Takes in an operation that says nothing of a row with one source of truth. It is counted if it is all of its request.
+    pub fn unjudged(&mut self, done: &Completed, is_whole: bool, now: SimTime) {
+        self.unchecked += u64::from(done.outcome.is_ok());
+        self.ended(done);
+        if is_whole {
+            self.concluded(done, done.kind.is_write(), now);
+        }
+    }
+
     /// Takes in a program or a transaction that is over: it is counted, and its steps have been judged.
     pub fn concluded(&mut self, done: &Completed, has_writes: bool, now: SimTime) {
         self.has_reads |= !has_writes;
@@ -390,7 +409,7 @@ impl Recorder {
         match read.served_by {
             ServedBy::Cache => self.counts.stale_from_cache += 1,
             ServedBy::Replica => self.counts.stale_from_replica += 1,
-            ServedBy::Primary | ServedBy::Nodes => {}
+            _ => {}
         }
         self.stale_age_max = self.stale_age_max.max(stale.age);
         self.stale_versions_max = self.stale_versions_max.max(stale.versions);

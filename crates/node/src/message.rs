@@ -6,6 +6,8 @@ use faultline_engine::{
 use faultline_event_log::message::{LogEvent, LogMessage, LogTimer, LogToken};
 use faultline_event_log::record::{LogDisk, LogRecord};
 use faultline_front::application::{SagaLog, SagaRecord};
+use faultline_front::feed::FeedMessage;
+use faultline_front::journal::{Journal, JournalRecord};
 use faultline_front::message::{FrontEvent, FrontMessage, FrontTimer, FrontToken};
 use faultline_ring::commit_log::{RingDisk, RingRecord};
 use faultline_ring::event::RingEvent;
@@ -50,6 +52,7 @@ pub enum Message {
     Log(LogMessage),
     Service(ServiceMessage),
     Front(FrontMessage),
+    Feed(FeedMessage),
     /// From a machine: no process listens for this message.
     Refused(Rc<Message>),
     /// From a machine: all connections to its last process are gone.
@@ -79,6 +82,7 @@ impl EngineMessage for Message {
             Message::Log(message) => message.transport(),
             Message::Service(message) => message.transport(),
             Message::Front(message) => message.transport(),
+            Message::Feed(message) => message.transport(),
         }
     }
 
@@ -98,6 +102,7 @@ impl EngineMessage for Message {
             Message::Log(message) => message.class(),
             Message::Service(message) => message.class(),
             Message::Front(message) => message.class(),
+            Message::Feed(message) => message.class(),
         }
     }
 
@@ -110,9 +115,13 @@ impl EngineMessage for Message {
             | Message::Put(_)
             | Message::Steps(_)
             | Message::Front(
-                FrontMessage::Get { .. } | FrontMessage::Put { .. } | FrontMessage::Remove { .. },
+                FrontMessage::Get { .. }
+                | FrontMessage::Put { .. }
+                | FrontMessage::Remove { .. }
+                | FrontMessage::Count { .. },
             )
             | Message::Service(ServiceMessage::Put { .. } | ServiceMessage::Get { .. }) => requests(1),
+            Message::Feed(message) => requests(message.events()),
             Message::Log(LogMessage::Produce { batch, .. }) => requests(batch.events.len()),
             Message::Log(LogMessage::Fetched { outcome: Ok(fetched), .. }) => {
                 requests(fetched.batches.iter().map(|stored| stored.batch.events.len()).sum())
@@ -155,12 +164,13 @@ impl EngineMessage for Message {
             Message::Log(message) => message.bytes(),
             Message::Service(message) => message.bytes(),
             Message::Front(message) => message.bytes(),
+            Message::Feed(message) => message.bytes(),
         }
     }
 
     /// Only of what its sender reacts to. Servers that talk to each other go by their time-outs and failure detectors.
     fn refusal(self) -> Option<Message> {
-        use FrontMessage::{Check, Connect, Get, Remove};
+        use FrontMessage::{Check, Connect, Count, Get, Query, Remove};
         use LogMessage::{Fetch, MemberAlive, Produce};
         let is_call = matches!(
             self,
@@ -170,8 +180,15 @@ impl EngineMessage for Message {
                 | Message::Sql(SqlMessage::Query { .. } | SqlMessage::Execute { .. })
                 | Message::Log(Produce { .. } | Fetch { .. } | MemberAlive { .. })
                 | Message::Front(
-                    Get { .. } | FrontMessage::Put { .. } | Remove { .. } | Check { .. } | Connect { .. }
+                    Get { .. }
+                        | FrontMessage::Put { .. }
+                        | Remove { .. }
+                        | Check { .. }
+                        | Connect { .. }
+                        | Count { .. }
+                        | Query { .. }
                 )
+                | Message::Feed(FeedMessage::Receive { .. } | FeedMessage::Tail { .. })
         );
         is_call.then(|| Message::Refused(Rc::new(self)))
     }
@@ -231,6 +248,8 @@ pub enum Control {
         primary: NodeId,
         servers: (NodeId, NodeId),
     },
+    /// A service or a provider answers this share of its requests with an error.
+    Errors(f64),
     /// Nothing: what was begun is not taken back.
     Nothing,
 }
@@ -278,6 +297,7 @@ pub enum Image {
     Ring(RingDisk),
     Log(LogDisk),
     Sagas(SagaLog),
+    Journal(Journal),
 }
 
 /// A record of any disk.
@@ -287,6 +307,15 @@ pub enum Record {
     Ring(RingRecord),
     Log(LogRecord),
     Saga(SagaRecord),
+    Journal(JournalRecord),
+}
+
+impl Image {
+    /// An empty one, if the disk has something else or nothing.
+    pub fn journal(&self) -> &Journal {
+        static EMPTY: Journal = Journal::EMPTY;
+        if let Image::Journal(journal) = self { journal } else { &EMPTY }
+    }
 }
 
 impl DiskImage for Image {
@@ -329,6 +358,14 @@ impl DiskImage for Image {
                     log.apply(record);
                 }
             }
+            Record::Journal(record) => {
+                if !matches!(self, Image::Journal(_)) {
+                    *self = Image::Journal(Journal::default());
+                }
+                if let Image::Journal(journal) = self {
+                    journal.apply(record);
+                }
+            }
             Record::Ring(record) => {
                 if !matches!(self, Image::Ring(_)) {
                     *self = Image::Ring(RingDisk::default());
@@ -367,6 +404,7 @@ from_variants! {
     Message::Log(LogMessage),
     Message::Service(ServiceMessage),
     Message::Front(FrontMessage),
+    Message::Feed(FeedMessage),
     Timer::Client(ClientTimer),
     Timer::Sql(SqlTimer),
     Timer::Ring(RingTimer),
@@ -387,6 +425,7 @@ from_variants! {
     Record::Ring(RingRecord),
     Record::Log(LogRecord),
     Record::Saga(SagaRecord),
+    Record::Journal(JournalRecord),
 }
 
 impl From<LogEvent> for Output {

@@ -12,10 +12,17 @@ use faultline_engine::{Context, Message as EngineMessage, NodeId, Process, SimDu
 use faultline_event_log::broker::Broker;
 use faultline_event_log::record::LogDisk;
 use faultline_front::application::Application;
+use faultline_front::autoscaler::Autoscaler;
 use faultline_front::balancer::Balancer;
 use faultline_front::cache::CacheNode;
 use faultline_front::consumer::Consumer;
+use faultline_front::edge::Edge;
+use faultline_front::memory_store::MemoryStore;
+use faultline_front::message::FrontMessage;
+use faultline_front::queue::Queue;
+use faultline_front::search_index::IndexNode;
 use faultline_front::settings::Callee;
+use faultline_front::third_party::ThirdParty;
 use faultline_ring::commit_log::RingDisk;
 use faultline_ring::message::RingMessage;
 use faultline_ring::ring_node::RingNode;
@@ -56,7 +63,14 @@ pub enum Role {
     LoadBalancer(Box<Balancer>),
     Service(Box<Application>),
     Cache(Box<CacheNode>),
+    /// A worker, or the connector of a database.
     Consumer(Box<Consumer>),
+    Edge(Box<Edge>),
+    Queue(Box<Queue>),
+    Index(Box<IndexNode>),
+    ThirdParty(Box<ThirdParty>),
+    MemoryStore(Box<MemoryStore>),
+    Autoscaler(Box<Autoscaler>),
 }
 
 impl Role {
@@ -112,6 +126,20 @@ impl Role {
     pub fn as_object_store(&self) -> Option<&ObjectStore> {
         match self {
             Role::ObjectStore(store) => Some(store),
+            _ => None,
+        }
+    }
+
+    pub fn as_queue(&self) -> Option<&Queue> {
+        match self {
+            Role::Queue(queue) => Some(queue),
+            _ => None,
+        }
+    }
+
+    pub fn as_memory_store(&self) -> Option<&MemoryStore> {
+        match self {
+            Role::MemoryStore(store) => Some(store),
             _ => None,
         }
     }
@@ -173,10 +201,15 @@ impl Process for Role {
                 ask_for_primaries(cache.callee(), ctx);
             }
             Role::Consumer(consumer) => {
-                consumer.on_start(ctx);
+                consumer.on_start(disk.journal(), ctx);
                 ask_for_primaries(consumer.callees(), ctx);
             }
-            Role::ObjectStore(_) => {}
+            Role::Edge(edge) => edge.on_start(ctx),
+            Role::Queue(queue) => queue.on_start(disk.journal(), ctx),
+            Role::Index(index) => index.on_start(disk.journal(), ctx),
+            Role::MemoryStore(store) => store.on_start(disk.journal(), ctx),
+            Role::Autoscaler(autoscaler) => autoscaler.on_start(ctx),
+            Role::ObjectStore(_) | Role::ThirdParty(_) => {}
         }
     }
 
@@ -203,6 +236,13 @@ impl Process for Role {
             (Role::Service(service), Timer::Log(timer)) => service.on_log_timer(timer, ctx),
             (Role::Consumer(consumer), Timer::Front(timer)) => consumer.on_timer(timer, ctx),
             (Role::Cache(cache), Timer::Front(timer)) => cache.on_timer(timer, ctx),
+            (Role::Consumer(consumer), Timer::Log(timer)) => consumer.on_log_timer(timer, ctx),
+            (Role::Edge(edge), Timer::Front(_)) => edge.time_out(ctx),
+            (Role::Queue(queue), Timer::Front(_)) => queue.on_tick(ctx),
+            (Role::Index(index), Timer::Front(_)) => index.refresh(ctx),
+            (Role::ThirdParty(provider), Timer::Front(timer)) => provider.on_timer(timer, ctx),
+            (Role::MemoryStore(store), Timer::Front(_)) => store.on_tick(ctx),
+            (Role::Autoscaler(autoscaler), Timer::Front(_)) => autoscaler.on_tick(ctx),
             (_, timer) => unreachable!("a node has set {timer:?}, and its role has no handler for it"),
         }
     }
@@ -216,6 +256,9 @@ impl Process for Role {
             (Role::Consumer(consumer), Token::Front(token)) => consumer.on_token(token, ctx),
             (Role::Service(service), Token::Front(token)) => service.on_token(token, ctx),
             (Role::Worker(worker), Token::Service(token)) => worker.on_token(token, ctx),
+            (Role::Queue(queue), Token::Front(_)) => queue.on_journalled(ctx),
+            (Role::Index(index), Token::Front(_)) => index.on_journalled(ctx),
+            (Role::MemoryStore(store), Token::Front(_)) => store.on_journalled(ctx),
             (_, token) => unreachable!("a node has asked for {token:?}, and its role has no handler for it"),
         }
     }
@@ -233,10 +276,18 @@ impl Process for Role {
             | Message::Heartbeat(Heartbeat::Reply) => true,
             Message::Front(message) => message.is_answer(),
             Message::Log(message) => message.is_answer(),
+            Message::Feed(message) => message.is_answer(),
             _ => false,
         };
-        let asks =
-            matches!(self, Role::Service(_) | Role::LoadBalancer(_) | Role::Cache(_) | Role::Consumer(_));
+        let asks = matches!(
+            self,
+            Role::Service(_)
+                | Role::LoadBalancer(_)
+                | Role::Cache(_)
+                | Role::Consumer(_)
+                | Role::Edge(_)
+                | Role::Index(_)
+        );
         is_answer && asks
     }
 
@@ -276,6 +327,9 @@ impl Process for Role {
             (Role::MySql(server), Control::Load { key, number }) => server.load(key, number, ctx),
             (Role::Ring(node), Control::Load { key, number }) => node.load(key, number, ctx),
             (Role::ObjectStore(store), Control::Load { key, number }) => store.load(key, number),
+            (Role::MemoryStore(store), Control::Load { key, number }) => store.load(key, number, ctx),
+            (Role::Service(service), Control::Errors(share)) => service.errors = share,
+            (Role::ThirdParty(provider), Control::Errors(share)) => provider.errors = share,
             (Role::Config(config), Control::Admin(admin)) => config.on_admin(admin, ctx),
             (Role::MySql(server), Control::Admin(admin)) => server.on_admin(admin, ctx),
             (Role::Ring(node), Control::Ring(admin)) => node.on_admin(admin, ctx),
@@ -336,7 +390,15 @@ impl Process for Role {
             }
             (Role::Service(service), Message::Request(_) | Message::Steps(_)) => service.service_time(stream),
             (Role::Cache(cache), _) => cache.service_time(stream),
-            (Role::Consumer(_), Message::Log(_) | Message::Response(_)) => Consumer::answer_time(),
+            (Role::MemoryStore(store), _) => store.service_time(stream),
+            (Role::Queue(queue), _) => queue.service_time(stream),
+            (Role::Index(index), Message::Request(request)) => index.service_time(request.is_write(), stream),
+            (Role::Index(index), Message::Front(FrontMessage::Query { .. })) => {
+                index.service_time(false, stream)
+            }
+            (Role::Consumer(_), Message::Log(_) | Message::Feed(_) | Message::Response(_)) => {
+                Consumer::answer_time()
+            }
             (Role::Collector(collector), Message::Request(_)) => collector.service_time(stream),
             (Role::Broker(broker), Message::Log(message)) => broker.service_time(message, stream),
             (Role::Worker(_), Message::Log(_) | Message::Service(_) | Message::Response(_)) => {

@@ -12,6 +12,8 @@ pub struct Running {
     pub as_opened: Rc<String>,
     /// Why the last change can't be run: the field to blame (`workload.reads`), and how its sentence goes on.
     pub refusal: Option<(String, String)>,
+    /// Whether all else of the drawing runs meanwhile.
+    pub rest_runs: bool,
     /// How often the worker has told one of these.
     pub answers: u32,
     /// How often it has told one that came from the history.

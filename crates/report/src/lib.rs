@@ -9,6 +9,7 @@ pub mod bound;
 pub mod brief;
 pub mod broken_promise;
 pub mod chart;
+pub mod copies;
 pub mod csv;
 pub mod cut_ledger;
 pub mod expression;

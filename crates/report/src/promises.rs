@@ -1,5 +1,6 @@
 //! Holds a run against a [`Promise`]. Checks of scenarios and the search both ask here, so they cannot disagree.
 
+use crate::copies::CopiesReport;
 use faultline_check::calls::Call;
 use faultline_check::dependencies::Level;
 use faultline_check::history::HISTORY_MAX;
@@ -11,6 +12,7 @@ use faultline_engine::SimTime;
 use faultline_measure::recorder::Counts;
 use faultline_quantity::Unit;
 use faultline_scenario::design::Design;
+use faultline_scenario::kind::Kind;
 use faultline_scenario::promise::Promise;
 use faultline_scenario::requests::programs;
 use faultline_scenario::schema::{Scenario, VersionsMode, WorkloadSection};
@@ -44,8 +46,9 @@ pub fn misfit(promise: Promise, design: &Design, workload: &WorkloadSection) -> 
     let only_writes = workload.reads == 0.0 && workload.requests.is_empty() && workload.probes.is_none();
     let only_reads = workload.reads == 1.0 && workload.requests.is_empty();
     let writes_twice = |data: &str| {
-        (0..design.parts.len())
-            .any(|part| design.asked_for(part, data).filter(|to| design.is_store(*to)).count() > 1)
+        !design.copies_of(data).is_empty()
+            || (0..design.parts.len())
+                .any(|part| design.asked_for(part, data).filter(|to| design.is_store(*to)).count() > 1)
     };
     match promise {
         Promise::Answered { .. }
@@ -64,11 +67,10 @@ pub fn misfit(promise: Promise, design: &Design, workload: &WorkloadSection) -> 
                 !design.is_written_later(data)
                     && design.databases().any(|(part, _)| Some(part) == design.record_of(data))
             };
-            (!workload.kinds_of_data().any(is_answered_by_primary))
-                .then(|| text!("promise.misfit.no-primary"))
+            (!design.kinds(workload).any(is_answered_by_primary)).then(|| text!("promise.misfit.no-primary"))
         }
         Promise::StoresAgree => {
-            (!workload.kinds_of_data().any(writes_twice)).then(|| text!("promise.misfit.one-store"))
+            (!design.kinds(workload).any(writes_twice)).then(|| text!("promise.misfit.one-store"))
         }
         Promise::Serializable | Promise::SnapshotIsolation if design.has_counters() => {
             Some(text!("promise.misfit.counters"))
@@ -81,6 +83,7 @@ pub fn misfit(promise: Promise, design: &Design, workload: &WorkloadSection) -> 
         Promise::TotalUnchanged => {
             (!workload.data.values().any(|data| data.keeps_total)).then(|| text!("promise.misfit.no-total"))
         }
+        Promise::EachEffectOnce if design.parts_of(Kind::ThirdParty).next().is_some() => None,
         Promise::NeverNegative | Promise::EachEffectOnce => {
             programs(workload).next().is_none().then(|| text!("promise.misfit.no-programs"))
         }
@@ -98,7 +101,29 @@ impl Standing {
     pub fn of(promise: Promise, run: &ClusterRun, script: &Script) -> Standing {
         let recorder = run.recorder();
         let time = |ms| Unit::Ms.written(ms);
+        let copies = || CopiesReport::of(run).unwrap_or_default();
+        let is_about_rows = matches!(
+            promise,
+            Promise::NoAcknowledgedWriteLost
+                | Promise::Linearizable
+                | Promise::NeverOlderThan { .. }
+                | Promise::OnePrimary
+        );
         match promise {
+            // One of two such writes is overwritten by one that did not know of it.
+            _ if is_about_rows
+                && run.conflicts() > 0
+                && !matches!(promise, Promise::NeverOlderThan { .. }) =>
+            {
+                counted(run.conflicts(), |count| text!("promise.found.conflicts", count))
+            }
+            _ if is_about_rows
+                && recorder.unchecked > 0
+                && recorder.acknowledged_writes() == 0
+                && !run.blueprint().records.is_all_judged() =>
+            {
+                undecided()
+            }
             Promise::NoAcknowledgedWriteLost => {
                 let lost = run.compared_views().map_or(run.lost_acknowledged_writes(), |views| views.overdue);
                 counted(lost, |count| text!("promise.found.lost", count))
@@ -134,9 +159,10 @@ impl Standing {
             Promise::OnePrimary => {
                 counted(run.writes_of_deposed(), |count| text!("promise.found.late", count))
             }
-            Promise::StoresAgree => {
-                counted(run.diverged_rows().unwrap_or(0), |count| text!("promise.found.diverged", count))
-            }
+            Promise::StoresAgree => match (run.diverged_rows().unwrap_or(0), copies().missing) {
+                (0, missing @ 1..) => counted(missing, |count| text!("promise.found.copies-lack", count)),
+                (diverged, _) => counted(diverged, |count| text!("promise.found.diverged", count)),
+            },
             Promise::Serializable => isolated(run, Level::Serializable),
             Promise::SnapshotIsolation => isolated(run, Level::SnapshotIsolation),
             Promise::TotalUnchanged if !run.last_audit().has_total() => undecided(),
@@ -155,12 +181,26 @@ impl Standing {
                     measured((-f64::from(number)).max(0.0), number < 0, said)
                 }
             },
-            Promise::EachEffectOnce => match (recorder.repeated_effects(), run.lost_acknowledged_writes()) {
-                (0, lost @ 1..) => counted(lost, |count| text!("promise.found.lost", count)),
-                (repeated, _) => counted(repeated, |count| text!("promise.found.repeated", count)),
-            },
+            Promise::EachEffectOnce => {
+                match (recorder.repeated_effects() + copies().effects_twice, run.lost_acknowledged_writes()) {
+                    (0, 0) if let never @ 1.. = effects_missing(run) => {
+                        counted(never, |count| text!("promise.found.never", count))
+                    }
+                    (0, lost @ 1..) => counted(lost, |count| text!("promise.found.lost", count)),
+                    (repeated, _) => counted(repeated, |count| text!("promise.found.repeated", count)),
+                }
+            }
         }
     }
+}
+
+/// Writes that no provider has heard of, and that none will.
+fn effects_missing(run: &ClusterRun) -> u64 {
+    run.copies()
+        .iter()
+        .filter(|copy| run.blueprint().design.kind_of(copy.part) == Kind::ThirdParty)
+        .map(|copy| copy.missing)
+        .sum()
 }
 
 /// Names the gravest anomaly that a level forbids.

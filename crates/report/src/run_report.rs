@@ -4,6 +4,8 @@
 //! Figures are of the whole run, from its start to where it stands now. What
 //! there was none of is `null`, never 0: a latency of nothing is not fast.
 
+pub use super::copies::PartReport;
+use super::copies::{CopiesReport, parts};
 use super::root_causes::{RootCauseReport, root_causes};
 use super::script::ScriptReport;
 use super::service::ServiceReport;
@@ -11,7 +13,6 @@ use super::storage::StorageReport;
 use super::transactions::TransactionsReport;
 use super::truth::{LedgerReport, SessionsReport};
 use super::verdict::{Check, judge};
-use faultline_cluster::blueprint::Blueprint;
 use faultline_cluster::run::ClusterRun;
 use faultline_measure::cost::{Cost, RoleCost};
 use faultline_measure::durability::Errant;
@@ -20,7 +21,6 @@ use faultline_measure::forecast::Forecast;
 use faultline_measure::latency::LatencySummary;
 use faultline_measure::load::Hottest;
 use faultline_ring::token_ring::coefficient_of_variation;
-use faultline_scenario::design::Part;
 use faultline_scenario::names::Post;
 use faultline_session::Session;
 use faultline_session::behaviour::BEHAVIOUR;
@@ -81,17 +81,6 @@ pub struct RecordingReport {
     pub gaps_closed: u64,
 }
 
-/// One part of a design.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
-pub struct PartReport {
-    /// `users`, `database` …
-    pub kind: &'static str,
-    pub nodes: u32,
-    /// Of an event log on its own: events that no worker has done yet.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub events_waiting: Option<u64>,
-}
-
 /// One cluster.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct ClusterReport {
@@ -140,6 +129,17 @@ pub struct ClusterReport {
     pub errant: Vec<ErrantReport>,
     /// Rows that a second store of the same data has otherwise; none with one store.
     pub diverged_rows: Option<u64>,
+    /// Where a design has derived copies: search indexes, providers, and stores that workers or a connector write to.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub copies: Option<CopiesReport>,
+    /// Successful operations that no checker has judged: searches, and those on rows without one source of truth.
+    pub unchecked_operations: u64,
+    /// Of all rate limits, the greatest share by which one was exceeded; none without a rate limit.
+    pub rate_limit_excess: Option<f64>,
+    /// Of all queues; none without a queue.
+    pub dead_letters: Option<u64>,
+    /// Of the first CDN; none without one.
+    pub cdn_hit_share: Option<f64>,
     /// Restores of shards from backups, and the worst of their recovery points and recovery times.
     pub restores: u64,
     pub recovery_point_ms_max: Option<f64>,
@@ -374,17 +374,24 @@ impl ClusterReport {
             forecast: Forecast { first: Some(Hottest::default()), ..Forecast::default() },
             service: Some(ServiceReport::default()),
             transactions: Some(TransactionsReport::default()),
+            copies: Some(CopiesReport::default()),
             ..ClusterReport::default()
         }
     }
 
     fn of(session: &Session, run: &ClusterRun) -> ClusterReport {
-        let summary = run.summary(session.now());
+        let (summary, parts) = (run.summary(session.now()), parts(run));
         let workload = &session.scenario().workload;
         ClusterReport {
             name: run.name().to_string(),
             kind: run.kind(),
-            parts: parts(run),
+            rate_limit_excess: parts
+                .values()
+                .filter_map(|part| Some(part.rate_limit?.excess))
+                .reduce(f64::max),
+            dead_letters: parts.values().filter_map(|part| part.dead_letters).reduce(|sum, more| sum + more),
+            cdn_hit_share: parts.values().find_map(|part| part.hit_share),
+            parts,
             trace_hash: hash_digits(run.trace_hash()),
             events: run.events(),
             operations: Operations {
@@ -428,6 +435,8 @@ impl ClusterReport {
                 .map(|errant| errant_report(run, errant))
                 .collect(),
             diverged_rows: run.diverged_rows(),
+            copies: CopiesReport::of(run),
+            unchecked_operations: run.recorder().unchecked,
             restores: summary.restores,
             recovery_point_ms_max: summary.recovery_point_ms_max,
             recovery_time_ms_max: summary.recovery_time_ms_max,
@@ -445,20 +454,6 @@ impl ClusterReport {
             bill: tables(session, run),
         }
     }
-}
-
-/// The parts of a design, with their nodes.
-fn parts(run: &ClusterRun) -> BTreeMap<String, PartReport> {
-    let Blueprint { design, directory, .. } = run.blueprint();
-    let nodes = |part: usize| directory.seats.iter().filter(|seat| usize::from(seat.part) == part).count();
-    let logs = run.logs_now();
-    let part = |(place, part): (usize, &Part)| {
-        let log = logs.iter().find(|(log, _)| *log == place);
-        let events_waiting = log.map(|(_, log)| log.written - log.done);
-        let kind = part.content.kind().name();
-        (part.key.clone(), PartReport { kind, nodes: nodes(place) as u32, events_waiting })
-    };
-    design.parts.iter().enumerate().map(part).collect()
 }
 
 fn ownership(run: &ClusterRun) -> Option<OwnershipReport> {

@@ -31,7 +31,7 @@ const PART: bool = true;
 /// The figures of every cluster, row by row. Causes follow in a list of their own. What no cluster has is left out.
 pub fn rows(report: &RunReport) -> Vec<Row> {
     type Figure = fn(&ClusterReport) -> String;
-    let figures: [(bool, &str, Figure); 83] = [
+    let figures: [(bool, &str, Figure); 92] = [
         (WHOLE, text!("report.figure.invoked"), |cluster| whole(cluster.operations.invoked)),
         (PART, text!("report.figure.ok"), |cluster| whole(cluster.operations.ok)),
         (PART, text!("report.figure.failed"), |cluster| whole(cluster.operations.failed)),
@@ -122,6 +122,31 @@ pub fn rows(report: &RunReport) -> Vec<Row> {
         (PART, text!("report.figure.split_brain"), |cluster| some(cluster.split_brain_writes)),
         (WHOLE, text!("report.figure.errant"), |cluster| some(cluster.errant_transactions)),
         (WHOLE, text!("report.figure.diverged"), |cluster| some(cluster.diverged_rows.unwrap_or(0))),
+        (WHOLE, text!("report.figure.copies_missing"), |cluster| {
+            cluster.copies.as_ref().map_or(NONE.to_string(), |copies| whole(copies.missing))
+        }),
+        (PART, text!("report.figure.copies_waiting"), |cluster| {
+            some(cluster.copies.as_ref().map_or(0, |copies| copies.waiting))
+        }),
+        (PART, text!("report.figure.copies_age"), |cluster| {
+            milliseconds(cluster.copies.as_ref().and_then(|copies| copies.age_ms_max))
+        }),
+        (WHOLE, text!("report.figure.effects_twice"), |cluster| {
+            some(cluster.copies.as_ref().map_or(0, |copies| copies.effects_twice))
+        }),
+        (WHOLE, text!("report.figure.write_conflicts"), |cluster| {
+            some(cluster.copies.as_ref().map_or(0, |copies| copies.conflicts))
+        }),
+        (WHOLE, text!("report.figure.set_aside"), |cluster| {
+            cluster.dead_letters.map_or(NONE.to_string(), whole)
+        }),
+        (WHOLE, text!("report.figure.cdn_hits"), |cluster| {
+            cluster.cdn_hit_share.map_or(NONE.to_string(), |share| format!("{:.1} %", 100.0 * share))
+        }),
+        (WHOLE, text!("report.figure.limit_excess"), |cluster| {
+            cluster.rate_limit_excess.map_or(NONE.to_string(), |share| format!("{:.0} %", 100.0 * share))
+        }),
+        (WHOLE, text!("report.figure.unchecked"), |cluster| some(cluster.unchecked_operations)),
         (WHOLE, text!("report.figure.recovery_point"), |cluster| milliseconds(cluster.recovery_point_ms_max)),
         (PART, text!("report.figure.recovery_time"), |cluster| milliseconds(cluster.recovery_time_ms_max)),
         (WHOLE, text!("report.figure.lag"), |cluster| milliseconds(cluster.replication_lag_ms_max)),

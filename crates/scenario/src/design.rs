@@ -7,14 +7,17 @@ use super::design_schema::{
     AppSection, BalancerSection, BoardSection, CachePartSection, Caching, CountingSection, DesignSection,
     PartSection, UsersSection, WireSection,
 };
+use super::meaning::Meaning;
 use super::names::Seat;
 use super::schema::{
-    ClusterSection, PlacementSection, RingSection, Scenario, ServiceSection, SqlSection, VersionsMode,
+    CdnSection, ClusterSection, FrameSection, PlacementSection, QueueSection, RateLimitSection, RingSection,
+    Scenario, SearchIndexSection, ServiceSection, SqlSection, ThirdPartySection, VersionsMode,
+    WorkloadSection,
 };
 use super::service_schema::{LogSection, ObjectStoreSection, WorkersSection};
 use crate::kind::Kind;
-use std::collections::{BTreeMap, BTreeSet};
-use std::ops::RangeInclusive;
+use std::collections::BTreeMap;
+use std::ops::Range;
 
 /// A cluster as it is built.
 #[derive(Clone, Debug, PartialEq)]
@@ -28,6 +31,9 @@ pub struct Design {
     /// Settings of the counting service, whose parts come together.
     counting: Option<Box<ServiceSection>>,
     pub placement: Vec<PlacementSection>,
+    pub regions: Vec<FrameSection>,
+    /// Where no wire names data and requests reach several stores, each has a kind of its own, which is called after it.
+    pub(super) own_kinds: Vec<String>,
     board: BoardSection,
 }
 
@@ -56,6 +62,10 @@ pub enum Content {
     LoadBalancer(Box<BalancerSection>),
     Service(Box<AppSection>),
     Cache(Box<CachePartSection>),
+    Cdn(Box<CdnSection>),
+    Queue(Box<QueueSection>),
+    SearchIndex(Box<SearchIndexSection>),
+    ThirdParty(Box<ThirdPartySection>),
 }
 
 /// Who calls whom, by places among the parts.
@@ -66,7 +76,13 @@ pub struct Wire {
     /// To a cache: what is done with it.
     pub cache: Option<Caching>,
     /// Kinds of data that it is for; if it names none, all that no other wire of its caller names.
-    data: Vec<String>,
+    pub(super) data: Vec<String>,
+    pub meaning: Meaning,
+    /// Whether the file says so.
+    pub is_stated: bool,
+    /// Of workers that write rows of their own: how many for each event, and of which kind of data.
+    pub fan_out: Option<u32>,
+    pub into: Option<String>,
 }
 
 impl Wire {
@@ -89,6 +105,10 @@ impl Part {
             Content::EventLog(log) => &log.name,
             Content::Workers(workers) => &workers.name,
             Content::ObjectStore(store) => &store.name,
+            Content::Cdn(cdn) => &cdn.name,
+            Content::Queue(queue) => &queue.name,
+            Content::SearchIndex(index) => &index.name,
+            Content::ThirdParty(provider) => &provider.name,
             Content::Collectors(name) | Content::Readers(name) => name,
         };
         if name.is_empty() { &self.key } else { name }
@@ -110,6 +130,10 @@ impl Content {
             Content::LoadBalancer(_) => Kind::LoadBalancer,
             Content::Service(_) => Kind::Service,
             Content::Cache(_) => Kind::Cache,
+            Content::Cdn(_) => Kind::Cdn,
+            Content::Queue(_) => Kind::Queue,
+            Content::SearchIndex(_) => Kind::SearchIndex,
+            Content::ThirdParty(_) => Kind::ThirdParty,
         }
     }
 
@@ -127,6 +151,10 @@ impl Content {
             Content::LoadBalancer(_) => 8,
             Content::Service(_) => 9,
             Content::Cache(_) => 10,
+            Content::Cdn(_) => 11,
+            Content::Queue(_) => 12,
+            Content::SearchIndex(_) => 13,
+            Content::ThirdParty(_) => 14,
         }
     }
 }
@@ -148,17 +176,32 @@ impl Design {
         let place = |key: &str| parts.iter().position(|part| part.key == key);
         let wires = drawn.wires.iter().filter_map(|wire| {
             let (from, to) = (place(&wire.from)?, place(&wire.to)?);
-            Some(Wire { from, to, cache: wire.cache, data: wire.data.clone() })
+            let WireSection { cache, data, meaning, fan_out, into, .. } = wire.clone();
+            Some(Wire {
+                from,
+                to,
+                cache,
+                data,
+                meaning: meaning.unwrap_or(Meaning::Asks),
+                is_stated: meaning.is_some(),
+                fan_out,
+                into,
+            })
         });
-        Design {
+        let mut design = Design {
             name: drawn.name.clone(),
             kind: cluster.kind(),
             wires: wires.collect(),
             counting: counting(&drawn).map(Box::new),
             placement: drawn.placement.clone(),
+            regions: drawn.regions,
+            own_kinds: Vec::new(),
             board: drawn.board,
             parts,
-        }
+        };
+        design.find_meanings();
+        design.divide_data();
+        design
     }
 
     /// How it is drawn.
@@ -169,8 +212,10 @@ impl Design {
     /// The finished system that it is, as files call it; `design` if it is none. One that was written out stays what it
     /// was as long as it has the same kinds of part.
     pub fn system(&self) -> &'static str {
-        let is_added =
-            |part: &Part| matches!(part.content.kind(), Kind::LoadBalancer | Kind::Service | Kind::Cache);
+        let is_added = |part: &Part| {
+            let kind = part.content.kind();
+            !(kind == Kind::Users || kind.is_store() || kind.is_counting())
+        };
         let is_of_system = |part: &Part| part.prefix.is_empty() && !is_added(part);
         match (self.ring(), self.sql()) {
             _ if self.kind != "design" => self.kind,
@@ -203,119 +248,42 @@ impl Design {
         wire.cache.unwrap_or(usual)
     }
 
-    /// Whether writes of a kind of data are taken before their store has them: by a cache that writes behind, or by an
-    /// event log.
-    pub fn is_written_later(&self, data: &str) -> bool {
-        let is_cache = |part: &usize| matches!(self.parts[*part].content, Content::Cache(_));
-        let writes_behind = |cache: usize| {
-            self.behind(cache).is_some()
-                && self.wires.iter().any(|wire| wire.to == cache && self.carries(wire, data))
-        };
-        let record = self.record_of(data).filter(|_| self.counting.is_none());
-        record.is_some_and(|record| self.callers_of(record).filter(is_cache).any(writes_behind))
-            || (0..self.parts.len()).any(|part| self.published_to(part, data).is_some())
-    }
-
-    /// The event log to which a service writes a kind of data, in place of its stores. One that nobody calls writes nothing.
-    pub fn published_to(&self, service: usize, data: &str) -> Option<usize> {
-        let is_service = matches!(self.parts[service].content, Content::Service(_))
-            && self.callers_of(service).next().is_some();
-        let is_log = |wire: &&Wire| matches!(self.parts[wire.to].content, Content::EventLog(_));
-        let logs = self.called_by(service).filter(|_| is_service).filter(is_log);
-        logs.filter(|wire| self.carries(wire, data)).map(|wire| wire.to).next()
+    /// The wires that lead to a part.
+    pub fn wires_to(&self, part: usize) -> impl Iterator<Item = &Wire> {
+        self.wires.iter().filter(move |wire| wire.to == part)
     }
 
     /// Places of the parts that call a part.
     pub fn callers_of(&self, part: usize) -> impl Iterator<Item = usize> + '_ {
-        self.wires.iter().filter(move |wire| wire.to == part).map(|wire| wire.from)
+        self.wires_to(part).map(|wire| wire.from)
     }
 
-    /// Whether a kind of data goes along a wire.
-    pub fn carries(&self, wire: &Wire, data: &str) -> bool {
-        let names_it = |wire: &Wire| wire.data.iter().any(|named| named == data);
-        // What a cache or an event log is for says nothing of where the data is.
-        let others = || self.called_by(wire.from).filter(|other| self.is_asked(other.to));
-        let is_elsewhere = || self.is_asked(wire.to) && others().any(names_it);
-        names_it(wire) || wire.data.is_empty() && !is_elsewhere()
+    pub fn kind_of(&self, part: usize) -> Kind {
+        self.parts[part].content.kind()
     }
 
-    /// Whether whoever is wired to a part asks it for data: neither a cache nor an event log has the last word on anything.
-    fn is_asked(&self, part: usize) -> bool {
-        !matches!(self.parts[part].content, Content::Cache(_) | Content::EventLog(_))
+    /// The places of all parts of a kind.
+    pub fn parts_of(&self, kind: Kind) -> impl Iterator<Item = usize> + '_ {
+        (0..self.parts.len()).filter(move |part| self.kind_of(*part) == kind)
     }
 
-    /// Those that a part asks for a kind of data, in the order of its wires; caches and event logs aside.
-    pub fn asked_for<'d>(&'d self, part: usize, data: &'d str) -> impl Iterator<Item = usize> + 'd {
-        let own = self.called_by(part).filter(move |wire| self.carries(wire, data)).map(|wire| wire.to);
-        own.filter(|called| self.is_asked(*called))
-    }
-
-    /// The part that has the last word on what is in the rows of a design, if there is one for all of them; else on the first
-    /// kind of data.
-    pub fn record(&self) -> Option<usize> {
-        if self.counting.is_some() {
-            return (0..self.parts.len()).find(|part| self.is_store(*part));
+    pub fn rate_limit(&self, part: usize) -> Option<&RateLimitSection> {
+        match &self.parts[part].content {
+            Content::LoadBalancer(balancer) => balancer.rate_limit.as_ref(),
+            Content::Service(service) => service.rate_limit.as_ref(),
+            _ => None,
         }
-        let named = self.wires.iter().flat_map(|wire| &wire.data).map(String::as_str);
-        std::iter::once("").chain(named).find_map(|data| self.record_of(data))
     }
 
-    /// The part that has the last word on what is in rows of a kind: the store that is asked first. A service writes to
-    /// further ones, but reads from this one.
-    pub fn record_of(&self, data: &str) -> Option<usize> {
-        let users = (0..self.parts.len()).find(|part| matches!(self.parts[*part].content, Content::Users(_)));
-        self.asked_first(users?, data).first().copied()
+    /// The cache that a part would count a shared rate limit in.
+    pub fn counter_of(&self, part: usize) -> Option<usize> {
+        let caches = self.called_by(part).filter(|wire| self.kind_of(wire.to) == Kind::Cache);
+        caches.min_by_key(|wire| wire.meaning != Meaning::Counts).map(|wire| wire.to)
     }
 
-    /// The stores that answer what a part asks of a kind of data, each way to its first: one, unless a load balancer
-    /// spreads requests over services with stores of their own.
-    pub fn asked_first(&self, part: usize, data: &str) -> BTreeSet<usize> {
-        let (mut found, mut next, mut seen) = (BTreeSet::new(), vec![part], BTreeSet::new());
-        while let Some(part) = next.pop().filter(|part| seen.insert(*part)) {
-            let mut asked = self.answering(part, data).into_iter();
-            match self.parts[part].content {
-                _ if self.is_store(part) => drop(found.insert(part)),
-                Content::LoadBalancer(_) => next.extend(asked),
-                _ => next.extend(asked.next()),
-            }
-        }
-        found
-    }
-
-    /// Those that can answer what a part asks of a kind of data. What goes through an event log is where its workers write it.
-    fn answering(&self, part: usize, data: &str) -> Vec<usize> {
-        let asked: Vec<usize> = self.asked_for(part, data).collect();
-        let workers = self.readers_of(part, data);
-        let written: Vec<usize> = workers.iter().flat_map(|workers| self.asked_for(*workers, data)).collect();
-        if written.is_empty() {
-            return asked;
-        }
-        let both: Vec<usize> = asked.into_iter().filter(|store| written.contains(store)).collect();
-        if both.is_empty() { written } else { both }
-    }
-
-    /// The workers that take what a service publishes of a kind of data.
-    fn readers_of(&self, service: usize, data: &str) -> Vec<usize> {
-        let Some(log) = self.published_to(service, data) else { return Vec::new() };
-        let is_worker = |part: &usize| matches!(self.parts[*part].content, Content::Workers(_));
-        self.callers_of(log).filter(is_worker).collect()
-    }
-
-    /// A part that is asked for a kind of data, and has nobody to ask for it. What nobody reads can go by way of an event log
-    /// alone.
-    pub fn dead_end(&self, part: usize, data: &str, is_read: bool) -> Option<usize> {
-        let (mut next, mut seen) = (vec![part], BTreeSet::new());
-        while let Some(part) = next.pop() {
-            let mut asked: Vec<usize> = self.asked_for(part, data).collect();
-            if asked.is_empty() && !is_read {
-                asked = self.readers_of(part, data);
-            }
-            if asked.is_empty() && !self.is_store(part) {
-                return Some(part);
-            }
-            next.extend(asked.into_iter().filter(|asked| seen.insert(*asked)));
-        }
-        None
+    /// Whether a part is a database with a connector that reads its binlog.
+    pub fn has_connector(&self, part: usize) -> bool {
+        self.kind_of(part) == Kind::Database && self.called_by(part).next().is_some()
     }
 
     /// Whether a part keeps rows.
@@ -324,6 +292,9 @@ impl Design {
             Content::Ring(_) | Content::Database(_) => true,
             // That of a counting service has what workers put aside.
             Content::ObjectStore(_) => self.counting.is_none(),
+            Content::Cache(_) => {
+                self.wires_to(part).any(|wire| wire.meaning.asks() || wire.meaning == Meaning::Derives)
+            }
             _ => false,
         }
     }
@@ -392,29 +363,44 @@ impl Design {
             .is_some_and(|ring| matches!(ring.versions, VersionsMode::GCounter | VersionsMode::PnCounter))
     }
 
-    /// The numbers of the clients that each part of users has. Every part has one at least, if there are enough.
-    pub(super) fn clients(&self, clients: u32) -> Vec<RangeInclusive<u32>> {
-        let shares: Vec<f64> = self
-            .parts
-            .iter()
-            .filter_map(|part| match &part.content {
-                Content::Users(users) => Some(users.share),
-                _ => None,
-            })
-            .collect();
-        let all: f64 = shares.iter().sum();
-        let mut ranges: Vec<RangeInclusive<u32>> = Vec::new();
-        let (mut given, mut sum) = (0, 0.0);
-        for (place, share) in shares.iter().enumerate() {
-            sum += share;
-            let after = (shares.len() - place - 1) as u32;
-            let upto = (f64::from(clients) * sum / all + 0.5) as u32;
-            let upto = upto.max(given + 1).min(clients.saturating_sub(after)).max(given);
-            ranges.push(given + 1..=upto);
-            given = upto;
+    /// The numbers of the clients that each part of users has, from 1. A group's clients go to the parts that name it, or else to
+    /// those that name none, or else to all.
+    pub(super) fn clients(&self, workload: &WorkloadSection) -> Vec<Vec<u32>> {
+        let users = self.parts.iter().filter_map(|part| match &part.content {
+            Content::Users(users) => Some(users),
+            _ => None,
+        });
+        let users: Vec<&UsersSection> = users.collect();
+        let groups = workload.clients_of_groups().map(|(name, _, clients)| (name, clients));
+        let mut numbers = vec![Vec::new(); users.len()];
+        for (group, clients) in groups.chain(workload.groups.is_empty().then_some(("", 0..workload.clients)))
+        {
+            let name = [group, ""].into_iter().find(|name| users.iter().any(|users| users.group == *name));
+            let parts: Vec<usize> =
+                (0..users.len()).filter(|part| name.is_none_or(|name| users[*part].group == name)).collect();
+            let shares: Vec<f64> = parts.iter().map(|part| users[*part].share).collect();
+            for (part, own) in parts.into_iter().zip(divided(clients.len() as u32, &shares)) {
+                numbers[part].extend(own.map(|number| clients.start + number + 1));
+            }
         }
-        ranges
+        numbers
     }
+}
+
+/// So many clients, by shares. Every share has one at least, if there are enough.
+fn divided(clients: u32, shares: &[f64]) -> Vec<Range<u32>> {
+    let all: f64 = shares.iter().sum();
+    let mut ranges = Vec::new();
+    let (mut given, mut sum) = (0, 0.0);
+    for (place, share) in shares.iter().enumerate() {
+        sum += share;
+        let after = (shares.len() - place - 1) as u32;
+        let upto = (f64::from(clients) * sum / all + 0.5) as u32;
+        let upto = upto.max(given + 1).min(clients.saturating_sub(after)).max(given);
+        ranges.push(given..upto);
+        given = upto;
+    }
+    ranges
 }
 
 fn content(part: &PartSection) -> Content {
@@ -430,6 +416,10 @@ fn content(part: &PartSection) -> Content {
         PartSection::Workers(workers) => Content::Workers(workers.clone()),
         PartSection::Readers(readers) => Content::Readers(readers.name.clone()),
         PartSection::ObjectStore(store) => Content::ObjectStore(Box::new(store.clone())),
+        PartSection::Cdn(cdn) => Content::Cdn(Box::new(cdn.clone())),
+        PartSection::Queue(queue) => Content::Queue(Box::new(queue.clone())),
+        PartSection::SearchIndex(index) => Content::SearchIndex(Box::new(index.clone())),
+        PartSection::ThirdParty(provider) => Content::ThirdParty(Box::new(provider.clone())),
     }
 }
 
@@ -535,6 +525,7 @@ fn written_out(
         wires,
         counting,
         placement: placement.to_vec(),
+        regions: Vec::new(),
         plain_names: true,
         board: BoardSection { open: vec![main.to_string()], ..BoardSection::default() },
     }

@@ -4,16 +4,19 @@
 //! of it is the simplest that there is ([`simplest`](super::simplest)).
 
 use super::limits::*;
+use super::parts_schema::{CdnSection, QueueSection, SearchIndexSection, ThirdPartySection};
 use super::ring_schema::RingSection;
-use super::schema::{MachineSection, PlacementSection, lognormal};
+use super::schema::{MachineSection, PlacementSection, SyncPolicy, lognormal};
 use super::service_schema::{
     CollectorsSection, LogSection, ModelMode, ObjectStoreSection, ReadersSection, Stored, WorkersSection,
 };
 use super::sql_schema::{CircuitBreakerSection, RetriesSection, SqlSection};
+use super::traffic_schema::{AutoscalingSection, RateLimitSection};
 use crate::kind::Kind;
+use crate::meaning::Meaning;
 use faultline_engine::Distribution;
 pub use faultline_front::settings::{Balancing, Caching, PublishAcks};
-use faultline_setting::{Settings, above_zero, characters, entries};
+use faultline_setting::{Settings, above_zero, between, characters, entries};
 use serde::ser::SerializeStruct;
 use serde::{Deserialize, Serialize, Serializer};
 use std::collections::BTreeMap;
@@ -34,6 +37,10 @@ pub struct DesignSection {
     /// What workers make of views, where there is a counting service.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub counting: Option<CountingSection>,
+    /// Which parts stand in which region. A part that several regions name has nodes in each of them in turn.
+    #[setting(range = entries(0, ZONES_MAX, "regions"))]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub regions: Vec<FrameSection>,
     /// Nodes that stand elsewhere than in turn.
     #[setting(range = entries(0, 64, "entries"))]
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -45,6 +52,19 @@ pub struct DesignSection {
     /// How it is drawn; it changes nothing in a run.
     #[serde(skip_serializing_if = "BoardSection::is_empty")]
     pub board: BoardSection,
+}
+
+/// The parts of a design that stand in one region.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct FrameSection {
+    /// A region that the scenario lacks is added to it.
+    #[setting(required, range = characters(1, PART_CHARS_MAX))]
+    pub name: String,
+    /// Names of parts.
+    #[setting(required, range = entries(0, PARTS_MAX, "parts"))]
+    pub parts: Vec<String>,
 }
 
 /// One part of a design.
@@ -74,6 +94,14 @@ pub enum PartSection {
     Readers(ReadersSection),
     /// Keeps what is read seldom, and what workers put aside.
     ObjectStore(ObjectStoreSection),
+    /// Caches near the users.
+    Cdn(CdnSection),
+    /// Keeps messages until a worker has done them.
+    Queue(QueueSection),
+    /// A copy of the rows that is made for finding them.
+    SearchIndex(SearchIndexSection),
+    /// A payment or mail provider.
+    ThirdParty(ThirdPartySection),
 }
 
 impl PartSection {
@@ -91,6 +119,10 @@ impl PartSection {
             PartSection::Workers(_) => Kind::Workers,
             PartSection::Readers(_) => Kind::Readers,
             PartSection::ObjectStore(_) => Kind::ObjectStore,
+            PartSection::Cdn(_) => Kind::Cdn,
+            PartSection::Queue(_) => Kind::Queue,
+            PartSection::SearchIndex(_) => Kind::SearchIndex,
+            PartSection::ThirdParty(_) => Kind::ThirdParty,
         }
     }
 }
@@ -106,6 +138,12 @@ pub struct UsersSection {
     /// How many of the clients belong to these users, compared with the other groups of users.
     #[setting(default = 1.0, range = above_zero(1_000.0), label = "Their share of the requests")]
     pub share: f64,
+    /// Which of `workload.groups` they are. Users without one are all groups that no part names.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub group: String,
+    /// When nothing in their own region answers for this long, users turn to another region.
+    #[setting(default = 5_000.0, range = PAUSE_MS, label = "Turn to another region after")]
+    pub failover_ms: f64,
 }
 
 /// A load balancer.
@@ -146,6 +184,10 @@ pub struct BalancerSection {
     /// A refused connection is tried again at once, at another node (HAProxy calls this redispatch).
     #[setting(label = "Retries go to another", when = "connect_retries")]
     pub redispatch: bool,
+    /// Each client may send only so many requests, and further ones are rejected.
+    #[setting(label = "Rate limit")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rate_limit: Option<RateLimitSection>,
     /// After a crash, a kill or a restart, a load balancer needs this long until it takes connections.
     #[setting(default = 100.0, range = PAUSE_MS, label = "Time to start")]
     pub start_ms: f64,
@@ -224,6 +266,24 @@ pub struct AppSection {
     /// When a write to an event log counts as done (in Kafka, this setting is called acks).
     #[setting(default = PublishAcks::All, label = "A log's acknowledgement")]
     pub acks: PublishAcks,
+    /// The services that it consults, and the parts that it tells of a write, are called at the same time instead of in turn.
+    #[setting(label = "Call others at once")]
+    pub calls_at_once: bool,
+    /// Each client may send only so many requests, and further ones are rejected.
+    #[setting(label = "Rate limit")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rate_limit: Option<RateLimitSection>,
+    /// A busy service refuses the requests that matter least: those of users with low priority, or else reads.
+    #[setting(
+        range = above_zero(1.0), label = "Shed by priority", on = 0.7, step = 0.05,
+        amount("Shed from", "The share of its room for requests from which on the service sheds load.")
+    )]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub shed_above: Option<f64>,
+    /// More processes are started when the load rises, and stopped when it falls; this needs a load balancer in front.
+    #[setting(label = "Autoscaling")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub autoscaling: Option<AutoscalingSection>,
     /// After a crash, a kill or a restart, a process needs this long until it takes connections.
     #[setting(default = 3_000.0, range = PAUSE_MS, label = "Time to start")]
     pub start_ms: f64,
@@ -271,6 +331,23 @@ pub struct CachePartSection {
     /// With write-behind, the cache waits this long after a failed write to the store before it tries again.
     #[setting(default = 1_000.0, range = TIMEOUT_MS, label = "Write again after", system("Hazelcast", 1_000))]
     pub write_retry_ms: f64,
+    /// Where the cache is the store itself, it can write every change to a file, and read that file after a restart.
+    #[setting(label = "Append-only file", choices(super::offered::cache_syncs()))]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub persistence: Option<SyncPolicy>,
+    /// Where the cache is the store itself, each node has a replica that takes over when it fails.
+    #[setting(label = "Replica")]
+    pub replica: bool,
+    /// A replica takes over when its primary has been silent for this long.
+    #[setting(default = 3_000.0, range = between(500.0, 600_000.0), label = "Take over after", when = "replica", system("Redis Sentinel", 30_000))]
+    pub failover_ms: f64,
+    /// Where the cache is the store itself, a row is removed some time after its last write.
+    #[setting(
+        range = TIMEOUT_MS, label = "Rows expire", on = 10_000,
+        amount("Expire after", "The time from the last write of a row until it is removed.")
+    )]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub expire_ms: Option<f64>,
     /// After a crash, a kill or a restart, a node needs this long until it takes connections.
     #[setting(default = 100.0, range = PAUSE_MS, label = "Time to start")]
     pub start_ms: f64,
@@ -319,12 +396,29 @@ pub struct WireSection {
     /// Kinds of data (`workload.data`) that go along it. If it names none: all that no other wire of its caller names.
     #[serde(default)]
     pub data: Vec<String>,
+    /// What it does, where that is not the usual thing between its two parts.
+    #[serde(default, rename = "as")]
+    pub meaning: Option<Meaning>,
+    /// From workers to a store: each event writes so many rows of its own.
+    #[setting(range = 1..=FAN_OUT_MAX)]
+    #[serde(default)]
+    pub fan_out: Option<u32>,
+    /// The kind of data that those rows are of. Without it, no user asks for them.
+    #[serde(default)]
+    pub into: Option<String>,
 }
 
 /// As a pair, where nothing else is said of it.
 impl Serialize for WireSection {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let further = usize::from(self.cache.is_some()) + usize::from(!self.data.is_empty());
+        let said = [
+            self.cache.is_some(),
+            !self.data.is_empty(),
+            self.meaning.is_some(),
+            self.fan_out.is_some(),
+            self.into.is_some(),
+        ];
+        let further = said.into_iter().filter(|is_said| *is_said).count();
         if further == 0 {
             return [&self.from, &self.to].serialize(serializer);
         }
@@ -336,6 +430,15 @@ impl Serialize for WireSection {
         }
         if !self.data.is_empty() {
             wire.serialize_field("data", &self.data)?;
+        }
+        if let Some(meaning) = self.meaning {
+            wire.serialize_field("as", &meaning)?;
+        }
+        if let Some(rows) = self.fan_out {
+            wire.serialize_field("fan_out", &rows)?;
+        }
+        if let Some(data) = &self.into {
+            wire.serialize_field("into", data)?;
         }
         wire.end()
     }
@@ -349,6 +452,7 @@ impl schemars::JsonSchema for WireSection {
 
     fn json_schema(generator: &mut schemars::SchemaGenerator) -> schemars::Schema {
         let caching = generator.subschema_for::<Option<Caching>>();
+        let meaning = generator.subschema_for::<Option<Meaning>>();
         schemars::json_schema!({
             "description": "Who calls whom: a pair of parts, or an object where more is to be said.",
             "anyOf": [
@@ -357,7 +461,8 @@ impl schemars::JsonSchema for WireSection {
                     "type": "object",
                     "properties": {
                         "from": {"type": "string"}, "to": {"type": "string"}, "cache": caching,
-                        "data": {"type": "array", "items": {"type": "string"}, "maxItems": DATA_MAX}
+                        "data": {"type": "array", "items": {"type": "string"}, "maxItems": DATA_MAX},
+                        "as": meaning, "fan_out": {"type": "integer"}, "into": {"type": "string"}
                     },
                     "required": ["from", "to"],
                     "additionalProperties": false

@@ -1,7 +1,7 @@
 //! What is drawn on the board and does not run yet.
 //!
-//! The board refuses no step on the way to a design. While a drawing cannot run, the last one that could goes on, and the
-//! drawing stands beside it in the scenario's `draft`. So whatever keeps a scenario (a link, a file, the browser) keeps the
+//! The board refuses no step on the way to a design. While a drawing cannot run, all of it that has a meaning runs (`idle.rs`),
+//! or else the last one that could goes on. The drawing stands beside it in the scenario's `draft`. So whatever keeps a scenario (a link, a file, the browser) keeps the
 //! whole board. No run reads a draft.
 //!
 //! A draft holds fields of a scenario as JSON, since it may have any mistake in it, even a text in place of a number. Only what
@@ -9,6 +9,7 @@
 
 use super::document::{parse_tree, read_closed};
 use super::error::{ScenarioError, shortened};
+use super::idle::without_idle;
 use super::kind::kind_and_section;
 use super::limits::{PARTS_MAX, TEXT_BYTES_MAX};
 use super::parse::from_tree;
@@ -126,6 +127,11 @@ impl Scenario {
     /// Why its draft cannot run; none without a draft, or if it can.
     pub fn draft_error(&self) -> Option<ScenarioError> {
         self.draft.as_ref().and_then(|_| from_tree(&as_on_board(&self.tree()), None).err())
+    }
+
+    /// Its draft without what is idle there; none without a draft, or if that cannot run either.
+    pub fn rest_of_draft(&self) -> Option<Scenario> {
+        self.draft.as_ref().and_then(|_| Some(without_idle(&as_on_board(&self.tree())).ok()?.0))
     }
 
     fn tree(&self) -> Value {

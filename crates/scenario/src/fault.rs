@@ -20,6 +20,10 @@ pub struct Selector {
     #[setting(range = entries(0, SELECTED_MAX, "names"))]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub zones: Vec<String>,
+    /// By region name.
+    #[setting(range = entries(0, SELECTED_MAX, "names"))]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub regions: Vec<String>,
     /// By node name.
     #[setting(range = entries(0, SELECTED_MAX, "names"))]
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -51,7 +55,7 @@ impl Selector {
     }
 
     pub fn is_empty(&self) -> bool {
-        let lists = [&self.zones, &self.nodes, &self.roles, &self.parts];
+        let lists = [&self.zones, &self.regions, &self.nodes, &self.roles, &self.parts];
         !self.all && lists.into_iter().all(Vec::is_empty)
     }
 
@@ -61,6 +65,7 @@ impl Selector {
             return text!("said.fault.everything").to_string();
         }
         let mut parts: Vec<String> = self.zones.iter().map(|zone| text!("said.fault.zone", zone)).collect();
+        parts.extend(self.regions.iter().map(|region| text!("said.fault.region", region)));
         parts.extend(self.roles.iter().map(|role| text!("said.fault.every", role)));
         parts.extend(self.parts.iter().cloned());
         parts.extend(self.nodes.iter().cloned());
@@ -206,7 +211,7 @@ pub enum FaultSpec {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         back_ms: Option<f64>,
     },
-    /// This share of the views that are reported to a service makes no sense.
+    /// This share of the views or writes makes no sense to the workers that are to process it.
     Poison {
         #[setting(range = SHARE)]
         share: f64,
@@ -281,6 +286,12 @@ pub enum FaultSpec {
         #[setting(range = SHARD)]
         shard: u16,
     },
+    /// Services or providers answer this share of their requests with an error.
+    Errors {
+        nodes: Selector,
+        #[setting(range = SHARE)]
+        share: f64,
+    },
 }
 
 /// The selectors of a fault, to be read (`iter`) or changed (`iter_mut`).
@@ -293,6 +304,7 @@ macro_rules! selectors {
             | FaultSpec::Pause { nodes }
             | FaultSpec::SlowMachine { nodes, .. }
             | FaultSpec::SlowDisk { nodes, .. }
+            | FaultSpec::Errors { nodes, .. }
             | FaultSpec::ClockSkew { nodes, .. } => vec![nodes],
             FaultSpec::Partition { groups } => groups.$iter().collect(),
             FaultSpec::OneWayCut { from, to }
@@ -372,6 +384,9 @@ impl FaultSpec {
                     offset = format_args!("{offset_ms:+}")
                 )
             }
+            FaultSpec::Errors { nodes, share } => {
+                text!("said.fault.errors", nodes = nodes.describe(), share = percent(*share))
+            }
             FaultSpec::LoadSpike { factor } => text!("said.fault.load_spike", factor),
             FaultSpec::HotKey { share } => text!("said.fault.hot_key", share = percent(*share)),
             FaultSpec::Split { shard, at } => text!("said.fault.split", shard, at),
@@ -434,6 +449,7 @@ impl FaultSpec {
             FaultSpec::Leave { .. } => "leave",
             FaultSpec::Replace { .. } => "replace",
             FaultSpec::Promote { .. } => "promote",
+            FaultSpec::Errors { .. } => "errors",
         }
     }
 
@@ -486,6 +502,7 @@ impl FaultSpec {
             | FaultSpec::Switchover { .. }
             | FaultSpec::Rebuild { .. }
             | FaultSpec::LongTransaction { .. }
+            | FaultSpec::Errors { .. }
             | FaultSpec::Promote { .. } => None,
         }
     }

@@ -90,6 +90,11 @@ fn property<'a>(schema: &'a mut Value, holder: &str, field: &str) -> Option<&'a 
             .iter_mut()
             .find_map(|one| one.get_mut("properties")?.get_mut(variant))?,
     };
-    let place = if field.is_empty() { holder } else { holder.get_mut("properties")?.get_mut(field)? };
+    if field.is_empty() {
+        return holder.as_object_mut();
+    }
+    // A wire is a pair, or else an object.
+    let holder = if holder.get("anyOf").is_some() { holder.pointer_mut("/anyOf/1")? } else { holder };
+    let place = holder.get_mut("properties")?.get_mut(field)?;
     place.as_object_mut()
 }

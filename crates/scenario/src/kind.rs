@@ -1,5 +1,6 @@
 //! The kinds of part, and what differs between them.
 
+use crate::meaning::meanings;
 use faultline_texts::text;
 use serde_json::{Value, json};
 use std::fmt;
@@ -17,6 +18,10 @@ pub enum Kind {
     Workers,
     Readers,
     ObjectStore,
+    Cdn,
+    Queue,
+    SearchIndex,
+    ThirdParty,
 }
 
 /// As scenario files and messages about them have it.
@@ -40,7 +45,7 @@ pub struct Count {
 }
 
 /// Settings of workers that say how views are counted: those of workers on their own have none of them.
-pub const OF_COUNTING_WORKERS: [&str; 12] = [
+pub const OF_COUNTING_WORKERS: [&str; 11] = [
     "spares",
     "trigger",
     "window_ms",
@@ -52,14 +57,13 @@ pub const OF_COUNTING_WORKERS: [&str; 12] = [
     "enrichment",
     "buffer_rows",
     "spill_rows",
-    "dead_letters",
 ];
 
 /// And those of workers on their own, which a counting service's have none of.
-pub const OF_PLAIN_WORKERS: [&str; 2] = ["attempts", "one_thread"];
+pub const OF_PLAIN_WORKERS: [&str; 3] = ["attempts", "one_thread", "threads"];
 
 impl Kind {
-    pub const ALL: [Kind; 11] = [
+    pub const ALL: [Kind; 15] = [
         Kind::Users,
         Kind::LoadBalancer,
         Kind::Service,
@@ -71,6 +75,10 @@ impl Kind {
         Kind::Workers,
         Kind::Readers,
         Kind::ObjectStore,
+        Kind::Cdn,
+        Kind::Queue,
+        Kind::SearchIndex,
+        Kind::ThirdParty,
     ];
     /// The parts of the counting service.
     pub const COUNTING: [Kind; 5] =
@@ -95,6 +103,10 @@ impl Kind {
             Kind::Workers => "workers",
             Kind::Readers => "readers",
             Kind::ObjectStore => "object_store",
+            Kind::Cdn => "cdn",
+            Kind::Queue => "queue",
+            Kind::SearchIndex => "search_index",
+            Kind::ThirdParty => "third_party",
         }
     }
 
@@ -120,7 +132,11 @@ impl Kind {
             Kind::Database => "db",
             Kind::EventLog => "log",
             Kind::ObjectStore => "objects",
-            Kind::Ring | Kind::Collectors | Kind::Workers | Kind::Readers => self.name(),
+            Kind::SearchIndex => "search",
+            Kind::ThirdParty => "provider",
+            Kind::Ring | Kind::Collectors | Kind::Workers | Kind::Readers | Kind::Cdn | Kind::Queue => {
+                self.name()
+            }
         }
     }
 
@@ -138,6 +154,10 @@ impl Kind {
             Kind::Workers => text!("board.workers"),
             Kind::Readers => text!("board.readers"),
             Kind::ObjectStore => text!("board.object-store"),
+            Kind::Cdn => text!("board.cdn"),
+            Kind::Queue => text!("board.queue"),
+            Kind::SearchIndex => text!("board.search-index"),
+            Kind::ThirdParty => text!("board.third-party"),
         }
     }
 
@@ -163,6 +183,16 @@ impl Kind {
         matches!(self, Kind::Database | Kind::Ring)
     }
 
+    /// Whether workers can take events out of it.
+    pub fn is_channel(self) -> bool {
+        matches!(self, Kind::EventLog | Kind::Queue)
+    }
+
+    /// Whether it sends each request to one of the parts that it is wired to.
+    pub fn is_router(self) -> bool {
+        matches!(self, Kind::Users | Kind::Cdn | Kind::LoadBalancer)
+    }
+
     /// What people call a part: as somebody named it, else by its kind. `db-2` is *Database 2*.
     pub fn name_of(self, key: &str, given: &str) -> String {
         if !given.is_empty() && given != key {
@@ -176,12 +206,13 @@ impl Kind {
     pub fn count(self) -> Option<Count> {
         let nodes = Count { field: "nodes", least: 1, most: 64, usual: 1, copies: None };
         Some(match self {
-            Kind::Users | Kind::ObjectStore => return None,
+            Kind::Users | Kind::ObjectStore | Kind::Queue | Kind::ThirdParty => return None,
+            Kind::Cdn => Count { most: 16, usual: 3, ..nodes },
             Kind::LoadBalancer => Count { most: 16, ..nodes },
             Kind::Service | Kind::Cache => nodes,
             Kind::Database => Count { field: "replicas", least: 0, most: 5, usual: 0, copies: None },
             Kind::Ring => Count { most: 1_000, usual: 3, copies: Some(("n", 3)), ..nodes },
-            Kind::Collectors | Kind::Readers => Count { usual: 2, ..nodes },
+            Kind::Collectors | Kind::Readers | Kind::SearchIndex => Count { usual: 2, ..nodes },
             Kind::Workers => Count { usual: 4, ..nodes },
             Kind::EventLog => {
                 Count { field: "brokers", most: 32, usual: 3, copies: Some(("replication", 3)), ..nodes }
@@ -192,6 +223,11 @@ impl Kind {
 
 /// Whether parts of one kind may call parts of another.
 pub fn may_call(from: Kind, to: Kind) -> bool {
+    !meanings(from, to).is_empty()
+}
+
+/// Whether a wire is one of those that the simplest designs and the counting service are made of. The board draws only these by itself.
+pub fn is_basic(from: Kind, to: Kind) -> bool {
     use Kind::*;
     match from {
         Users => matches!(to, LoadBalancer | Service | Collectors | Readers | ObjectStore) || to.is_store(),
@@ -202,7 +238,7 @@ pub fn may_call(from: Kind, to: Kind) -> bool {
         Readers => to == ObjectStore || to.is_store(),
         // It writes behind then.
         Cache => to.is_store(),
-        Database | Ring | EventLog | ObjectStore => false,
+        _ => false,
     }
 }
 

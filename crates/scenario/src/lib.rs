@@ -5,7 +5,7 @@
 //! stands at its field, [`limits`] has what several share. [`parse::parse`] reads a file and [`validate`]
 //! checks what settings have to do with each other; what is wrong is an [`error::ScenarioError`]. [`names`]
 //! says what the nodes are called that faults name, [`prices`] what machines cost, [`requests`] reads what requests are made of, and [`alike`] tells a design that runs otherwise from one that is only drawn otherwise.
-//! A [`script`] sends single requests. [`draft`] keeps what is drawn and does not run yet. [`file_checker`] checks the other JSON files, such as challenges.
+//! A [`script`] sends single requests. [`draft`] keeps what is drawn and does not run yet. [`meaning`] says what a wire does, and [`idle`] leaves out what has no meaning. [`file_checker`] checks the other JSON files, such as challenges.
 
 pub mod alike;
 mod cost_schema;
@@ -17,18 +17,23 @@ pub mod error;
 pub mod fault;
 pub mod fault_model;
 pub mod file_checker;
+mod flow;
+pub mod idle;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod json_schema;
 pub mod kind;
 pub mod limits;
+pub mod meaning;
 mod membership_schema;
 mod moved;
 pub mod names;
 #[cfg(not(target_arch = "wasm32"))]
 mod offered;
 pub mod parse;
+mod parts_schema;
 pub mod prices;
 pub mod promise;
+mod regions;
 pub mod requests;
 mod ring_schema;
 pub mod schema;
@@ -47,6 +52,7 @@ mod switch_parts;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod switches;
 pub mod systems;
+mod traffic_schema;
 pub mod validate;
 
 pub use error::ScenarioError;

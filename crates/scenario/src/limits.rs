@@ -93,3 +93,5 @@ pub const TABLE_ROWS_MAX: u64 = 2_000_000;
 
 /// Names in one selector.
 pub const SELECTED_MAX: usize = 512;
+/// Rows that workers write for one event.
+pub const FAN_OUT_MAX: u32 = 1_000;

@@ -44,9 +44,15 @@ pub const OBJECT_STORE: &str = "object-store";
 pub const LOAD_BALANCER: &str = "load-balancer";
 pub const SERVICE: &str = "service";
 pub const CACHE: &str = "cache";
+pub const EDGE: &str = "edge";
+pub const QUEUE: &str = "queue";
+pub const INDEX_NODE: &str = "index-node";
+pub const THIRD_PARTY: &str = "third-party";
+pub const CONNECTOR: &str = "connector";
+pub const AUTOSCALER: &str = "autoscaler";
 
 /// Every role there is.
-pub const ROLES: [&str; 15] = [
+pub const ROLES: [&str; 21] = [
     CLIENT,
     LOAD_BALANCER,
     SERVICE,
@@ -62,7 +68,18 @@ pub const ROLES: [&str; 15] = [
     SHARD_PROXY,
     MYSQL,
     RING_NODE,
+    EDGE,
+    QUEUE,
+    INDEX_NODE,
+    THIRD_PARTY,
+    CONNECTOR,
+    AUTOSCALER,
 ];
+
+/// Whether nodes of a role have machines that can crash or be slow. Others can only be cut off.
+pub fn role_has_machine(role: &str) -> bool {
+    ![CLIENT, OBJECT_STORE, THIRD_PARTY, AUTOSCALER].contains(&role)
+}
 
 /// A node's place in its cluster: the part that it belongs to, and what it is there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -103,7 +120,15 @@ pub enum Post {
     ObjectStore,
     LoadBalancer(u32),
     Service(u32),
+    /// Where a cache has replicas, every second node is one.
     Cache(u32),
+    Edge(u32),
+    Queue,
+    IndexNode(u32),
+    ThirdParty,
+    /// It reads the binlog of its database.
+    Connector,
+    Autoscaler,
 }
 
 impl Post {
@@ -126,6 +151,9 @@ impl Post {
             Post::LoadBalancer(number) => format!("load-balancer-{number}"),
             Post::Service(number) => format!("service-{number}"),
             Post::Cache(number) => format!("cache-{number}"),
+            Post::Edge(number) => format!("edge-{number}"),
+            Post::IndexNode(number) => format!("index-{number}"),
+            Post::Queue | Post::ThirdParty | Post::Connector | Post::Autoscaler => self.role().to_string(),
         }
     }
 
@@ -142,8 +170,15 @@ impl Post {
             | Post::Reader(number)
             | Post::LoadBalancer(number)
             | Post::Service(number)
+            | Post::Edge(number)
+            | Post::IndexNode(number)
             | Post::Cache(number) => (None, number),
-            Post::BackupStore | Post::ObjectStore => (None, 1),
+            Post::BackupStore
+            | Post::ObjectStore
+            | Post::Queue
+            | Post::ThirdParty
+            | Post::Connector
+            | Post::Autoscaler => (None, 1),
             Post::ShardProxy { shard, member } | Post::Mysql { shard, member } => (Some(shard), member),
         }
     }
@@ -165,7 +200,18 @@ impl Post {
             Post::LoadBalancer(_) => LOAD_BALANCER,
             Post::Service(_) => SERVICE,
             Post::Cache(_) => CACHE,
+            Post::Edge(_) => EDGE,
+            Post::Queue => QUEUE,
+            Post::IndexNode(_) => INDEX_NODE,
+            Post::ThirdParty => THIRD_PARTY,
+            Post::Connector => CONNECTOR,
+            Post::Autoscaler => AUTOSCALER,
         }
+    }
+
+    /// Whether it has a machine that can crash or be slow.
+    pub fn has_machine(self) -> bool {
+        role_has_machine(self.role())
     }
 }
 
@@ -173,7 +219,7 @@ impl Post {
 /// configuration service, backup store and, per shard, proxies and servers.
 pub fn seats(design: &Design, workload: &WorkloadSection) -> Vec<Seat> {
     let mut seats = Vec::new();
-    let mut clients = design.clients(workload.clients).into_iter();
+    let mut clients = design.clients(workload).into_iter();
     for (part, content) in design.parts.iter().map(|part| &part.content).enumerate() {
         let mut add = |post| seats.push(Seat { part: part as u8, post });
         match content {
@@ -190,6 +236,7 @@ pub fn seats(design: &Design, workload: &WorkloadSection) -> Vec<Seat> {
                     let servers = (1..=sql.replicas + 1).map(|member| Post::Mysql { shard, member });
                     servers.for_each(&mut add);
                 }
+                design.has_connector(part).then_some(Post::Connector).into_iter().for_each(add);
             }
             Content::Collectors(_) => {
                 (1..=design.counting().collectors.nodes).map(Post::Collector).for_each(add)
@@ -201,8 +248,21 @@ pub fn seats(design: &Design, workload: &WorkloadSection) -> Vec<Seat> {
             Content::Readers(_) => (1..=design.counting().readers.nodes).map(Post::Reader).for_each(add),
             Content::ObjectStore(_) => add(Post::ObjectStore),
             Content::LoadBalancer(balancer) => (1..=balancer.nodes).map(Post::LoadBalancer).for_each(add),
-            Content::Service(service) => (1..=service.nodes).map(Post::Service).for_each(add),
-            Content::Cache(cache) => (1..=cache.nodes).map(Post::Cache).for_each(add),
+            Content::Service(service) => {
+                let most = service.autoscaling.as_ref().map_or(0, |scaling| scaling.nodes_max);
+                (1..=service.nodes.max(most))
+                    .map(Post::Service)
+                    .chain((most > 0).then_some(Post::Autoscaler))
+                    .for_each(add);
+            }
+            Content::Cache(cache) => {
+                let copies = 1 + u32::from(cache.replica && design.is_store(part));
+                (1..=cache.nodes * copies).map(Post::Cache).for_each(add);
+            }
+            Content::Cdn(cdn) => (1..=cdn.nodes).map(Post::Edge).for_each(add),
+            Content::Queue(_) => add(Post::Queue),
+            Content::SearchIndex(index) => (1..=index.nodes).map(Post::IndexNode).for_each(add),
+            Content::ThirdParty(_) => add(Post::ThirdParty),
         }
     }
     seats
@@ -223,7 +283,12 @@ pub fn ring_node_number(name: &str) -> Option<u32> {
 
 /// The zone of a node, as an index into the scenario's zones (at least one): where its cluster
 /// places it, or else in turn.
-pub fn zone_of(design: &Design, mut seat: Seat, zones: &[String]) -> u8 {
+pub fn zone_of(design: &Design, seat: Seat, zones: &[String]) -> u8 {
+    zone_among(design, seat, zones, None)
+}
+
+/// The same, where the turn is among the zones of one region.
+pub(super) fn zone_among(design: &Design, mut seat: Seat, zones: &[String], region: Option<&[u8]>) -> u8 {
     // A tablet stands where its server stands.
     if let Post::ShardProxy { shard, member } = seat.post
         && matches!(&design.parts[usize::from(seat.part)].content, Content::Database(sql) if sql.tablets)
@@ -236,7 +301,11 @@ pub fn zone_of(design: &Design, mut seat: Seat, zones: &[String]) -> u8 {
     let placed =
         placed.or_else(|| placement.iter().find(|place| place.roles.iter().any(|role| role == seat.role())));
     let at = placed.and_then(|place| zones.iter().position(|zone| *zone == place.zone));
-    at.map_or_else(|| zone_in_turn(design, seat, zones.len()), |at| at as u8)
+    let in_turn = || match region {
+        Some(region) => region[usize::from(zone_in_turn(design, seat, region.len()))],
+        None => zone_in_turn(design, seat, zones.len()),
+    };
+    at.map_or_else(in_turn, |at| at as u8)
 }
 
 fn zone_in_turn(design: &Design, seat: Seat, zone_count: usize) -> u8 {
@@ -244,7 +313,7 @@ fn zone_in_turn(design: &Design, seat: Seat, zone_count: usize) -> u8 {
     let (shard, number) = seat.post.numbers();
     let in_turn = (u64::from(shard.unwrap_or(1)) + u64::from(number) - 2) % zones;
     let zone = match seat.post {
-        Post::BackupStore | Post::ObjectStore => zones - 1,
+        Post::BackupStore | Post::ObjectStore | Post::ThirdParty => zones - 1,
         Post::Config(_) => zones - 1 - in_turn,
         Post::RingNode(number) => match &design.parts[usize::from(seat.part)].content {
             Content::Ring(ring) => match number.checked_sub(ring.nodes + 1) {

@@ -74,3 +74,11 @@ pub fn price_sheets() -> Offered {
         (json!("own-hardware"), "own servers, written off over five years"),
     ]
 }
+
+pub fn cache_syncs() -> Offered {
+    vec![
+        (json!(null), "none"),
+        (json!({"every_ms": 1_000}), "saved every second"),
+        (json!("every_write"), "saved at every write"),
+    ]
+}

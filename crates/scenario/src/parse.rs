@@ -24,12 +24,17 @@ use serde_json::Value;
 
 /// Reads a scenario file and checks all of it.
 pub fn parse(json: &str) -> Result<Scenario, ScenarioError> {
+    let (tree, json) = tree_of(json)?;
+    from_tree(&tree, Some(json))
+}
+
+/// A text as a tree, and the text without its byte order mark.
+pub(crate) fn tree_of(json: &str) -> Result<(Value, &str), ScenarioError> {
     if json.len() > TEXT_BYTES_MAX {
         return Err(ScenarioError::TooLarge { bytes: json.len() });
     }
     let json = json.trim_start_matches('\u{feff}');
-    let tree = parse_tree(json).map_err(|error| unreadable(error, json))?;
-    from_tree(&tree, Some(json))
+    Ok((parse_tree(json).map_err(|error| unreadable(error, json))?, json))
 }
 
 /// Reads a scenario that is parsed already, and checks all of it. Messages name
@@ -55,6 +60,8 @@ pub fn from_tree(tree: &Value, json: Option<&str>) -> Result<Scenario, ScenarioE
     let written_out = written_out(tree);
     let tree = written_out.as_ref().unwrap_or(tree);
     let mut scenario: Scenario = read_closed(tree).map_err(|error| reworded(&error, json, tree))?;
+    scenario.add_named_regions();
+    super::meaning::keep_former(&mut scenario);
     validate(&scenario)?;
     if let Some(draft) = &mut scenario.draft {
         // Read again, so that its numbers stay as they are written.
@@ -313,6 +320,8 @@ fn variants(path: &[Step]) -> Vec<String> {
         ["clusters"] => variants_of::<super::schema::ClusterSection>(),
         [.., "parts", _] => variants_of::<super::schema::PartSection>(),
         [.., "do"] => variants_of::<super::fault::FaultSpec>(),
+        [.., "as"] => variants_of::<super::meaning::Meaning>(),
+        [.., "algorithm"] => variants_of::<super::schema::LimitAlgorithm>(),
         [.., "reads"] => variants_of::<super::schema::ReadFrom>(),
         [.., "binlog_sync" | "redo_log_sync"] => variants_of::<super::schema::LogSyncPolicy>(),
         [.., "partitioning"] => variants_of::<super::ring_schema::PartitioningMode>(),
@@ -320,7 +329,7 @@ fn variants(path: &[Step]) -> Vec<String> {
         [.., "order"] => variants_of::<super::membership_schema::ProbeOrder>(),
         [.., "gossip", "mode"] => variants_of::<super::membership_schema::GossipMode>(),
         [.., "gossip", "peers"] => variants_of::<super::membership_schema::GossipPeers>(),
-        [.., "commit_log_sync"] => variants_of::<super::schema::SyncPolicy>(),
+        [.., "commit_log_sync" | "persistence"] => variants_of::<super::schema::SyncPolicy>(),
         [.., "replication"] => variants_of::<super::schema::ReplicationMode>(),
         [.., "fencing"] => variants_of::<super::schema::FencingMode>(),
         _ => variants_of::<faultline_engine::Distribution>(),

@@ -51,6 +51,8 @@ const THROUGHPUT: [&str; 2] = ["EBS gp3 throughput", "RDS gp3 throughput"];
 const BACKUPS: &str = "Backup storage";
 /// What is put into an object store, and what is got from it.
 const OBJECTS: [&str; 2] = ["Object storage puts", "Object storage gets"];
+/// What a CDN sends to users, and the requests that it gets.
+const CDN: [&str; 2] = ["CDN traffic", "CDN requests"];
 const CROSS_ZONE: &str = "Cross-zone transfer";
 const CROSS_REGION: &str = "Cross-region transfer";
 /// What a sheet needs that prices what one owns.
@@ -413,6 +415,14 @@ impl PriceSheet {
     /// What a million requests to an object store cost: puts, then gets. A sheet from before they were counted has none.
     pub fn objects_usd_per_million(&self) -> [f64; 2] {
         OBJECTS.map(|item| self.usd(item, PriceUnit::MillionRequests).unwrap_or(0.0))
+    }
+
+    /// What a CDN costs: a gigabyte that it sends to users, and a million requests. A sheet from before there were CDNs has neither.
+    pub fn cdn_usd(&self) -> (f64, f64) {
+        (
+            self.usd(CDN[0], PriceUnit::GbOut).unwrap_or(0.0),
+            self.usd(CDN[1], PriceUnit::MillionRequests).unwrap_or(0.0),
+        )
     }
 
     /// The items that a machine, its volume, backups and traffic are paid by; the machine's first.

@@ -10,12 +10,14 @@ use super::draft::Draft;
 use super::fault::ScheduledFault;
 use super::limits::*;
 pub use super::membership_schema::*;
-use super::names::{Seat, zone_of};
+use super::names::{Seat, zone_among};
+pub use super::parts_schema::*;
 use super::promise::Promise;
 pub use super::ring_schema::*;
 use super::script::{Label, Script};
 pub use super::service_schema::*;
 pub use super::sql_schema::*;
+pub use super::traffic_schema::*;
 use faultline_engine::{Distribution, Encryption, SimDuration};
 use faultline_setting::{
     Check, Numbers, Ranged, Settings, above_zero, between, characters, entries, zero_or,
@@ -24,6 +26,7 @@ use faultline_setting::{
 use faultline_setting::{Shape, Type};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 /// The version of the format that this program writes.
 pub const SCENARIO_VERSION: u32 = 1;
@@ -132,7 +135,7 @@ impl Scenario {
 
     /// The zone of a node, as an index.
     pub fn zone_of(&self, design: &Design, seat: Seat) -> u8 {
-        zone_of(design, seat, &self.zones)
+        zone_among(design, seat, &self.zones, self.zones_of_region(design, seat).as_deref())
     }
 
     pub fn region_of(&self, design: &Design, seat: Seat) -> u8 {
@@ -276,6 +279,17 @@ pub struct WorkloadSection {
     #[setting(range = SHARE, label = "Requests for the same rows", step = 0.05)]
     #[serde(default)]
     pub contention: f64,
+    /// Groups of users, each with its part of the load, its mix and its region. A `users` part says which group it is.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub groups: BTreeMap<String, GroupSection>,
+    /// The load starts low, and rises evenly until it is full.
+    #[setting(label = "Load ramps up")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ramp: Option<RampSection>,
+    /// The load starts low at night, is full at noon, and falls again.
+    #[setting(label = "Load follows a day")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub day: Option<DaySection>,
     /// Each confirmed write is read again a little later, to measure how soon reads see it.
     #[setting(label = "Reads after writes")]
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -287,6 +301,15 @@ impl WorkloadSection {
     pub fn kinds_of_data(&self) -> impl Iterator<Item = &str> + Clone {
         let only = self.data.is_empty().then_some("");
         self.data.keys().map(String::as_str).chain(only)
+    }
+
+    /// Each group by its name, with its clients, which count from 0.
+    pub fn clients_of_groups(&self) -> impl Iterator<Item = (&str, &GroupSection, Range<u32>)> {
+        let end = |group: u32| self.clients * group / self.groups.len() as u32;
+        self.groups
+            .iter()
+            .zip(0..)
+            .map(move |((name, group), place)| (name.as_str(), group, end(place)..end(place + 1)))
     }
 
     /// The number of the kind of data that a script's key is of: `photos` for `photos` and `photos/7`, else the first.
@@ -304,6 +327,10 @@ pub struct DataSection {
     /// Its part of the rows, beside that of the others.
     #[setting(default = 1.0, range = above_zero(1_000.0))]
     pub share: f64,
+    /// The size of each of its rows, in place of `payload_bytes`. An object store has rows of this size from the start.
+    #[setting(range = 0..=16_777_216)]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub bytes: Option<u32>,
     /// The value that each of its rows has at the start. Without it, a row exists only when it has been written.
     #[setting(range = between(-1e9, 1e9))]
     #[serde(skip_serializing_if = "Option::is_none")]

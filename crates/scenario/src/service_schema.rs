@@ -304,7 +304,10 @@ pub struct WorkersSection {
     /// One thread processes the events of all partitions of a worker, as Spring Kafka does by default.
     #[setting(label = "One thread for all partitions")]
     pub one_thread: bool,
-    /// Views that cannot be read go to a separate queue; otherwise they block all views behind them in their partition.
+    /// How many messages of a queue one worker works on at the same time.
+    #[setting(default = 16, range = 1..=1_000, label = "Messages at once")]
+    pub threads: u32,
+    /// Events of a log that cannot be read are set aside; otherwise they block all events behind them in their partition.
     #[setting(default = true, label = "Dead-letter queue")]
     pub dead_letters: bool,
     /// After a crash, a kill or a restart, a worker needs this long until it takes connections.

@@ -14,8 +14,8 @@
 //! Which part of a cluster a control stands under, and in which order, says [`PARTS`].
 
 use super::schema::{
-    AppSection, BalancerSection, CachePartSection, RingSection, Scenario, ServiceSection, SqlSection,
-    UsersSection,
+    AppSection, BalancerSection, CachePartSection, CdnSection, QueueSection, RingSection, Scenario,
+    SearchIndexSection, ServiceSection, SqlSection, ThirdPartySection, UsersSection,
 };
 use super::switch_parts::PARTS;
 use faultline_setting::{Content, Field, Kind, Limits, Settings, Shape, Type, Words};
@@ -69,6 +69,10 @@ fn switches() -> Vec<Control> {
         ("load_balancer", BalancerSection::described()),
         ("service_part", AppSection::described()),
         ("cache", CachePartSection::described()),
+        ("cdn", CdnSection::described()),
+        ("queue", QueueSection::described()),
+        ("search_index", SearchIndexSection::described()),
+        ("third_party", ThirdPartySection::described()),
     ];
     let mut placed = Vec::new();
     for (cluster, of) in sections {

@@ -9,8 +9,19 @@ use serde::Deserialize;
 use serde_json::{Map, Value};
 
 /// Kinds of parts that have a file.
-pub const KINDS: [&str; 7] =
-    ["database", "ring", "event_log", "load_balancer", "service", "cache", "workers"];
+pub const KINDS: [&str; 11] = [
+    "database",
+    "ring",
+    "event_log",
+    "load_balancer",
+    "service",
+    "cache",
+    "workers",
+    "cdn",
+    "queue",
+    "search_index",
+    "third_party",
+];
 
 /// One real system.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -59,6 +70,10 @@ pub fn bundled() -> Vec<(&'static str, System)> {
         include_str!("../../../static/systems/service.json"),
         include_str!("../../../static/systems/cache.json"),
         include_str!("../../../static/systems/workers.json"),
+        include_str!("../../../static/systems/cdn.json"),
+        include_str!("../../../static/systems/queue.json"),
+        include_str!("../../../static/systems/search_index.json"),
+        include_str!("../../../static/systems/third_party.json"),
     ];
     let read = |file| serde_json::from_str::<Vec<System>>(file).expect("what is bundled can be read");
     KINDS

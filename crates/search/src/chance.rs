@@ -56,7 +56,12 @@ fn fault(stage: &Stage, dice: &mut Stream) -> FaultSpec {
             fault => fault,
         };
     }
-    let (one, other) = sides(stage, node, dice);
+    let is_at_provider = !stage.providers.is_empty() && dice.chance(0.3);
+    let (one, other) = if is_at_provider {
+        (stage.named(&[one_of(&stage.providers, dice)]), Selector::all())
+    } else {
+        sides(stage, node, dice)
+    };
     let is_turned = kind != Kind::Cut && dice.chance(0.5);
     fault_between(kind, if is_turned { (other, one) } else { (one, other) }, strength)
 }

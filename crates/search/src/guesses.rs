@@ -37,9 +37,9 @@ pub fn guesses(stage: &Stage, lineage: &Lineage) -> Vec<Schedule> {
             &[leave_behind, misdate, depose, take_all_copies, tear]
         }
         Promise::OnePrimary => &[depose, tear],
-        Promise::StoresAgree => &[tear, leave_behind, take_all_copies],
+        Promise::StoresAgree => &[tear, stop_messenger, leave_behind, take_all_copies],
         Promise::TotalUnchanged => &[tear_commit, tear, take_all_copies, depose],
-        Promise::EachEffectOnce => &[withhold_answer, tear, take_all_copies, depose],
+        Promise::EachEffectOnce => &[withhold_answer, stop_messenger, tear, take_all_copies, depose],
         Promise::Serializable | Promise::SnapshotIsolation | Promise::NeverNegative => {
             &[stretch, tear, take_all_copies, depose]
         }
@@ -268,6 +268,25 @@ fn stretch(guesser: &Guesser, write: &Support) -> Vec<Schedule> {
     let at_each = |kind| nodes.iter().map(|node| vec![guesser.hit(kind, *node, begun_ms(write))]).collect();
     let mut list: Vec<Schedule> = in_turn([Slow, Pause, Spike, Loss].map(at_each).to_vec());
     list.dedup();
+    list
+}
+
+/// Stops whoever brings a write to a derived copy, or holds it for one, while the write is on its way.
+fn stop_messenger(guesser: &Guesser, write: &Support) -> Vec<Schedule> {
+    let (stage, mut list) = (guesser.stage, Vec::new());
+    let tells = |node: &NodeId| match stage.post(*node) {
+        Post::Worker(_) | Post::Connector | Post::Queue | Post::IndexNode(_) => {
+            stage.design.service().is_none()
+        }
+        _ => false,
+    };
+    for kind in [Crash, Kill, DiskLost, Pause] {
+        for node in stage.nodes().filter(tells) {
+            list.extend(
+                [20.0, 1_100.0].map(|after_ms| vec![guesser.hit(kind, node, begun_ms(write) + after_ms)]),
+            );
+        }
+    }
     list
 }
 

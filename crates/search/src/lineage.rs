@@ -119,7 +119,7 @@ fn keeps(stage: &Stage, run: &ClusterRun, node: NodeId, write: &Operation) -> bo
         Some(ring) => node != write.endpoint || ring.known(write.key).shown().content.version > 0,
         None => matches!(
             stage.post(node),
-            Post::Mysql { .. } | Post::Broker(_) | Post::Worker(_) | Post::Cache(_)
+            Post::Mysql { .. } | Post::Broker(_) | Post::Worker(_) | Post::Cache(_) | Post::Queue
         ),
     }
 }

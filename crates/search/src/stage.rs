@@ -10,7 +10,7 @@ use super::quest::{Quest, QuestError};
 use faultline_cluster::resolve::Directory;
 use faultline_engine::NodeId;
 use faultline_report::promises::misfit;
-use faultline_scenario::design::{Content, Design};
+use faultline_scenario::design::{Content, Design, Part};
 use faultline_scenario::error::UnknownName;
 use faultline_scenario::fault::{FaultSpec, ScheduledFault, Selector};
 use faultline_scenario::fault_model::{FaultModel, Kind};
@@ -43,6 +43,8 @@ pub struct Stage {
     pub model: FaultModel,
     /// The nodes that faults may be aimed at.
     pub targets: Vec<NodeId>,
+    /// They have no machines, so only the messages to and from them can be harmed.
+    pub providers: Vec<NodeId>,
     /// Clients whose clocks stamp writes, and may be wrong.
     pub client_clocks: Vec<NodeId>,
     pub from_ms: f64,
@@ -87,7 +89,12 @@ impl Stage {
         let (mut client_clocks, mut targets): (Vec<_>, Vec<_>) = not_spared(&model, &design, &directory)?
             .into_iter()
             .partition(|node| matches!(directory.seats[node.index()].post, Post::Client(_)));
-        targets.retain(|node| directory.seats[node.index()].post != Post::ObjectStore);
+        let providers = targets
+            .iter()
+            .copied()
+            .filter(|node| directory.seats[node.index()].post == Post::ThirdParty)
+            .collect();
+        targets.retain(|node| directory.seats[node.index()].post.has_machine());
         client_clocks.retain(|_| design.rings().any(|(_, ring)| ring.client_timestamps));
         if targets.is_empty() {
             return Err(QuestError::Model(text!("search.no-target").to_string()));
@@ -99,6 +106,7 @@ impl Stage {
             promise,
             model,
             targets,
+            providers,
             client_clocks,
             from_ms,
             until_ms,
@@ -121,7 +129,9 @@ impl Stage {
     /// Whether a node is a cache that only has copies of what a store has.
     pub fn is_plain_cache(&self, node: NodeId) -> bool {
         let part = usize::from(self.part(node));
-        matches!(self.design.parts[part].content, Content::Cache(_)) && self.design.behind(part).is_none()
+        matches!(self.design.parts[part].content, Content::Cache(_) | Content::Cdn(_))
+            && self.design.behind(part).is_none()
+            && !self.design.is_store(part)
     }
 
     /// Names these nodes.
@@ -193,8 +203,10 @@ impl Stage {
         let is_aimed_well = |side: &&Selector| {
             let machines: Vec<NodeId> = self.directory.machines(side).iter().collect();
             if machines.is_empty() {
-                return kind == Kind::Clock
-                    && self.directory.select(side).iter().any(|node| self.client_clocks.contains(&node));
+                let names =
+                    |some: &[NodeId]| self.directory.select(side).iter().any(|node| some.contains(&node));
+                return kind == Kind::Clock && names(&self.client_clocks)
+                    || kind.has_sides() && names(&self.providers);
             }
             !side.all && machines.iter().all(|node| self.targets.contains(node))
         };
@@ -235,7 +247,14 @@ fn aftermath_ms(promise: Promise, design: &Design) -> Option<f64> {
                 if let TriggerMode::EveryMs(ms) = service.workers.trigger { ms } else { 0.0 };
             AFTERMATH_OF_VIEWS_MS + service.workers.window_ms + between_jobs_ms
         }
-        (_, None) => AFTERMATH_MS,
+        (_, None) => {
+            // A message that a dead worker had comes again only after this.
+            let visibility = |part: &Part| match &part.content {
+                Content::Queue(queue) => queue.visibility_ms,
+                _ => 0.0,
+            };
+            AFTERMATH_MS + design.parts.iter().map(visibility).fold(0.0, f64::max)
+        }
     })
 }
 

@@ -19,6 +19,7 @@ use super::settings::ObjectStoreSpeed;
 use super::view::{DEVICES, VIEW_BYTES, View};
 use super::worker::checkpoint::Checkpoint;
 use faultline_engine::{Context, NodeId, PagedVec, PendingTable, SimDuration, Stream};
+use faultline_workload::generator::Traffic;
 use faultline_workload::operation::{Cell, KeyId, Number, Request, Response, ServedBy, Versioned};
 use faultline_workload::tally::Tally;
 use std::rc::Rc;
@@ -112,6 +113,7 @@ pub struct ObjectStore {
     last_version: u64,
     puts: u64,
     gets: u64,
+    traffic: Option<Rc<Traffic>>,
     waiting: PendingTable<Waiting>,
 }
 
@@ -124,6 +126,7 @@ impl ObjectStore {
             last_version: 0,
             puts: 0,
             gets: 0,
+            traffic: None,
             speed,
             kept: vec![Kept::default(); partitions],
             cold: PagedVec::default(),
@@ -154,6 +157,11 @@ impl ObjectStore {
         self.rows.get(key as usize).copied().unwrap_or_default()
     }
 
+    /// Gives rows that nobody has written the size of their kind of data, as objects that were there before the run.
+    pub fn with_sizes(self, traffic: Rc<Traffic>) -> ObjectStore {
+        ObjectStore { traffic: Some(traffic), ..self }
+    }
+
     /// Takes a row that is there when the run begins.
     pub fn load(&mut self, key: KeyId, number: Number) {
         if let Some(row) = self.rows.get_mut(key as usize) {
@@ -175,6 +183,12 @@ impl ObjectStore {
         }
         self.gets += u64::from(!request.is_write());
         let Cell { content, bytes, .. } = self.row(request.key);
+        let before = self
+            .traffic
+            .as_ref()
+            .filter(|_| content.value == 0)
+            .and_then(|traffic| traffic.size_of(request.key));
+        let bytes = before.unwrap_or(bytes);
         let sent = if request.is_write() { 0 } else { bytes };
         let response = Response { served_by: ServedBy::Primary, ..Response::ok(request.id, content, sent) };
         self.answer(from, bytes.max(request.bytes), Reply::Row(response), ctx);

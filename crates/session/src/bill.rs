@@ -118,6 +118,7 @@ pub fn effort(session: &Session, run: &ClusterRun) -> Effort {
         // What does not end by itself, somebody has to end.
         let if_it_lasts = |incident| (!comes_back).then_some((incident, acts_on));
         let work = match &fault.fault {
+            FaultSpec::Errors { .. } => if_it_lasts(Incident::MachineDown),
             FaultSpec::Crash { disk_lost: true, .. } => Some((Incident::DiskLost, acts_on)),
             FaultSpec::Crash { .. } | FaultSpec::Kill { .. } | FaultSpec::Pause { .. } => {
                 if_it_lasts(Incident::MachineDown)

@@ -60,7 +60,7 @@ impl<'a> Conditions<'a> {
             _ if run.is_cut_off(node) => Condition::CutOff,
             _ if is_slowed => Condition::Stalled,
             (_, Some(Trouble::BadLink { .. })) => Condition::CutOff,
-            (_, Some(Trouble::LeavesOut { .. })) => Condition::Refusing,
+            (_, Some(Trouble::LeavesOut { .. } | Trouble::Errors)) => Condition::Refusing,
             (
                 _,
                 Some(
@@ -194,10 +194,22 @@ impl<'a> Conditions<'a> {
         if has(&Waiting) || sent > 0.0 && self.cause.is_some() {
             return (Waiting, text!("part.waits").to_string());
         }
-        if self.is(part, Kind::EventLog) && waiting > 0 {
+        if self.run.blueprint().design.kind_of(part).is_channel() && waiting > 0 {
             return (Waiting, text!("part.backlog").to_string());
         }
-        (Condition::Calm, self.hits(part).unwrap_or_else(|| busy(load)))
+        let design = &self.run.blueprint().design;
+        let recorder = self.run.recorder();
+        let rejected = recorder.causes_so_far()[faultline_workload::operation::Cause::RateLimited as usize];
+        if rejected > 0 && design.rate_limit(part).is_some() {
+            return (
+                Condition::Calm,
+                text!("part.rejects", share = percent(rejected as f64 / recorder.counts.invoked as f64)),
+            );
+        }
+        if self.arriving(part) == 0.0 && design.service().is_none() && !design.reached().contains(&part) {
+            return (Condition::Calm, text!("part.unreached").to_string());
+        }
+        (Condition::Calm, self.hits(part).or_else(|| self.work(part)).unwrap_or_else(|| busy(load)))
     }
 
     /// Of a part that has nodes in this condition.
@@ -218,6 +230,7 @@ impl<'a> Conditions<'a> {
             (Condition::Stalled, _) => counted(text!("part.slow")),
             (Condition::Recovering, Some(Trouble::Cold)) => text!("part.cold").to_string(),
             (Condition::Recovering, _) => text!("part.recovers").to_string(),
+            (Condition::Refusing, Some(Trouble::Errors)) => text!("part.errors").to_string(),
             (Condition::Refusing, _) => text!("part.no-backend").to_string(),
             (_, Some(Trouble::NoRoom)) => text!("part.full.room").to_string(),
             (_, Some(Trouble::HotRow)) => text!("part.full.row").to_string(),
@@ -228,11 +241,23 @@ impl<'a> Conditions<'a> {
         (condition, words)
     }
 
+    /// What a provider gets, and how many processes an autoscaler runs; none for other parts.
+    fn work(&self, part: usize) -> Option<String> {
+        self.nodes_of(part).find_map(|node| match self.run.world().process(node) {
+            Role::ThirdParty(_) => Some(text!("part.calls", rate = rounded(self.arriving(part)))),
+            role @ Role::Autoscaler(_) => Some(super::front_words::state_words(role, self.run.world().now())),
+            _ => None,
+        })
+    }
+
     /// How much of what it was asked a cache has answered since its start; none for other parts.
     fn hits(&self, part: usize) -> Option<String> {
         let (hits, misses) =
             self.nodes_of(part).fold((0, 0), |(hits, misses), node| match self.run.world().process(node) {
                 Role::Cache(cache) => (hits + cache.rows().hits, misses + cache.rows().misses),
+                Role::Edge(edge) => {
+                    (hits + edge.counts.hits, misses + edge.counts.joined + edge.counts.misses)
+                }
                 _ => (hits, misses),
             });
         (hits + misses > 0).then(|| {

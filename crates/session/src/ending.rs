@@ -33,7 +33,7 @@ enum Wrong {
     Old,
     Behind,
     Failed,
-    /// A checker of transactions has found something.
+    /// A checker of transactions or of derived copies has found something.
     Inconsistent,
     Lost,
 }
@@ -140,8 +140,8 @@ fn is_answered(figures: &Figures) -> bool {
     answered(figures) as f64 >= ANSWERED_MIN * ended(figures) as f64
 }
 
-fn inconsistency(figures: &Figures) -> Option<(String, String, &'static str)> {
-    figures.transactions?.wrong()
+pub fn inconsistency(figures: &Figures) -> Option<(String, String, &'static str)> {
+    figures.transactions.and_then(|transactions| transactions.wrong()).or_else(|| figures.copies?.wrong())
 }
 
 fn wrong(figures: &Figures) -> Wrong {

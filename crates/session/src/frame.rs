@@ -9,6 +9,7 @@
 
 pub use super::transaction_figures::TransactionFigures;
 use faultline_engine::Touched;
+use faultline_scenario::meaning::Meaning;
 use serde::{Deserialize, Serialize};
 
 /// Messages under way that one frame shows at most, per cluster.
@@ -50,6 +51,10 @@ pub struct ClusterLayout {
     pub wires: Vec<(u8, u8)>,
     /// For each wire, the kinds of data that it is for; empty if it names none.
     pub wire_data: Vec<String>,
+    /// For each wire, what it does; none while it does not run, and in a counting service.
+    pub wire_meanings: Vec<Option<Meaning>>,
+    /// The regions that parts stand in, each with the places of its parts.
+    pub regions: Vec<(String, Vec<u8>)>,
 }
 
 /// One part of a design.
@@ -264,6 +269,8 @@ pub struct Figures {
     pub cut_short: u64,
     /// Acknowledged writes that wait in event logs; none without a log.
     pub writes_waiting: Option<u64>,
+    /// None without derived copies.
+    pub copies: Option<super::copy_figures::CopyFigures>,
     /// Whether more of them wait than are merely on their way.
     pub has_backlog: bool,
     /// Largest lag of a replica in ms; none where there are no replicas of that kind.

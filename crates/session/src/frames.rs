@@ -2,6 +2,7 @@
 
 use super::answers::{last_second, lately, share, slower};
 use super::conditions::Conditions;
+use super::copy_figures::CopyFigures;
 use super::ending::{Ending, answered, ended, ending, lost};
 use super::frame::{
     Answers, ArcKind, BranchFrame, ClusterFrame, FaultFrame, FaultTouch, Figures, MESSAGES_SHOWN_MAX,
@@ -143,6 +144,7 @@ fn figures(session: &Session, run: &ClusterRun) -> Figures {
         lost_acknowledged_writes: summary.lost_acknowledged_writes,
         transactions: TransactionFigures::of(run, over),
         overwritten_unseen: run.recorder().lost_at_birth.last_write_wins,
+        copies: CopyFigures::of(run, over),
         writes_waiting: run.writes_waiting(),
         has_backlog: !run.backlogs(now).is_empty(),
         replication_lag_ms: if over { summary.replication_lag_ms_max } else { run.replication_lag_ms() },
@@ -305,9 +307,13 @@ fn state_words(run: &ClusterRun, node: NodeId) -> String {
         Role::QueryProxy(proxy) => query_proxy_words(proxy),
         Role::ShardProxy(proxy) => shard_proxy_words(proxy),
         Role::BackupStore(_) | Role::Client(_) => String::new(),
-        role @ (Role::LoadBalancer(_) | Role::Service(_) | Role::Cache(_) | Role::Consumer(_)) => {
-            super::front_words::state_words(role, run.world().now())
-        }
+        role @ (Role::LoadBalancer(_)
+        | Role::Service(_)
+        | Role::Cache(_)
+        | Role::Consumer(_)
+        | Role::Queue(_)
+        | Role::MemoryStore(_)
+        | Role::Autoscaler(_)) => super::front_words::state_words(role, run.world().now()),
         _ => super::service_words::state_words(run, node),
     }
 }

@@ -1,10 +1,12 @@
-//! What load balancers, services and caches are now, and what they report, in words.
+//! What the parts between users and stores are now, and what they report, in words.
 
 use super::frame::Severity;
+use super::story::Topic;
 use faultline_cluster::role::Role;
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::{NodeId, SimTime};
 use faultline_front::message::FrontEvent;
+use faultline_scenario::kind::Kind;
 use faultline_texts::text;
 
 /// A few words beside a node; nothing where it is what it always is.
@@ -30,6 +32,15 @@ pub(super) fn state_words(role: &Role, now: SimTime) -> String {
             }
             let share = format_args!("{:.0}", 100.0 * rows.hits as f64 / asked as f64).to_string();
             text!("said.state.answers", share)
+        }
+        Role::Queue(queue) if queue.messages().len() > 0 => {
+            text!("said.state.events_wait", events = queue.messages().len())
+        }
+        Role::MemoryStore(store) if store.primary_since().is_none() => {
+            text!("said.state.memory_replica").to_string()
+        }
+        Role::Autoscaler(autoscaler) => {
+            text!("said.state.scales", serving = autoscaler.serving(now), running = autoscaler.running())
         }
         Role::Consumer(worker) => match worker.behind() {
             events if worker.is_in_trouble() => text!("said.state.store_gone", events),
@@ -84,7 +95,51 @@ pub(super) fn facts(run: &ClusterRun, node: NodeId, fact: &mut impl FnMut(&str, 
                 );
             }
         }
+        Role::Edge(edge) => {
+            let counts = edge.counts;
+            fact(text!("inspector.rows"), edge.rows().len().to_string());
+            fact(
+                text!("inspector.answered"),
+                text!(
+                    "inspector.of",
+                    part = counts.hits,
+                    whole = counts.hits + counts.joined + counts.misses
+                ),
+            );
+            fact(text!("inspector.joined"), counts.joined.to_string());
+        }
+        Role::Queue(queue) => {
+            fact(text!("inspector.events_wait"), queue.messages().len().to_string());
+            fact(text!("inspector.redelivered"), queue.redelivered().to_string());
+            fact(text!("inspector.set_aside"), queue.dead_letters().to_string());
+        }
+        Role::Index(index) => {
+            fact(text!("inspector.rows"), index.rows().len().to_string());
+            fact(text!("inspector.unrefreshed"), index.unrefreshed().count().to_string());
+        }
+        Role::ThirdParty(provider) => {
+            fact(text!("inspector.under_way"), provider.calls().count().to_string());
+            fact(text!("inspector.effects"), provider.effects().to_string());
+        }
+        Role::MemoryStore(store) => fact(text!("inspector.rows"), store.row_count().to_string()),
         _ => {}
+    }
+}
+
+/// What people call a part.
+pub(super) fn part_name(run: &ClusterRun, part: usize) -> String {
+    let part = &run.blueprint().design.parts[part];
+    part.content.kind().name_of(&part.key, part.name())
+}
+
+/// A second write of the same row does no harm, and a second mail does.
+pub(super) fn tell_repeats(run: &ClusterRun, part: usize, writes: u64) -> (Option<Topic>, Severity, String) {
+    let (topic, name) = (Some(Topic::CopyRepeats(part as u8)), part_name(run, part));
+    match run.blueprint().design.kind_of(part) {
+        Kind::ThirdParty => {
+            (topic, Severity::Violation, text!("said.copy.effects_twice", part = name, writes))
+        }
+        _ => (topic, Severity::Plain, text!("said.copy.twice", part = name, writes)),
     }
 }
 
@@ -110,15 +165,37 @@ pub(super) fn tell(run: &ClusterRun, event: &FrontEvent) -> Option<(Severity, St
             (Severity::Plain, text!("said.service.breaker_closed", service = name(service)))
         }
         FrontEvent::StoreGone { worker } => {
-            (Severity::Warning, text!("said.database_gone", node = name(worker)))
+            (Severity::Warning, text!("said.worker.no_answer", node = name(worker)))
         }
         FrontEvent::StoreBack { worker } => {
-            (Severity::Plain, text!("said.database_back", node = name(worker)))
+            (Severity::Plain, text!("said.worker.answered", node = name(worker)))
         }
         FrontEvent::Skipped { worker } => {
             (Severity::Warning, text!("said.worker.skipped", node = name(worker)))
         }
-        FrontEvent::Taken { .. }
+        FrontEvent::DeadLetter { queue } => {
+            let messages =
+                run.world().process(*queue).as_queue().map_or(0, |queue| queue.dead_letters()).max(1);
+            (Severity::Warning, text!("said.queue.dead_letters", node = name(queue), messages))
+        }
+        FrontEvent::Promoted { node } => {
+            (Severity::Warning, text!("said.memory.promoted", node = name(node)))
+        }
+        FrontEvent::Scales { autoscaler, from, to } => (
+            Severity::Plain,
+            text!(
+                "said.autoscaler",
+                part = part_name(run, run.part_of(*autoscaler)),
+                is_more = to > from,
+                from,
+                to
+            ),
+        ),
+        FrontEvent::Stored { .. }
+        | FrontEvent::Captured { .. }
+        | FrontEvent::Applied { .. }
+        | FrontEvent::Admitted { .. }
+        | FrontEvent::Taken { .. }
         | FrontEvent::BuildsUpon { .. }
         | FrontEvent::Logged { .. }
         | FrontEvent::Transaction(_) => return None,

@@ -48,6 +48,17 @@ pub fn lay_out(cluster: &mut ClusterLayout, drawing: &Drawing) {
     let place = |key: &str| parts.iter().position(|part| part.key == key).map(|place| place as u8);
     let wire = |(from, to)| Some(((place(from)?, place(to)?), drawing.data_of((from, to)).join(", ")));
     let wires = drawing.wires().into_iter().filter_map(wire);
+    let ran = |(from, to): (&str, &str)| {
+        let key = |place: u8| cluster.parts[usize::from(place)].key.as_str();
+        cluster.wires.iter().position(|wire| (key(wire.0), key(wire.1)) == (from, to))
+    };
+    let drawn = drawing.wires().into_iter().filter(|(from, to)| place(from).and(place(to)).is_some());
+    let meanings = drawn.map(|wire| cluster.wire_meanings[ran(wire)?]).collect();
+    let regions = drawing
+        .regions()
+        .into_iter()
+        .map(|(name, parts)| (name.to_string(), parts.into_iter().filter_map(place).collect()));
+    (cluster.wire_meanings, cluster.regions) = (meanings, regions.collect());
     let nodes = |key: &str| cluster.parts.iter().find(|part| part.key == key).map(|part| part.nodes.clone());
     let part = |part: &faultline_board::Part| PartLayout {
         key: part.key.to_string(),
@@ -64,6 +75,7 @@ pub fn lay_out(cluster: &mut ClusterLayout, drawing: &Drawing) {
 
 /// `design` is what runs, as it is drawn now.
 fn cluster_layout(session: &Session, run: &ClusterRun, design: &Design) -> ClusterLayout {
+    let place = |key: &String| design.parts.iter().position(|part| part.key == *key).map(|place| place as u8);
     let mut cluster = ClusterLayout {
         name: run.name().to_string(),
         kind: design.system().to_string(),
@@ -72,7 +84,21 @@ fn cluster_layout(session: &Session, run: &ClusterRun, design: &Design) -> Clust
         links: links(run.blueprint()),
         parts: parts(run, design),
         wires: design.wires.iter().map(|wire| (wire.from as u8, wire.to as u8)).collect(),
-        wire_data: design.wires.iter().map(|wire| wire.data().join(", ")).collect(),
+        wire_data: design
+            .wires
+            .iter()
+            .map(|wire| if design.has_own_kinds() { String::new() } else { wire.data().join(", ") })
+            .collect(),
+        wire_meanings: design
+            .wires
+            .iter()
+            .map(|wire| Some(wire.meaning).filter(|_| design.service().is_none()))
+            .collect(),
+        regions: design
+            .regions
+            .iter()
+            .map(|frame| (frame.name.clone(), frame.parts.iter().filter_map(place).collect()))
+            .collect(),
     };
     let board = design.board();
     let given: Vec<(&str, &str)> =
@@ -157,6 +183,12 @@ fn label(database: Option<usize>, map: Option<&ShardMap>, seat: Seat) -> String 
         Post::LoadBalancer(number) => format!("LB{number}"),
         Post::Service(number) => format!("S{number}"),
         Post::Cache(number) => format!("M{number}"),
+        Post::Edge(number) => format!("E{number}"),
+        Post::IndexNode(number) => format!("I{number}"),
+        Post::Queue => "MQ".to_string(),
+        Post::ThirdParty => "API".to_string(),
+        Post::Connector => "CDC".to_string(),
+        Post::Autoscaler => "AS".to_string(),
     }
 }
 

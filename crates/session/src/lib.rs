@@ -17,6 +17,7 @@ mod causes;
 pub mod checkpoints;
 pub mod command;
 pub mod conditions;
+pub mod copy_figures;
 pub mod driver;
 pub mod ending;
 #[doc(hidden)]

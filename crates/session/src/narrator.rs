@@ -15,6 +15,7 @@ use faultline_check::staleness::Stale;
 use faultline_cluster::run::ClusterRun;
 use faultline_cluster::watcher::{Findings, Notable};
 use faultline_engine::{NodeId, SimDuration, SimTime};
+use faultline_front::message::FrontEvent;
 use faultline_measure::recorder::Finding;
 use faultline_measure::written::whole;
 use faultline_ring::event::RingEvent;
@@ -177,7 +178,28 @@ impl Narrator {
             Notable::OperationOver { .. } | Notable::Violated(_) => return None,
             Notable::Ring(event) => return self.tell_ring(run, at, event),
             Notable::Service(event) => tell_service(run, event)?,
-            Notable::Front(event) => front_words::tell(run, event)?,
+            Notable::Front(event) => {
+                let (severity, text) = front_words::tell(run, event)?;
+                return Some((
+                    matches!(event, FrontEvent::DeadLetter { .. }).then_some(Topic::DeadLetters),
+                    severity,
+                    text,
+                ));
+            }
+            Notable::CopyLacks { part, writes } => {
+                let text = text!("said.copy.lacks", part = front_words::part_name(run, *part), writes);
+                return Some((Some(Topic::CopyLacks(*part as u8)), Severity::Violation, text));
+            }
+            Notable::CopyRepeats { part, writes } => {
+                return Some(front_words::tell_repeats(run, *part, *writes));
+            }
+            Notable::Conflicts { conflicts } => {
+                return Some((
+                    Some(Topic::Conflicts),
+                    Severity::Violation,
+                    text!("said.copy.conflicts", conflicts),
+                ));
+            }
             Notable::Overlay { parts, part_of } => tell_overlay(run, *parts, part_of),
             Notable::UpdatesLost { lost, acknowledged } => {
                 let text = text!("said.updates_lost", lost, acknowledged);
@@ -431,7 +453,7 @@ fn is_fresh_by_design(run: &ClusterRun, read: &Completed) -> bool {
         |ring: &RingSection| !ring.n_per_region && ring.quorums_overlap(1) && !ring.sloppy_quorum;
     match read.served_by {
         _ if run.recorder().is_behind(read.key) => false,
-        ServedBy::Cache | ServedBy::Replica => false,
+        ServedBy::Cache | ServedBy::Replica | ServedBy::Index | ServedBy::Service => false,
         ServedBy::Primary => true,
         ServedBy::Nodes => run.blueprint().design.record_ring().is_some_and(quorums_overlap),
     }

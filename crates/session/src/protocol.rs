@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 
 /// From the page to the worker.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[allow(clippy::large_enum_variant, reason = "the page sends few of them, one at a time")]
 pub enum ToWorker {
     /// Says everything in another language from now on: pairs of key and text (see [`faultline_texts`]).
     Speak {
@@ -205,6 +206,8 @@ pub struct Kept {
     pub scenario: String,
     /// Why the draft can't be run: field and problem, as in [`RedesignRefused`](FromWorker::RedesignRefused).
     pub refusal: Option<(String, String)>,
+    /// Whether the run is that of the draft without its idle parts and wires.
+    pub rest_runs: bool,
     /// Whether it comes from the history, and answers no change of the page.
     pub is_restored: bool,
 }

@@ -5,6 +5,7 @@ use super::command::still_right;
 use super::protocol::Kept;
 use faultline_scenario::alike::run_alike;
 use faultline_scenario::design::draw;
+use faultline_scenario::idle::without_idle;
 use faultline_scenario::parse::from_tree;
 use faultline_scenario::{Scenario, ScenarioError, document};
 use faultline_workload::recorded::Recording;
@@ -31,8 +32,9 @@ pub fn redraw(
     let scenario = match from_tree(&tree, None) {
         Ok(scenario) => scenario,
         Err(error) => {
-            let unfinished = old.scenario().with_draft(&tree).map_err(|_| error)?;
-            return Ok(Redrawn::Alike(Box::new(unfinished)));
+            // What has no meaning idles, and the rest runs. If nothing can, the run before goes on.
+            let rest = without_idle(&tree).map(|(rest, _)| rest);
+            rest.as_ref().unwrap_or(old.scenario()).with_draft(&tree).map_err(|_| error)?
         }
     };
     if runs_alike(&scenario, old.scenario()) {
@@ -64,8 +66,14 @@ pub(super) fn keep(session: &Session) -> Kept {
     Kept {
         scenario: serde_json::to_string(session.scenario()).expect("a scenario is JSON"),
         refusal: session.scenario().draft_error().as_ref().map(field_and_problem),
+        rest_runs: rest_runs(session.scenario()),
         is_restored: false,
     }
+}
+
+/// Whether what runs is all that has a meaning in the draft.
+fn rest_runs(scenario: &Scenario) -> bool {
+    scenario.rest_of_draft().is_some_and(|rest| runs_alike(&rest, scenario))
 }
 
 /// The field that is to blame, or nothing, and how the sentence about it goes on.

@@ -29,6 +29,7 @@ pub fn describe(run: &ClusterRun, cause: &RootCause) -> String {
         Trouble::HotRow => text!("said.root.hot_row", node),
         Trouble::TableLock => text!("said.root.table_lock", node),
         Trouble::Cold => text!("said.root.cold", node),
+        Trouble::Errors => text!("said.root.errors", node),
         Trouble::LeavesOut { backend } => text!("said.root.leaves_out", node, other = name(run, backend)),
     };
     if let Some(last) = cause.through.last() {
@@ -72,6 +73,8 @@ pub fn advice(run: &ClusterRun, cause: &RootCause) -> String {
         (Trouble::RetryStorm, ..) => text!("ending.next.retry-storm", node),
         (Trouble::CatchingUp, ..) => text!("ending.next.catching-up", node),
         (Trouble::TableLock, ..) => text!("ending.next.table-lock", node),
+        (Trouble::Errors, ..) => text!("ending.next.errors", node),
+        (_, Post::ThirdParty | Post::Queue, _) => text!("ending.next.decouple", node),
         (Trouble::Cold, ..) => text!("ending.next.cold", node),
         (Trouble::LeavesOut { .. }, ..) => text!("ending.next.leaves-out", node),
         (Trouble::HotRow, ..) => text!("ending.next.hot-row", node),
@@ -95,6 +98,9 @@ pub fn advice(run: &ClusterRun, cause: &RootCause) -> String {
         (_, Post::Mysql { .. }, _) => text!("ending.next.slow-failover", node),
         (_, Post::RingNode(_), _) => text!("ending.next.ring-node", node),
         (_, Post::Broker(_), _) if !is_alone => text!("ending.next.broker", node),
+        (_, Post::Cache(_), _) if run.blueprint().design.is_store(run.part_of(cause.node)) => {
+            text!("ending.next.memory", node)
+        }
         (_, Post::Cache(_), _) => text!("ending.next.cache", node),
         _ if is_alone => text!("ending.next.alone", node),
         _ if callers().all(|caller| matches!(caller, Content::Users(_))) => {

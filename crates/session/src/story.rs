@@ -24,6 +24,11 @@ pub enum Topic {
     Anomalies,
     Total,
     EffectsRepeated,
+    /// Of a derived copy, by its part.
+    CopyLacks(u8),
+    CopyRepeats(u8),
+    Conflicts,
+    DeadLetters,
     InDoubt,
     Resolved,
     CommittedInPart,

@@ -1,13 +1,18 @@
 //! Names in a scenario's faults that no design has. Such a fault touches nothing, and the run looks better than it should.
 
 use super::Session;
+use faultline_cluster::resolve::Directory;
+use faultline_engine::FaultKind;
+use faultline_scenario::design::Design;
 use faultline_scenario::error::UnknownName;
+use faultline_scenario::fault::FaultSpec;
 use faultline_scenario::names::Post;
 use faultline_scenario::script::Action;
 use faultline_texts::text;
 use std::collections::BTreeSet;
 
-/// A warning for each node that a fault names and that is in no cluster, with the nearest name that is.
+/// A warning for each node that a fault names and that is in no cluster, with the nearest name that is; and for each fault that
+/// cannot happen to what it names, and each design with wires that carry nothing.
 pub fn warnings(session: &Session) -> Vec<String> {
     let directories = || session.clusters().iter().map(|run| &run.blueprint().directory);
     let known: BTreeSet<&String> = directories().flat_map(|directory| &directory.names).collect();
@@ -19,6 +24,24 @@ pub fn warnings(session: &Session) -> Vec<String> {
     let scripted = steps
         .filter_map(|step| if let Action::Do { fault, .. } = &step.action { Some(&**fault) } else { None });
     for fault in session.script().faults().iter().map(|scheduled| &scheduled.fault).chain(scripted) {
+        let has_no_target = |directory: &Directory| match directory.resolve(fault) {
+            FaultKind::Control { nodes, .. } => {
+                matches!(fault, FaultSpec::Errors { .. }) && nodes.iter().next().is_none()
+            }
+            FaultKind::Crash { nodes, .. }
+            | FaultKind::Kill { nodes }
+            | FaultKind::Pause { nodes }
+            | FaultKind::SlowMachine { nodes, .. }
+            | FaultKind::SlowDisk { nodes, .. } => nodes.iter().next().is_none(),
+            _ => false,
+        };
+        let names_some = |directory: &Directory| {
+            fault.selectors().iter().any(|named| directory.select(named).iter().next().is_some())
+        };
+        if directories().all(has_no_target) && directories().any(names_some) {
+            let is_errors = matches!(fault, FaultSpec::Errors { .. });
+            warnings.push(text!("said.useless_fault", fault = fault.describe(), is_errors));
+        }
         let named = fault.selectors().into_iter().flat_map(|selector| &selector.nodes);
         for name in named.filter(|name| !known.contains(name)) {
             let mut unknown = UnknownName::new("node", name, servers.iter().copied().cloned().collect());
@@ -28,7 +51,18 @@ pub fn warnings(session: &Session) -> Vec<String> {
             warnings.push(text!("said.unknown_node", fault = fault.describe(), unknown));
         }
     }
+    warnings.extend(session.clusters().iter().filter_map(|run| unreached(&run.blueprint().design)));
     warnings
+}
+
+/// Names the parts that are wired, and that no request can get to.
+fn unreached(design: &Design) -> Option<String> {
+    let reached = design.reached();
+    let is_wired = |part: &usize| design.wires.iter().any(|wire| wire.from == *part || wire.to == *part);
+    let idle = (0..design.parts.len()).filter(|part| !reached.contains(part)).filter(is_wired);
+    let parts: Vec<&str> = idle.map(|part| design.parts[part].key.as_str()).collect();
+    (design.service().is_none() && !parts.is_empty())
+        .then(|| text!("said.unreached", design = design.name, parts = parts.join(", ")))
 }
 
 /// Whether all words of `part` stand in `name`, in their order.

@@ -1,5 +1,6 @@
 //! What all clients of a cluster share: whom they ask, and how they change rows.
 
+use super::data::{Carried, Kinds};
 use super::probe::ProbeSettings;
 use super::route::Way;
 use faultline_engine::SimDuration;
@@ -20,6 +21,8 @@ pub struct ClientSettings {
     pub updates: Updates,
     /// If a service takes reads and writes apart, and how what was written is followed.
     pub service: Option<ServiceEndpoints>,
+    /// The kinds of data that their wires lead to, if those are not all. A request for another row is for the next one of these.
+    pub reach: Option<(Kinds, Carried)>,
 }
 
 /// A service that takes writes in one place and reads in another.

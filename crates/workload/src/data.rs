@@ -51,6 +51,11 @@ impl Kinds {
         let hash = (mix(u64::from(key) ^ SALT) >> 32) as u32;
         self.ends.partition_point(|end| *end <= hash)
     }
+
+    /// The first row from `key` on, in a circle of so many, that is of one of these kinds; `key` if there is none.
+    pub fn next_of(&self, kinds: Carried, key: KeyId, keys: u32) -> KeyId {
+        (0..keys).map(|further| (key + further) % keys).find(|row| kinds.has(self.of(*row))).unwrap_or(key)
+    }
 }
 
 /// Some kinds of data: those that go along a wire.
@@ -70,6 +75,11 @@ impl Carried {
     /// Those that are not among others.
     pub fn without(self, others: Carried) -> Carried {
         Carried(self.0 & !others.0)
+    }
+
+    /// These and others.
+    pub fn with(self, others: Carried) -> Carried {
+        Carried(self.0 | others.0)
     }
 
     pub fn is_empty(self) -> bool {

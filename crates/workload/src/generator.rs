@@ -11,10 +11,12 @@ use super::keys::KeySpace;
 use super::operation::{KeyId, OperationId, OperationKind, Request};
 use super::program::Draw;
 use super::recorded::Recording;
+use super::shape::Shape;
 use super::steps::{RequestKinds, Steps};
 use super::zipf::Zipf;
 use faultline_engine::random::mix;
 use faultline_engine::{Purpose, SimDuration, SimTime, Stream};
+use std::ops::Range;
 use std::rc::Rc;
 
 /// What all clients of a run share.
@@ -28,12 +30,29 @@ pub struct Traffic {
     pub clients: u32,
     /// Whether writes add to their rows, in place of overwriting them.
     pub counts: bool,
+    /// By kind of data: the payload of a row, where it has one of its own.
+    pub sizes: Vec<Option<u32>>,
+    /// The rows that workers make of others, if a design has any. No client asks for them.
+    pub derived: Range<KeyId>,
 }
 
 impl Traffic {
     /// Whether requests are of kinds that the scenario names.
     pub fn has_requests(&self) -> bool {
         matches!(&self.source, Source::Generated(Generated { requests: Some(_), .. }))
+    }
+
+    /// The payload of a row, if its kind of data has one of its own.
+    pub fn size_of(&self, key: KeyId) -> Option<u32> {
+        *self.sizes.get(self.data.of(key))?
+    }
+
+    /// A write with the payload of its kind of data.
+    fn sized(&self, request: Request) -> Request {
+        match self.size_of(request.key) {
+            Some(bytes) if request.is_write() && !request.is_delete() => Request { bytes, ..request },
+            _ => request,
+        }
     }
 
     /// What an ordinary write is.
@@ -44,6 +63,7 @@ impl Traffic {
 
 /// Where operations come from.
 #[derive(Clone)]
+#[allow(clippy::large_enum_variant, reason = "there is one for a group of users, and every request reads it")]
 pub enum Source {
     Generated(Generated),
     Recorded(Rc<Recording>),
@@ -69,6 +89,7 @@ pub struct Generated {
     pub requests: Option<RequestKinds>,
     /// Share of the requests of several steps that want the same rows, 0 to 1.
     pub contention: f64,
+    pub shape: Shape,
 }
 
 /// Shares of the reads that are about more than one row, each from 0, together at most 1.
@@ -106,6 +127,7 @@ pub struct Generator {
     kinds: Stream,
     sizes: Stream,
     heat: Stream,
+    thinning: Stream,
     /// Place of the next recorded operation.
     cursor: usize,
     /// Requests of several steps so far.
@@ -125,6 +147,7 @@ impl Generator {
             kinds: stream(Purpose::Kind),
             sizes: stream(Purpose::Size),
             heat: stream(Purpose::Heat),
+            thinning: Stream::named(seed, Purpose::Arrival, &format!("{name} shape")),
             cursor: client as usize,
             requests: 0,
         }
@@ -136,6 +159,16 @@ impl Generator {
         match self.traffic.source {
             Source::Generated(_) => Some(self.gaps.exponential()),
             Source::Recorded(_) => None,
+        }
+    }
+
+    /// Whether the shape of the load has room for an arrival now.
+    pub fn is_due(&mut self, now: SimTime) -> bool {
+        match &self.traffic.source {
+            Source::Generated(generated) if !generated.shape.is_flat() => {
+                self.thinning.chance(generated.shape.level(now))
+            }
+            _ => true,
         }
     }
 
@@ -172,10 +205,12 @@ impl Generator {
         let key = &mut |stream: &mut Stream| generated.popularity.sample(stream) - 1;
         let program =
             requests.program(drawn, id, Draw { key, stream: &mut self.keys, own, is_contended, serial });
-        Some(
-            program
-                .unwrap_or_else(|| requests.request(drawn, id, own, (traffic.keys.drawn(), &traffic.data))),
-        )
+        let mut steps = program
+            .unwrap_or_else(|| requests.request(drawn, id, own, (traffic.keys.drawn(), &traffic.data)));
+        if !traffic.sizes.is_empty() {
+            steps.0 = steps.0.iter().map(|step| traffic.sized(*step)).collect();
+        }
+        Some(steps)
     }
 
     /// A key, and the size of what is written to it.
@@ -203,7 +238,7 @@ impl Generator {
                         () if takes => (OperationKind::Decrement, size),
                         () => (self.traffic.write(), size),
                     };
-                    return Some(Request::point(id, kind, key, size));
+                    return Some(traffic.sized(Request::point(id, kind, key, size)));
                 }
                 let queries = generated.queries;
                 let kind =

@@ -17,8 +17,23 @@ const CLIENT_SHIFT: u32 = 40;
 /// The upper bits of the number count a service's attempts at a step of a transaction.
 const ATTEMPT_SHIFT: u32 = 34;
 const ATTEMPT_MASK: u64 = (1 << CLIENT_SHIFT) - (1 << ATTEMPT_SHIFT);
+/// The upper bits of the client's number tell the calls apart that are made for one operation. The highest says that they do.
+const BRANCH_SHIFT: u32 = 52;
+const IS_BRANCH: u64 = 1 << 63;
+/// Marks the identity of a write that was made of another one: a thumbnail, or a row that a second primary has sent.
+pub const DERIVED: u64 = 1 << 63;
 
 impl OperationId {
+    /// The name of a further call that is made for this operation. A node tells it from other such calls by `salt`.
+    pub fn branch(self, salt: u64) -> OperationId {
+        OperationId(self.trunk().0 | mix(self.0 ^ mix(salt)) >> BRANCH_SHIFT << BRANCH_SHIFT | IS_BRANCH)
+    }
+
+    /// The operation that a call is made for.
+    pub fn trunk(self) -> OperationId {
+        if self.0 & IS_BRANCH == 0 { self } else { OperationId(self.0 & ((1 << BRANCH_SHIFT) - 1)) }
+    }
+
     pub fn new(client: u32, number: u64) -> OperationId {
         OperationId(u64::from(client) << CLIENT_SHIFT | number)
     }
@@ -255,6 +270,18 @@ impl Request {
         Request { id, kind, key, end: key, rows: 1, bytes, after, value, operand, precondition, transaction }
     }
 
+    /// The write that leaves this in a row, for whoever keeps a copy of it.
+    pub fn of_row(id: OperationId, key: KeyId, Cell { content, bytes, .. }: Cell) -> Request {
+        let kind = if content.number.is_some() { OperationKind::Write } else { OperationKind::Delete };
+        let operand = content.number.map_or(Operand::None, Operand::Set);
+        Request { value: content.value, operand, ..Request::point(id, kind, key, bytes) }
+    }
+
+    /// Whether it makes no sense to whoever is to process it later.
+    pub fn is_malformed(&self) -> bool {
+        self.rows == MALFORMED_ROWS
+    }
+
     /// All rows of a range, which are one group's.
     pub fn select(id: OperationId, first: KeyId, rows: u16) -> Request {
         let end = first + u32::from(rows.max(1)) - 1;
@@ -427,6 +454,17 @@ pub enum ServedBy {
     Primary,
     Replica,
     Cache,
+    /// A search index: the answer is a list of hits, and not the row.
+    Index,
+    /// A service that has no store for the row.
+    Service,
+}
+
+impl ServedBy {
+    /// Whether the answer says what is in a row, so that checkers can judge it.
+    pub fn has_row(self) -> bool {
+        !matches!(self, ServedBy::Index | ServedBy::Service)
+    }
 }
 
 /// What comes back to a client.
@@ -470,3 +508,6 @@ impl Response {
 
 /// Bytes of headers around every message, on top of its payload.
 pub const HEADER_BYTES: u32 = 60;
+
+/// Rows of a request that makes no sense to whoever is to process it.
+pub const MALFORMED_ROWS: u16 = 0;

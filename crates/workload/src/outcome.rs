@@ -78,10 +78,16 @@ pub enum Cause {
     Aborted,
     /// A step `require` of its request did not hold.
     RequirementFailed,
+    /// The client has sent more than its stated rate.
+    RateLimited,
+    /// A provider takes no more calls for now.
+    Throttled,
+    /// A service or a provider answered with an error.
+    ServerError,
 }
 
 impl Cause {
-    pub const ALL: [Cause; 36] = [
+    pub const ALL: [Cause; 39] = [
         Cause::TimedOut,
         Cause::Overloaded,
         Cause::ClientBusy,
@@ -118,6 +124,9 @@ impl Cause {
         Cause::CompensationFailed,
         Cause::Aborted,
         Cause::RequirementFailed,
+        Cause::RateLimited,
+        Cause::Throttled,
+        Cause::ServerError,
     ];
 
     /// Whether the system says no on purpose. That is an answer; shedding load is a failure.
@@ -130,6 +139,7 @@ impl Cause {
                 | Cause::OutOfRange
                 | Cause::Aborted
                 | Cause::RequirementFailed
+                | Cause::RateLimited
         )
     }
 

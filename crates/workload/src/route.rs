@@ -8,6 +8,7 @@
 //! The driver of a ring, or of a database with query proxies, leaves a node out until it has answered a [heartbeat](super::heartbeat).
 
 use super::heartbeat::{DownNodes, Heartbeat};
+use super::nearest::{Nearest, Position};
 use super::operation::{KeyId, Request};
 use super::steps::Steps;
 use faultline_engine::{Context, NodeId, Process, Purpose, SimDuration, SimTime, Stream};
@@ -17,7 +18,7 @@ use std::rc::Rc;
 pub const AVOID_FOR: SimDuration = SimDuration::from_ms(1_000);
 
 /// From one part of a cluster to another.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Way {
     /// Where operations can be sent.
     pub endpoints: Vec<NodeId>,
@@ -32,6 +33,8 @@ pub struct Way {
     pub sends_heartbeats: bool,
     /// Whether callers give each write a time stamp from their own clock, as Cassandra's drivers do.
     pub stamps_writes: bool,
+    /// Where endpoints differ in what they are for, or in how far away they are.
+    pub nearest: Option<Nearest>,
 }
 
 /// Which endpoints callers ask. A cluster that has changed tells them, as Cassandra's nodes push changes of the
@@ -90,6 +93,7 @@ pub struct Route {
     topology: Rc<Topology>,
     /// The caller's own region.
     region: u8,
+    position: Position,
     avoid_until: Vec<SimTime>,
     down: DownNodes,
     stream: Stream,
@@ -98,11 +102,12 @@ pub struct Route {
 }
 
 impl Route {
-    /// The route of a caller, which draws by its name.
+    /// The route of a caller, which draws by its name. On a way to the nearest, `region` is the caller's zone.
     pub fn new(way: Rc<Way>, seed: u64, (name, region): (&str, u8)) -> Route {
         Route {
             topology: Rc::clone(&way.topology),
             region,
+            position: Position::new(region),
             avoid_until: vec![SimTime::ZERO; way.endpoints.len()],
             down: DownNodes::default(),
             stream: Stream::named(seed, Purpose::Endpoint, name),
@@ -132,6 +137,22 @@ impl Route {
         }
         ctx.send(self.node(endpoint), request);
         self.down.send_heartbeats(ctx);
+    }
+
+    /// Sends a request of several steps.
+    pub fn send_steps<P: Process<Message: From<Steps> + From<Heartbeat>>>(
+        &mut self,
+        endpoint: u16,
+        steps: Steps,
+        ctx: &mut Context<P>,
+    ) {
+        ctx.send(self.node(endpoint), steps);
+        self.down.send_heartbeats(ctx);
+    }
+
+    /// Whether reads and writes can have different endpoints before they reach a service.
+    pub fn is_to_nearest(&self) -> bool {
+        self.way.nearest.is_some()
     }
 
     /// Sends a logged batch, with one time stamp for all of its writes.
@@ -197,9 +218,13 @@ impl Route {
 
     /// An endpoint has refused a connection: another one that can answer, and that is not avoided.
     pub fn instead_of(&mut self, refused: u16, request: &Request, now: SimTime) -> Option<u16> {
+        self.other_than(refused, (request.key, request.needs_primary()), now)
+    }
+
+    /// The same by a key, and by whether it is written.
+    pub fn other_than(&mut self, refused: u16, (key, is_write): (KeyId, bool), now: SimTime) -> Option<u16> {
         self.avoid(refused, now);
-        Some(self.draw(request.key, request.needs_primary(), now))
-            .filter(|other| !self.is_avoided(*other, now))
+        Some(self.draw(key, is_write, now)).filter(|other| !self.is_avoided(*other, now))
     }
 
     pub fn is_avoided(&self, endpoint: u16, now: SimTime) -> bool {
@@ -223,6 +248,10 @@ impl Route {
 
     /// One at random, of the key's own if it knows them; if it is avoided, the next that is not.
     fn draw(&mut self, key: KeyId, is_write: bool, now: SimTime) -> u16 {
+        if let Some(nearest) = &self.way.nearest {
+            let is_down = |endpoint: u16| self.down.contains(self.way.endpoints[usize::from(endpoint)]);
+            return nearest.pick(&mut self.position, (key, is_write), is_down, (&mut self.stream, now));
+        }
         let topology = Rc::clone(&self.topology);
         let readers = topology.readers.as_ref().filter(|_| !is_write);
         let own = readers.or(topology.owners.as_ref()).map(|owners| owners.of(key)).unwrap_or_default();

@@ -311,6 +311,9 @@ struct RunOptions {
     /// Sets a price of the sheet, such as "EC2 m6i.large=0.05"; once for each.
     #[arg(long, value_name = "ITEM=USD", value_parser = price)]
     price: Vec<PriceOverride>,
+    /// Runs a file although some of its parts or wires have no meaning. They are left idle, and named.
+    #[arg(long)]
+    allow_idle: bool,
     /// Prints every figure, the bill and the forecast on a terminal too. A pipe or a file always gets them.
     #[arg(long)]
     all: bool,

@@ -10,6 +10,7 @@ use faultline::check::import::{self, Format, ImportError, json_lines};
 use faultline::file_kind::{Content, Kind as FileKind, Opened, content, recognise};
 use faultline::scenario::design::as_drawn;
 use faultline::scenario::error::UnknownName;
+use faultline::scenario::idle::Idle;
 use faultline::scenario::limits::TEXT_BYTES_MAX;
 use faultline::scenario::presets::{self, PRESETS, Preset};
 use faultline::scenario::schema::DesignSection;
@@ -82,7 +83,7 @@ pub fn scenario(name_or_file: &str) -> Result<Scenario, Unusable> {
 
 /// All of it. What was done by hand in a saved run or a link is no part of a scenario; that is said.
 pub fn scenario_with_draft(asked: &str) -> Result<Scenario, Unusable> {
-    let (ShareLink { scenario, seed, commands, .. }, _) = run_with_draft(asked)?;
+    let (ShareLink { scenario, seed, commands, .. }, _) = run_with_draft(asked, scenario::parse)?;
     if !commands.is_empty() {
         eprintln!("the faults that were caused by hand in this run are left out; only its scenario is taken");
     }
@@ -90,7 +91,7 @@ pub fn scenario_with_draft(asked: &str) -> Result<Scenario, Unusable> {
 }
 
 /// A run, and the behaviour of the simulator that it was made with, if it says so.
-fn run_with_draft(asked: &str) -> Result<(ShareLink, Option<u16>), Unusable> {
+fn run_with_draft(asked: &str, parse: Parse) -> Result<(ShareLink, Option<u16>), Unusable> {
     let path = PathBuf::from(asked);
     let made = |(run, behaviour)| (run, Some(behaviour));
     let parsed = match (presets::find(asked), asked.split_once('#')) {
@@ -100,7 +101,7 @@ fn run_with_draft(asked: &str) -> Result<(ShareLink, Option<u16>), Unusable> {
         }
         _ if !exists(&path) => return Err(Unusable::NoSuchNameOrFile { unknown: unknown(asked) }),
         _ => match saved(&path)? {
-            Saved::Scenario(text) => scenario::parse(&text),
+            Saved::Scenario(text) => parse(&text),
             Saved::Run(opened) => return opened.map(made).map_err(|error| Unusable::Saved { path, error }),
         },
     };
@@ -163,8 +164,7 @@ pub fn note_on_draft(scenario: &Scenario) -> Result<Option<String>, Unusable> {
     if !designs.iter().flat_map(|design| design.parts.values()).any(|part| part.kind() == Kind::Users) {
         return Err(Unusable::NothingRuns { why });
     }
-    let mut note =
-        format!("the drawing does not run yet: {why}\nthe last drawing that could run takes its place");
+    let mut note = format!("the drawing does not run yet: {why}\nwhat could run of it last takes its place");
     for (design, drawing) in designs.iter().zip(draft.designs().cloned().map(Drawing::new)) {
         let idle = drawing.parts().into_iter().filter(|part| !design.parts.contains_key(part.key));
         let idle: Vec<String> =
@@ -179,7 +179,25 @@ pub fn note_on_draft(scenario: &Scenario) -> Result<Option<String>, Unusable> {
 /// A run that is asked for: a scenario by name or from a file, a saved run, or what a share link holds, with or without the address
 /// of the page before its `#`. Says so if the link was made with another behaviour of the simulator.
 pub fn run(asked: &str) -> Result<ShareLink, Unusable> {
-    let (run, behaviour) = run_with_draft(asked)?;
+    run_parsed_by(asked, scenario::parse)
+}
+
+/// The same, where a file may have parts and wires that have no meaning. Says on standard error what is left idle.
+pub fn run_allowing_idle(asked: &str) -> Result<ShareLink, Unusable> {
+    run_parsed_by(asked, |text| {
+        let (scenario, idle) = scenario::idle::parse_without_idle(text)?;
+        for Idle { part, to, why, .. } in idle {
+            let what = to.map_or_else(|| part.clone(), |to| format!("the wire from {part} to {to}"));
+            eprintln!("left idle: {what}\n  {why}");
+        }
+        Ok(scenario)
+    })
+}
+
+type Parse = fn(&str) -> Result<Scenario, ScenarioError>;
+
+fn run_parsed_by(asked: &str, parse: Parse) -> Result<ShareLink, Unusable> {
+    let (run, behaviour) = run_with_draft(asked, parse)?;
     if let Some(remark) = behaviour.and_then(remark_on) {
         eprintln!("{remark}");
     }

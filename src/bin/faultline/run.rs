@@ -29,7 +29,8 @@ const LONG_S: f64 = 10.0;
 
 pub fn run(options: &RunOptions) -> Result<ExitCode, Unusable> {
     output::check(options.history.as_deref(), options.json)?;
-    let ShareLink { mut scenario, seed, commands, trace_hash, at } = input::run(&options.scenario)?;
+    let read = if options.allow_idle { input::run_allowing_idle } else { input::run };
+    let ShareLink { mut scenario, seed, commands, trace_hash, at } = read(&options.scenario)?;
     for system in &options.defaults_of {
         scenario = super::systems::with_defaults(scenario, system, |note| eprintln!("{note}"))?;
     }

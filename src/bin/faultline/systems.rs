@@ -64,7 +64,13 @@ pub fn with_defaults(
     let mut systems = bundled();
     systems.retain(|(_, system)| !system.defaults.is_empty());
     let is_meant = |system: &System| {
-        system.name.split(' ').take(1).chain([&*system.name]).any(|own| own.eq_ignore_ascii_case(name))
+        system
+            .name
+            .split(' ')
+            .filter(|word| *word != "Amazon")
+            .take(1)
+            .chain([&*system.name])
+            .any(|own| own.eq_ignore_ascii_case(name))
     };
     let Some((kind, system)) = systems.iter().find(|(_, system)| is_meant(system)) else {
         let names = systems.iter().map(|(_, system)| system.name.clone()).collect();

@@ -5,6 +5,8 @@ import { request } from "node:http";
 import { LOOPBACK } from "../ports.mjs";
 
 const OUTCOME_OF_STATUS = { 200: "ok", 502: "http_502", 503: "http_503", 504: "http_504" };
+/** The values of nginx's `$upstream_cache_status` for an answer from its own copy. */
+const FROM_COPY = ["HIT", "STALE", "UPDATING"];
 
 /**
  * Sends a read as GET and a write as POST, and closes the connection if the client gives up.
@@ -22,6 +24,25 @@ export function sendHttp(port, { kind, signal }) {
     })
       .on("error", reject)
       .end(kind === "write" ? "row" : undefined);
+  });
+}
+
+/**
+ * Reads a row through nginx's cache.
+ * @param {number} port @param {number} key @param {AbortSignal} signal
+ * @returns {Promise<import("../recording.mjs").Outcome>}
+ */
+export function readRow(port, key, signal) {
+  return new Promise((resolve, reject) => {
+    request({ host: LOOPBACK, port, path: `/rows/${key}`, agent: false, signal }, (response) => {
+      const outcome = OUTCOME_OF_STATUS[response.statusCode] ?? "other";
+      const found = FROM_COPY.includes(response.headers["x-cache"]) ? "hit" : "miss";
+      response.on("error", reject);
+      response.on("end", () => resolve(outcome === "ok" ? found : outcome));
+      response.resume();
+    })
+      .on("error", reject)
+      .end();
   });
 }
 

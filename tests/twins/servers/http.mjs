@@ -1,6 +1,6 @@
-// Starts HTTP servers: backends, and nginx or HAProxy in front of them.
+// Starts HTTP servers: backends or an origin, and nginx or HAProxy in front of them.
 
-import { writeFileSync } from "node:fs";
+import { chmodSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 
@@ -13,6 +13,7 @@ import { LOOPBACK, freePort } from "../ports.mjs";
  */
 
 const BACKEND = fileURLToPath(new URL("backend-process.mjs", import.meta.url));
+const ORIGIN = fileURLToPath(new URL("origin-process.mjs", import.meta.url));
 
 /** @param {Sandbox} sandbox */
 export async function startBackend(sandbox) {
@@ -20,11 +21,18 @@ export async function startBackend(sandbox) {
   return answering(port, sandbox.start(process.execPath, [BACKEND, String(port)]));
 }
 
+/** @param {Sandbox} sandbox @param {number} delayMs How long it takes to answer with a row. */
+export async function startOrigin(sandbox, delayMs) {
+  const port = await freePort();
+  return answering(port, sandbox.start(process.execPath, [ORIGIN, String(port), String(delayMs)]));
+}
+
 /**
  * nginx with one worker and default upstream settings.
  * @param {Sandbox} sandbox @param {HttpServer[]} backends @param {string} directive One more for the `location`.
+ * @param {string} httpDirective One more for `http`.
  */
-export async function startNginx(sandbox, backends, directive = "") {
+export async function startNginx(sandbox, backends, directive = "", httpDirective = "") {
   const port = await freePort();
   // The built-in temporary folders belong to root.
   const temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) => `${name}_temp_path ${name};`);
@@ -37,6 +45,7 @@ export async function startNginx(sandbox, backends, directive = "") {
     http {
       access_log off;
       ${temporary.join(" ")}
+      ${httpDirective}
       upstream backends { ${backends.map((backend) => `server ${LOOPBACK}:${backend.port};`).join(" ")} }
       server {
         listen ${LOOPBACK}:${port};
@@ -45,6 +54,17 @@ export async function startNginx(sandbox, backends, directive = "") {
     }\n`;
   writeFileSync(path.join(sandbox.folder, "nginx.conf"), configuration);
   return answering(port, sandbox.start("nginx", ["-p", sandbox.folder, "-e", "stderr", "-c", "nginx.conf"]));
+}
+
+/**
+ * nginx as a cache, which says in `X-Cache` where an answer came from.
+ * @param {Sandbox} sandbox @param {HttpServer} origin @param {string} directive More for the `location`.
+ */
+export function startNginxCache(sandbox, origin, directive) {
+  // Under root, the worker runs as nobody, and has to reach the cache's files.
+  chmodSync(sandbox.folder, 0o711);
+  const caching = `proxy_cache rows; add_header X-Cache $upstream_cache_status; ${directive}`;
+  return startNginx(sandbox, [origin], caching, "proxy_cache_path cache keys_zone=rows:1m;");
 }
 
 /**

@@ -9,12 +9,13 @@ use faultline_engine::{NodeId, Ticket, World};
 use faultline_event_log::batch::Batch;
 use faultline_event_log::message::LogMessage;
 use faultline_event_log::replica::ReplicaMessage;
+use faultline_front::feed::FeedMessage;
 use faultline_front::message::FrontMessage;
 use faultline_ring::message::RingMessage;
 use faultline_ring::row::Row;
 use faultline_sql::binlog::Entry;
 use faultline_sql::message::SqlMessage;
-use faultline_workload::operation::{KeyId, OperationId, OperationKind, Outcome, Request, Response};
+use faultline_workload::operation::{Cell, KeyId, OperationId, OperationKind, Outcome, Request, Response};
 use faultline_workload::steps::Steps;
 use faultline_workload::transaction::TransactionId;
 use std::collections::BTreeMap;
@@ -140,7 +141,7 @@ impl CargoReader {
         (from, to): (NodeId, NodeId),
         message: &Message,
     ) -> Option<Cargo> {
-        let cargo = self.read(world, blueprint, (from, to), message)?;
+        let cargo = self.read_call(world, blueprint, (from, to), message)?;
         if let (Purpose::Request(kind), Some(id)) = (cargo.purpose, cargo.operation) {
             match kind.is_of_rows() {
                 true => remember(&mut self.requests, id, (cargo.key, kind)),
@@ -157,11 +158,23 @@ impl CargoReader {
         if let Some((series, ticket)) = ticket {
             remember(&mut self.tickets, (from, series, ticket), (cargo.key, cargo.operation));
         }
-        Some(cargo)
+        Some(Cargo { operation: cargo.operation.map(OperationId::trunk), ..cargo })
     }
 
     /// None if the message is about nothing that is watched.
     pub fn read(
+        &self,
+        world: &World<Role>,
+        blueprint: &Blueprint,
+        ends: (NodeId, NodeId),
+        message: &Message,
+    ) -> Option<Cargo> {
+        let cargo = self.read_call(world, blueprint, ends, message)?;
+        Some(Cargo { operation: cargo.operation.map(OperationId::trunk), ..cargo })
+    }
+
+    /// The same with the name of the call, in place of the operation that it is made for.
+    fn read_call(
         &self,
         world: &World<Role>,
         blueprint: &Blueprint,
@@ -200,6 +213,7 @@ impl CargoReader {
             Message::Sql(message) => self.sql(route, message),
             Message::Ring(message) => self.ring(route, message),
             Message::Front(message) => self.cache(message),
+            Message::Feed(message) => self.feed(route, message),
             Message::Log(message) => self.event_log(route, message),
             Message::Refused(refused) => {
                 let refused = self.read(world, blueprint, (to, from), refused)?;
@@ -222,7 +236,7 @@ impl CargoReader {
         let writes = cargo.values.iter().filter(|_| is_copy).map(|value| value.write);
         let mut operations = cargo.operation.into_iter().chain(writes);
         self.focus.has_key(cargo.key)
-            && (self.focus.operations.is_none() || operations.any(|id| self.focus.has_operation(id)))
+            && (self.focus.operations.is_none() || operations.any(|id| self.focus.has_operation(id.trunk())))
     }
 
     fn request(&self, route: Route, request: &Request) -> Option<Cargo> {
@@ -426,6 +440,32 @@ impl CargoReader {
         };
         let values = cell.map(|cell| Value::of(&cell.content, false).unwrap_or_default());
         Some(Cargo { purpose, key, operation: Some(id), values: values.into_iter().collect() })
+    }
+
+    fn feed(&self, route: Route, message: &FeedMessage) -> Option<Cargo> {
+        let row = |(key, cell): &(KeyId, Cell)| Some((*key, Value::of(&cell.content, false)?));
+        let event = |event: &Request| Some((event.key, Value::of_request(event, false)?));
+        match message {
+            FeedMessage::Received { message: Some((_, message)), .. } => {
+                self.carried(Purpose::Fetched, event(message).into_iter())
+            }
+            FeedMessage::Delete { number } => {
+                let (_, message) =
+                    route.world.process(route.to).as_queue()?.messages().find(|(own, _)| own == number)?;
+                Some(Cargo {
+                    values: Vec::new(),
+                    ..self.carried(Purpose::CommitOffset, event(message).into_iter())?
+                })
+            }
+            FeedMessage::Changes { rows, .. } => self.carried(
+                Purpose::Fetched,
+                rows.iter().filter(|(_, cell)| cell.content.value != 0).filter_map(row),
+            ),
+            FeedMessage::Row { key, cell, .. } => {
+                self.carried(Purpose::Replicate, row(&(*key, *cell)).into_iter())
+            }
+            _ => None,
+        }
     }
 
     fn event_log(&self, route: Route, message: &LogMessage) -> Option<Cargo> {

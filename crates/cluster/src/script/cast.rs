@@ -15,15 +15,20 @@ use faultline_workload::operation::{KeyId, Operand, OperationId, OperationKind, 
 const RANGE_ROWS_MAX: u32 = 1_000;
 
 /// The keys and kinds of data of a workload, with those that only the script has.
-pub(crate) fn with_keys_of(scenario: &Scenario, keys: KeySpace, kinds: Kinds) -> (KeySpace, Kinds) {
+pub(crate) fn with_keys_of(
+    scenario: &Scenario,
+    keys: KeySpace,
+    kinds: Kinds,
+    further: Vec<String>,
+) -> (KeySpace, Kinds) {
     let Some(script) = scenario.script.as_ref().filter(|_| !scenario.counts_views()) else {
-        return (keys, kinds);
+        return (if further.is_empty() { keys } else { keys.with_scripted(further) }, kinds);
     };
     let mut own = script.all_keys();
     own.retain(|key| keys.find(&key.to_string()).is_none());
     let kinds = kinds
         .with_scripted(keys.len() as KeyId, own.iter().map(|key| scenario.workload.kind_of(key)).collect());
-    (keys.with_scripted(own.iter().map(ToString::to_string).collect()), kinds)
+    (keys.with_scripted(own.iter().map(ToString::to_string).chain(further).collect()), kinds)
 }
 
 #[derive(Clone, Debug, Default)]

@@ -25,6 +25,7 @@ impl ClusterRun {
                 left_of(&self.world, &self.members_of(Some(part)), key).shown().content.number
             }
             Content::Database(_) => shown(self.primary_of(part, key)?),
+            Content::Cache(_) => self.in_memory(&self.nodes_of(Some(part)).collect::<Vec<_>>(), key)?.number,
             _ => shown(self.nodes_of(Some(part)).next()?),
         }
     }

@@ -13,7 +13,9 @@ use faultline_ring::settings::Versions;
 use faultline_sql::binlog::Entry;
 use faultline_sql::mysql::MySql;
 use faultline_transaction::inspect::Mode;
-use faultline_workload::operation::{KeyId, Number, Operand, OperationId, OperationKind, Request, Versioned};
+use faultline_workload::operation::{
+    DERIVED, KeyId, Number, Operand, OperationId, OperationKind, Request, Versioned,
+};
 use faultline_workload::tally::Tally;
 
 /// Entries of one partition of a log that are looked through, from the first that workers are not done with.
@@ -38,7 +40,9 @@ impl Value {
         match content.number {
             None if content.version == 0 && content.value == 0 => None,
             _ if is_tally => Some(Value::count(content.value)),
-            number => Some(Value { number, write: OperationId(content.value), ..Value::default() }),
+            number => {
+                Some(Value { number, write: OperationId(content.value & !DERIVED), ..Value::default() })
+            }
         }
     }
 
@@ -52,7 +56,7 @@ impl Value {
 
     /// None of a read.
     pub(super) fn of_request(request: &Request, counts_views: bool) -> Option<Value> {
-        let of = |number, is_addend| Value { number, is_addend, is_share: false, write: request.id };
+        let of = |number, is_addend| Value { number, is_addend, is_share: false, write: request.id.trunk() };
         match (request.kind, request.operand) {
             (OperationKind::Add, _) => Some(Value { is_addend: true, ..Value::count(request.value) }),
             (OperationKind::Raise, _) => Some(Value::count(request.value)),
@@ -183,6 +187,38 @@ pub(super) fn of_node(
                     .iter()
                     .for_each(|cell| found.content(&cell.content, Keeping::Cached));
                 false
+            }
+            Role::Edge(edge) => {
+                edge.rows().peek(*key, now).into_iter().for_each(|cell| {
+                    found.push(Value::of(&cell.content, false).unwrap_or_default(), Keeping::Cached)
+                });
+                true
+            }
+            Role::MemoryStore(store) if store.is_for(node, *key) => {
+                let durable = disk.journal().rows.get(key).map(|cell| cell.content).unwrap_or_default();
+                let shown = if is_up { store.row(*key, now).content } else { durable };
+                found.content(&shown, if durable == shown { Keeping::Durable } else { Keeping::InMemory });
+                true
+            }
+            Role::Queue(queue) => {
+                let messages: Vec<&Request> = if is_up {
+                    queue.messages().map(|(_, event)| event).collect()
+                } else {
+                    disk.journal().messages.values().collect()
+                };
+                let values = messages
+                    .into_iter()
+                    .filter(|event| event.key == *key)
+                    .filter_map(|event| Value::of_request(event, false));
+                values.for_each(|value| found.push(value, Keeping::Logged { is_committed: true }));
+                false
+            }
+            Role::Index(index) if index.shard_of(*key) == node => {
+                let rows = if is_up { index.rows() } else { &disk.journal().rows };
+                rows.get(key).into_iter().for_each(|cell| found.content(&cell.content, Keeping::Durable));
+                let waiting = index.unrefreshed().filter(|write| is_up && write.key == *key);
+                waiting.for_each(|write| found.content(&write.written_blindly(1), Keeping::Unapplied));
+                true
             }
             Role::Broker(broker) => {
                 found.of_broker(broker);

@@ -265,11 +265,11 @@ impl Replica {
         self.entries.offset_at(self.committed)
     }
 
-    /// Offset up to which consumers have said that they are done: in its entries, or before them.
-    pub fn done_offset(&self) -> u64 {
-        let kept = self.entries.range(self.entries.first(), self.committed);
-        let said = kept.filter_map(|entry| entry.stored.batch.done).max();
-        said.unwrap_or(0).max(self.entries.dropped().done())
+    /// Offset up to which a consumer group has said that it is done: in its entries, or before them.
+    pub fn done_offset(&self, group: u8) -> u64 {
+        let kept = self.entries.range(self.entries.first(), self.committed).map(|entry| &entry.stored.batch);
+        let said = kept.filter(|batch| batch.group == group).filter_map(|batch| batch.done).max();
+        said.unwrap_or(0).max(self.entries.dropped().done(group))
     }
 
     /// As leader of the metadata's log: the last that was appended.

@@ -161,7 +161,7 @@ impl Replica {
         }
         let (first, committed) = (self.entries.first_offset(), self.committed_offset());
         let offset = match offset {
-            WHERE_THE_GROUP_IS => self.serving.producers.done().max(first),
+            WHERE_THE_GROUP_IS => self.serving.producers.done(self.settings.group_of(node)).max(first),
             offset => offset,
         };
         let refusal = if offset < first {

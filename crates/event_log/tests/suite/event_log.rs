@@ -460,6 +460,7 @@ impl Choice {
     fn log(&self) -> Log {
         let ms = SimDuration::from_ms;
         Log {
+            further_groups: Vec::new(),
             brokers: (0..self.brokers).map(|number| self.broker(number)).collect(),
             partitions: self.partitions,
             replication: self.replication,

@@ -61,6 +61,14 @@ impl Application {
     pub fn on_message<P: FrontHost>(&mut self, from: NodeId, message: FrontMessage, ctx: &mut Context<P>) {
         match message {
             FrontMessage::Check { round } => ctx.send(from, FrontMessage::Healthy { round }),
+            FrontMessage::Poll => {
+                ctx.send(from, FrontMessage::Polled { requests: std::mem::take(&mut self.unreported) })
+            }
+            FrontMessage::Primary { pair } => self.on_arranged(from, pair),
+            FrontMessage::Counted { ticket, is_allowed } => {
+                let arrival = self.gate.as_mut().and_then(|gate| gate.on_counted(ticket, is_allowed, ctx));
+                arrival.into_iter().for_each(|arrival| self.take(arrival, ctx));
+            }
             FrontMessage::Found { id, cell } if self.is_at(id, Step::Look) => {
                 self.forget_look_up(id);
                 let Some(task) = self.tasks.get(id.0) else { return };

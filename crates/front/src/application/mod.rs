@@ -20,8 +20,17 @@
 //! commits by itself, and a failure makes the service take the earlier ones back (compensation). The log of its sagas is on
 //! the service's own disk.
 //!
+//! A service can consult other services before it begins, and tell a queue, a log, a search index or a provider of each write
+//! afterwards. It makes these calls in turn or at once. If it dies between the store and these calls, the others never hear of the
+//! write. A service without a store for a row answers by itself, and nobody checks that answer.
+//!
+//! A rate limit rejects the requests of a client that sends too many. With shedding, a busy service refuses the requests that matter
+//! least, so that there is room for the others.
+//!
 //! Simplified: a request takes all its core time before its first call. The service puts the result of a read into the
 //! cache, and does not wait for the cache to answer.
+//!
+//! Nobody is told of the writes of a transaction that the caller has begun itself.
 //!
 //! Left out: transactions over several stores, threads that compete for memory.
 
@@ -32,18 +41,21 @@ mod pins;
 mod program;
 mod publishing;
 mod saga;
+mod sides;
 mod timers;
 
 pub(super) use publishing::logged;
 pub use saga::{SagaLog, SagaRecord};
 
 use super::courses::{Courses, Next};
+use super::gate::Gate;
 use super::message::{FrontEvent, FrontHost, FrontMessage, FrontTimer};
 use super::settings::{AppSettings, CacheWay, Callee};
 use admission::Backlog;
 use faultline_call::breaker::{CircuitBreaker, Passage};
 use faultline_call::pool::{Admission, ConnectionPool};
 use faultline_call::retry::{RetryBudget, Verdict, backoff, judge};
+use faultline_engine::random::mix;
 use faultline_engine::table::Table;
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, Stream, Ticket};
 use faultline_event_log::producer::Producer;
@@ -53,8 +65,12 @@ use faultline_workload::operation::{
 use faultline_workload::route::{Route, Topology};
 use faultline_workload::steps::{Stepped, Steps};
 use faultline_workload::transaction::TransactionId;
+use sides::{Reply, confirmed};
 use std::collections::BTreeMap;
 use std::rc::Rc;
+
+/// No request has more steps.
+const STEPS_MAX: usize = 64;
 
 /// Where a request is.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -67,6 +83,8 @@ enum Step {
     Publish,
     /// The cache is told what was written.
     Tell,
+    /// Nobody has the row, so the service answers by itself.
+    Answer,
 }
 
 /// A request that is worked on, or a step of one.
@@ -89,6 +107,26 @@ struct Task {
     answer: Option<Response>,
     /// An attempt to write has ended without saying whether it was done.
     may_be_done: bool,
+    /// The request that this is a side call of.
+    fork: Option<OperationId>,
+}
+
+impl Task {
+    fn new(client: NodeId, request: Request, step: Step) -> Task {
+        Task {
+            client,
+            request,
+            place: 0,
+            program: None,
+            is_pinned: false,
+            step,
+            attempt: 0,
+            call: None,
+            answer: None,
+            may_be_done: false,
+            fork: None,
+        }
+    }
 }
 
 /// One that it calls.
@@ -114,6 +152,14 @@ pub struct Application {
     /// What is sent in place of a commit.
     batches: BTreeMap<OperationId, Steps>,
     backlog: Backlog,
+    gate: Option<Gate>,
+    /// Requests that wait for side calls, and how many of the tasks are such calls.
+    forks: BTreeMap<OperationId, sides::Fork>,
+    side_calls: usize,
+    /// Requests since the autoscaler last asked.
+    unreported: u64,
+    /// The share of requests that a fault lets it answer with an error.
+    pub errors: f64,
     /// The answer that is being handled, if it has rows.
     selected: Option<Selected>,
     /// The same of a commit on several shards.
@@ -153,6 +199,11 @@ impl Application {
             tasks: Table::default(),
             courses: Courses::default(),
             backlog: Backlog::default(),
+            gate: settings.limiting.clone().map(Gate::new),
+            forks: BTreeMap::new(),
+            side_calls: 0,
+            unreported: 0,
+            errors: 0.0,
             executions: BTreeMap::new(),
             paused: 0,
             pins: BTreeMap::new(),
@@ -160,7 +211,10 @@ impl Application {
             selected: None,
             stepped: None,
             called: settings.callees.iter().enumerate().map(called).collect(),
-            calls: PendingTable::new(settings.timeout, settings.in_flight_max),
+            calls: PendingTable::new(
+                settings.timeout,
+                settings.in_flight_max * (1 + STEPS_MAX * settings.sides.len()),
+            ),
             look_ups: PendingTable::new(settings.cache_timeout, settings.in_flight_max),
             budget: RetryBudget::default(),
             pool_timer_set: false,
@@ -173,7 +227,7 @@ impl Application {
 
     /// Requests under way.
     pub fn in_flight(&self) -> usize {
-        self.tasks.len() + self.paused
+        self.tasks.len() - self.side_calls + self.forks.len() + self.paused
     }
 
     /// Requests that wait for a connection.
@@ -221,6 +275,7 @@ impl Application {
     pub fn on_start<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
         self.calls.restarted(ctx.incarnation());
         self.look_ups.restarted(ctx.incarnation());
+        self.gate.iter_mut().for_each(|gate| gate.on_start(ctx));
         if let Some(publisher) = &mut self.publisher {
             publisher.on_start(ctx);
         }
@@ -237,21 +292,21 @@ impl Application {
             self.budget.query_came(share);
         }
         let looks = self.cache_of(request.key).is_some() && is_plain_read(&request);
-        let step = if looks { Step::Look } else { self.first_call(&request) };
-        let task = Task {
-            client,
-            request,
-            place,
-            program,
-            is_pinned: false,
-            step,
-            attempt: 0,
-            call: None,
-            answer: None,
-            may_be_done: false,
+        let step = match self.index_for(&request).filter(|_| program.is_none()) {
+            Some(index) => Step::Call(index as u8),
+            None if looks => Step::Look,
+            None => self.first_call(&request),
         };
-        self.tasks.entry(request.id.0, || task);
+        self.tasks.entry(request.id.0, || Task { place, program, ..Task::new(client, request, step) });
         self.go(request.id, ctx);
+    }
+
+    /// The search index, if a read is a search. That follows from the read alone, so it is the same in every design.
+    fn index_for(&self, request: &Request) -> Option<usize> {
+        let (index, share) = self.settings.searches.filter(|_| is_plain_read(request))?;
+        let is_search = (mix(request.id.trunk().0) as f64) < share * u64::MAX as f64;
+        (is_search && self.settings.callees[index].carried.has(self.settings.data.of(request.key)))
+            .then_some(index)
     }
 
     /// The next that is asked for a row, or has it written, from this place among all on.
@@ -261,18 +316,23 @@ impl Application {
             let kinds = if request.is_write() { callee.written } else { callee.carried };
             kinds.has(kind)
         };
-        let callees = self.settings.callees.iter().enumerate().skip(from);
+        let callees = self
+            .settings
+            .callees
+            .iter()
+            .enumerate()
+            .take(self.settings.callees.len() - self.settings.sides.len())
+            .skip(from);
         let mut asked = callees.filter(|(_, callee)| is_for_it(callee));
         asked.next().map(|(place, _)| Step::Call(place as u8))
     }
 
-    /// A valid design has somebody for every row.
     fn first_call(&self, request: &Request) -> Step {
         let publishing = self.settings.publishing.as_ref().filter(|_| request.is_write());
         if publishing.is_some_and(|publishing| publishing.carried.has(self.settings.data.of(request.key))) {
             return Step::Publish;
         }
-        self.next_call(request, 0).unwrap_or(Step::Call(0))
+        self.next_call(request, 0).unwrap_or(Step::Answer)
     }
 
     /// The cache, if such rows are kept there.
@@ -294,6 +354,18 @@ impl Application {
             }
             Step::Call(place) => self.call(id, usize::from(place), ctx),
             Step::Publish => self.publish(id, ctx),
+            Step::Answer => {
+                let content = if task.request.is_write() {
+                    task.request.written_blindly(0)
+                } else {
+                    Default::default()
+                };
+                self.finish(
+                    id,
+                    Response { served_by: ServedBy::Service, ..Response::ok(id, content, 0) },
+                    ctx,
+                );
+            }
         }
     }
 
@@ -438,8 +510,13 @@ impl Application {
         let Some(task) = self.tasks.get_mut(id.0) else { return };
         task.call = None;
         let request = task.request;
+        if task.fork.is_some() || response.served_by == ServedBy::Index {
+            return self.finish(id, response, ctx);
+        }
         if !request.is_write() || request.transaction.is_some() {
-            if let Some(cache) = self.cache_of(request.key).filter(|_| is_plain_read(&request)) {
+            if let Some(cache) =
+                self.cache_of(request.key).filter(|_| is_plain_read(&request) && response.served_by.has_row())
+            {
                 let cell = Cell { content: response.result, bytes: response.bytes, count: 0 };
                 ctx.send(cache.nodes.of(request.key), FrontMessage::Put { id, key: request.key, cell });
             }
@@ -504,6 +581,9 @@ impl Application {
 
     fn finish<P: FrontHost>(&mut self, id: OperationId, response: Response, ctx: &mut Context<P>) {
         let Some(task) = self.tasks.remove(id.0) else { return };
+        if let Some(fork) = task.fork {
+            return self.side_call_ended(fork, response.outcome, ctx);
+        }
         self.batches.remove(&id);
         let stepped = self.stepped.take_if(|stepped| stepped.id() == id);
         if let Some(program) = task.program {
@@ -515,21 +595,30 @@ impl Application {
                 ctx,
             );
         }
-        match self.courses.ended(OperationId(id.0 - u64::from(task.place)), response) {
-            None => match (self.selected.take_if(|selected| selected.response.id == id), stepped) {
-                (Some(selected), _) => ctx.send(task.client, selected),
-                (_, Some(stepped)) => ctx.send(task.client, stepped),
-                _ => ctx.send(task.client, response),
-            },
-            Some(Next::Answer(client, stepped)) => ctx.send(client, stepped),
+        let first = OperationId(id.0 - u64::from(task.place));
+        let notifies = self.notifies();
+        match self.courses.ended(first, response) {
+            None => {
+                let reply = match (self.selected.take_if(|selected| selected.response.id == id), stepped) {
+                    (Some(selected), _) => Reply::Selected(selected),
+                    (_, Some(stepped)) => Reply::Stepped(stepped),
+                    _ => Reply::One(response),
+                };
+                let is_told = notifies && task.request.transaction.is_none();
+                let writes = if is_told { confirmed(&[task.request], &[response]) } else { Vec::new() };
+                self.reply(id, (task.client, reply), &writes, ctx);
+            }
+            Some(Next::Answer(client, steps, stepped)) => {
+                let writes = if notifies { confirmed(&steps.0, &stepped.0) } else { Vec::new() };
+                self.reply(first, (client, Reply::Stepped(stepped)), &writes, ctx);
+            }
             Some(Next::Step(request, seen)) => {
                 if let Some(seen) = seen {
                     ctx.output(FrontEvent::BuildsUpon { id: request.id, key: request.key, seen });
                 }
-                return self.start(task.client, request, (task.place + 1, None), ctx);
+                self.start(task.client, request, (task.place + 1, None), ctx);
             }
         }
-        self.admit(ctx);
     }
 
     /// A person has pointed callers to another primary.

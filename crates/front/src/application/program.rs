@@ -5,6 +5,7 @@
 //! the service reads the row first. Outside of a transaction, what was done before a failure stays done.
 
 use super::saga::Saga;
+use super::sides::{Reply, confirmed};
 use super::{Application, Step};
 use crate::message::{FrontEvent, FrontHost, FrontTimer};
 use crate::settings::Semantics;
@@ -475,8 +476,9 @@ impl Application {
             Outcome::Failed(cause) if execution.has_effect => Outcome::Unknown(cause),
             other => other,
         };
+        let writes =
+            if self.notifies() { confirmed(&execution.steps.0, &execution.answers) } else { Vec::new() };
         execution.answers.push(Response::ended(id, outcome));
-        ctx.send(execution.client, Stepped(execution.answers.into()));
-        self.admit(ctx);
+        self.reply(id, (execution.client, Reply::Stepped(Stepped(execution.answers.into()))), &writes, ctx);
     }
 }

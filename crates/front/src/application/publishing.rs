@@ -1,6 +1,6 @@
-//! Writes that go to an event log, in place of the stores.
+//! Writes that go to an event log, in place of the stores or after them.
 
-use super::{Application, Step};
+use super::{Application, Step, Task};
 use crate::message::{FrontEvent, FrontHost};
 use faultline_engine::{Context, NodeId};
 use faultline_event_log::message::{LogMessage, LogTimer};
@@ -42,12 +42,13 @@ impl Application {
     /// What has become of events.
     fn published<P: FrontHost>(&mut self, ended: Vec<(OperationId, Fate)>, ctx: &mut Context<P>) {
         for (id, fate) in ended {
-            let Some(request) =
-                self.tasks.get(id.0).filter(|task| task.step == Step::Publish).map(|task| task.request)
+            let Some(&Task { request, fork, .. }) =
+                self.tasks.get(id.0).filter(|task| task.step == Step::Publish)
             else {
                 continue;
             };
             match fate {
+                Fate::Written(_) if fork.is_some() => self.finish(id, Response::ended(id, Outcome::Ok), ctx),
                 Fate::Written(offset) => {
                     let content = logged(&request, offset);
                     ctx.output(FrontEvent::Logged { key: request.key, content });

@@ -26,12 +26,11 @@ impl Application {
                     self.go(id, ctx);
                 }
             }
-            FrontTimer::Check
-            | FrontTimer::Due
-            | FrontTimer::Alive
-            | FrontTimer::Asked
-            | FrontTimer::Retry
-            | FrontTimer::Tell => {}
+            FrontTimer::Counts => {
+                let passing = self.gate.as_mut().map(|gate| gate.time_out(ctx));
+                passing.into_iter().flatten().for_each(|arrival| self.take(arrival, ctx));
+            }
+            _ => {}
         }
     }
 

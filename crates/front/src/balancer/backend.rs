@@ -8,6 +8,8 @@ use faultline_engine::SimTime;
 pub(super) struct Backend {
     pub under_way: u32,
     pub health: Health,
+    /// An autoscaler has not put it into service.
+    pub is_off: bool,
     /// Failures that are not forgotten, and when the last one was.
     fails: u32,
     failed_at: SimTime,
@@ -16,11 +18,15 @@ pub(super) struct Backend {
 }
 
 impl Backend {
+    pub fn new(is_off: bool) -> Backend {
+        Backend { is_off, ..Backend::default() }
+    }
+
     pub fn is_usable(&self, settings: &BalancerSettings, now: SimTime) -> bool {
         // With a single backend there is nobody else to ask.
         let fails_count = settings.max_fails > 0 && settings.backends.len() > 1;
         let is_avoided = fails_count && self.fails >= settings.max_fails && !self.is_span_over(settings, now);
-        !self.health.is_out && !is_avoided
+        !self.is_off && !self.health.is_out && !is_avoided
     }
 
     fn is_span_over(&self, settings: &BalancerSettings, now: SimTime) -> bool {

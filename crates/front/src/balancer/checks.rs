@@ -36,6 +36,9 @@ impl Balancer {
         self.round += 1;
         let round = self.round;
         for at in 0..self.backends.len() {
+            if self.backends[at].is_off {
+                continue;
+            }
             if self.backends[at].health.is_asked {
                 self.count_check(at, false, ctx);
                 continue;

@@ -19,6 +19,9 @@
 //! load balancer, a dead machine goes on getting its share of the requests. If services have different kinds of data, each
 //! request goes to a service that has its row.
 //!
+//! A rate limit rejects the requests of a client that sends too many. Each load balancer counts for itself, or all count in one
+//! cache. If that cache does not answer, requests pass uncounted.
+//!
 //! Simplified: one time-out covers connecting and answering.
 //!
 //! Left out: sticky sessions, slow start, connections to clients, TLS.
@@ -26,7 +29,8 @@
 mod backend;
 mod checks;
 
-use super::message::{FrontEvent, FrontHost, FrontTimer};
+use super::gate::{Arrival, Gate};
+use super::message::{FrontEvent, FrontHost, FrontMessage, FrontTimer};
 use super::settings::{BalancerSettings, Balancing};
 use backend::Backend;
 use faultline_engine::random::mix;
@@ -82,12 +86,18 @@ pub struct Balancer {
     calls: PendingTable<OperationId>,
     next: usize,
     round: u32,
+    gate: Option<Gate>,
 }
 
 impl Balancer {
     pub fn new(settings: Rc<BalancerSettings>) -> Balancer {
         Balancer {
-            backends: vec![Backend::default(); settings.backends.len()],
+            backends: settings
+                .backends
+                .iter()
+                .map(|node| Backend::new(settings.standing_by.contains(node)))
+                .collect(),
+            gate: settings.limiting.clone().map(Gate::new),
             passed: Table::default(),
             calls: PendingTable::new(settings.timeout.min(settings.patience), settings.in_flight_max),
             next: 0,
@@ -104,12 +114,13 @@ impl Balancer {
     /// Those that get no requests now, as health checks or failures have it.
     pub fn out(&self, now: SimTime) -> impl Iterator<Item = NodeId> + '_ {
         let all = self.backends.iter().zip(&self.settings.backends);
-        all.filter(move |(backend, _)| !backend.is_usable(&self.settings, now)).map(|(_, node)| *node)
+        all.filter(move |(backend, _)| !backend.is_off && !backend.is_usable(&self.settings, now))
+            .map(|(_, node)| *node)
     }
 
     /// Whether it has no backend left.
     pub fn leaves_all_out(&self, now: SimTime) -> bool {
-        self.out(now).count() == self.backends.len()
+        !self.backends.iter().any(|backend| backend.is_usable(&self.settings, now))
     }
 
     /// Those that get requests though nothing would ever tell it that they are dead: it has no health checks.
@@ -136,6 +147,7 @@ impl Balancer {
 
     pub fn on_start<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
         self.calls.restarted(ctx.incarnation());
+        self.gate.iter_mut().for_each(|gate| gate.on_start(ctx));
         self.begin_checks(ctx);
     }
 
@@ -146,6 +158,34 @@ impl Balancer {
         (request, steps): (Request, Option<Steps>),
         ctx: &mut Context<P>,
     ) {
+        let arrival = (client, request, steps);
+        let Some(gate) = &mut self.gate else { return self.take(arrival, ctx) };
+        gate.on_request(arrival, ctx).into_iter().for_each(|arrival| self.take(arrival, ctx));
+    }
+
+    pub fn on_message<P: FrontHost>(&mut self, from: NodeId, message: FrontMessage, ctx: &mut Context<P>) {
+        match message {
+            FrontMessage::Check { round } => ctx.send(from, FrontMessage::Healthy { round }),
+            FrontMessage::Healthy { round } => self.on_checked(from, round, true, ctx),
+            FrontMessage::Counted { ticket, is_allowed } => {
+                let arrival = self.gate.as_mut().and_then(|gate| gate.on_counted(ticket, is_allowed, ctx));
+                arrival.into_iter().for_each(|arrival| self.take(arrival, ctx));
+            }
+            FrontMessage::Scaled { first, last, serving } => {
+                for (backend, node) in self
+                    .backends
+                    .iter_mut()
+                    .zip(&self.settings.backends)
+                    .filter(|(_, node)| (first..=last).contains(node))
+                {
+                    backend.is_off = node.0 - first.0 >= serving;
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn take<P: FrontHost>(&mut self, (client, request, steps): Arrival, ctx: &mut Context<P>) {
         if self.passed.contains(request.id.0) {
             return;
         }
@@ -162,8 +202,9 @@ impl Balancer {
     fn pick(&mut self, passed: &Passed, now: SimTime) -> Option<usize> {
         let count = self.backends.len();
         let kind = self.settings.data.of(passed.request.key);
+        let writes = usize::from(passed.writes() || passed.request.transaction.is_some());
         let mut in_turn = (0..count).map(|step| (self.next + step) % count).filter(|at| {
-            self.settings.carried[*at].has(kind)
+            self.settings.carried[*at][writes].has(kind)
                 && self.backends[*at].is_usable(&self.settings, now)
                 && !passed.tried.contains(at)
         });
@@ -306,6 +347,10 @@ impl Balancer {
                 }
             }
             FrontTimer::Check => self.check(ctx),
+            FrontTimer::Counts => {
+                let passing = self.gate.as_mut().map(|gate| gate.time_out(ctx));
+                passing.into_iter().flatten().for_each(|arrival| self.take(arrival, ctx));
+            }
             _ => {}
         }
     }

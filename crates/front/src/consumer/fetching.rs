@@ -2,15 +2,16 @@
 
 use super::{Asked, Consumer, Part, Stage};
 use crate::message::{FrontHost, FrontTimer};
-use crate::settings::Telling;
+use crate::settings::{Source, Telling};
 use faultline_engine::{Context, NodeId, SimDuration, SimTime, Ticket};
 use faultline_event_log::batch::Batch;
 use faultline_event_log::message::{Fetched, LogEvent, LogMessage, LogRefusal, WHERE_THE_GROUP_IS};
 use faultline_event_log::settings::Acks;
+use faultline_workload::operation::Request;
 use std::rc::Rc;
 
 /// What a broker refused is asked again after this.
-const AGAIN: SimDuration = SimDuration::from_ms(100);
+pub(super) const AGAIN: SimDuration = SimDuration::from_ms(100);
 
 impl Consumer {
     fn part(&mut self, asked: &Asked) -> Option<&mut Part> {
@@ -27,7 +28,7 @@ impl Consumer {
             return false;
         };
         let Ok(ticket) = self.asked.insert(ctx.monotonic(), asked) else { return false };
-        ctx.send(self.settings.log.brokers[part.leader], message(ticket));
+        ctx.send(self.source_log().brokers[part.leader], message(ticket));
         if let Some(at) = self.asked.arm() {
             ctx.set_timer_at(at, FrontTimer::Asked);
         }
@@ -36,6 +37,11 @@ impl Consumer {
 
     /// Asks for what comes next, if nothing else is to be done.
     pub(super) fn fetch<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
+        match self.settings.source {
+            Source::Log(_) => {}
+            Source::Queue { node, .. } => return self.receive(node, partition, ctx),
+            Source::Binlog(_) => return self.tail_of_thread(partition, ctx),
+        }
         let is_free = |part: &&Part| part.stage == Stage::Idle && !part.is_leaving;
         let Some(part) = self.parts.get(partition.into()).filter(is_free) else { return };
         let asked = Asked { partition, generation: part.generation, done: None };
@@ -47,7 +53,7 @@ impl Consumer {
         }
     }
 
-    fn set_stage(&mut self, partition: u16, stage: Stage) {
+    pub(super) fn set_stage(&mut self, partition: u16, stage: Stage) {
         if let Some(part) = self.parts.get_mut(partition.into()) {
             part.stage = stage;
         }
@@ -60,6 +66,9 @@ impl Consumer {
         ctx: &mut Context<P>,
     ) {
         let is_first = self.settings.telling == Telling::First;
+        let (keeps_ids, salt) = (self.settings.keeps_ids, u64::from(ctx.id().0));
+        let named =
+            |event: Request| if keeps_ids { event } else { Request { id: event.id.branch(salt), ..event } };
         let Some(part) = self.part(asked) else { return };
         part.stage = Stage::Idle;
         part.end = fetched.committed;
@@ -70,7 +79,7 @@ impl Consumer {
         let next = part.next.unwrap_or(fetched.from);
         for stored in fetched.batches.iter() {
             let known = (next + part.events.len() as u64).saturating_sub(stored.base) as usize;
-            part.events.extend(stored.batch.events.iter().skip(known));
+            part.events.extend(stored.batch.events.iter().skip(known).map(named));
         }
         let partition = part.partition;
         if part.is_leaving {
@@ -93,7 +102,7 @@ impl Consumer {
         let Some(next) = part.next else { return };
         let done = if is_first { next + part.events.len() as u64 } else { next };
         let asked = Asked { partition, generation: part.generation, done: Some(done) };
-        let batch = Rc::new(Batch::done(done));
+        let batch = Rc::new(Batch::done_by(self.source_log().group_of(ctx.id()), done));
         let produce = |ticket| LogMessage::Produce { ticket, partition, batch, acks: Acks::All };
         let is_telling = self.ask(asked, produce, ctx);
         if let Some(part) = self.parts.get_mut(partition.into()) {
@@ -119,7 +128,7 @@ impl Consumer {
         refusal: LogRefusal,
         ctx: &mut Context<P>,
     ) {
-        let (node, brokers) = (ctx.id(), self.settings.log.brokers.clone());
+        let (node, brokers) = (ctx.id(), self.source_log().brokers.clone());
         let Some(part) = self.part(asked) else { return };
         if asked.done.is_some() {
             part.is_telling = false;
@@ -145,6 +154,9 @@ impl Consumer {
 
     /// Asks again what was refused.
     pub(super) fn try_again<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+        if !self.tails.is_empty() {
+            return self.tail_all(ctx);
+        }
         for partition in self.numbers(|part| part.stage == Stage::Idle) {
             self.fetch(partition, ctx);
         }
@@ -158,7 +170,8 @@ impl Consumer {
 
     /// What a broker was asked whose process is gone, the next one is asked.
     pub(super) fn reset_questions<P: FrontHost>(&mut self, broker: NodeId, ctx: &mut Context<P>) {
-        let (parts, brokers) = (&self.parts, &self.settings.log.brokers);
+        let log = self.source_log();
+        let (parts, brokers) = (&self.parts, &log.brokers);
         let is_there = |asked: &Asked| {
             parts.get(asked.partition.into()).is_some_and(|part| brokers[part.leader] == broker)
         };
@@ -172,7 +185,10 @@ impl Consumer {
     pub(super) fn questions_time_out<P: FrontHost>(&mut self, at: SimTime, ctx: &mut Context<P>) {
         self.asked.timer_fired();
         while let Some(asked) = self.asked.pop_expired(at) {
-            self.on_log_refusal(&asked, LogRefusal::NotLeader { hint: None }, ctx);
+            match self.reads_log() {
+                true => self.on_log_refusal(&asked, LogRefusal::NotLeader { hint: None }, ctx),
+                false => self.unanswered(&asked, ctx),
+            }
         }
         self.try_again(ctx);
         if let Some(at) = self.asked.arm() {

@@ -10,7 +10,7 @@ use faultline_event_log::member::Belonging;
 impl Consumer {
     pub(super) fn say_alive<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
         let working = self.parts.iter().filter(|(_, part)| part.stage == Stage::Writing);
-        match self.member.belonging(&self.settings.log, working.map(|(_, part)| part.fetched_at).min(), ctx) {
+        match self.member.belonging(&self.source_log(), working.map(|(_, part)| part.fetched_at).min(), ctx) {
             Belonging::Belongs => {}
             Belonging::Evicted => return,
             Belonging::Returns => self.parts.clear(),
@@ -19,7 +19,7 @@ impl Consumer {
             .parts
             .iter()
             .map(|(_, part)| Assignment { partition: part.partition, generation: part.generation });
-        self.member.say_alive(&self.settings.log, owned.collect(), false, ctx);
+        self.member.say_alive(&self.source_log(), owned.collect(), false, ctx);
     }
 
     pub(super) fn on_assigned<P: FrontHost>(
@@ -42,7 +42,7 @@ impl Consumer {
             part.is_leaving = wanted(part).is_none();
         }
         for assigned in target {
-            let brokers = self.settings.log.brokers.len();
+            let brokers = self.source_log().brokers.len();
             self.parts.entry(assigned.partition.into(), || Part::new(*assigned, brokers));
         }
         for partition in self.numbers(|_| true) {

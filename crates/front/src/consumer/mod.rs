@@ -1,4 +1,4 @@
-//! A worker: it takes events out of an event log, and writes them to stores.
+//! A worker: it takes events out of an event log or a queue, and brings them to all other parts that it is wired to.
 //!
 //! Models: a consumer such as a Spring Boot application with a listener of Spring for Apache Kafka. The worker has one
 //! thread for each of its partitions, or one thread for all of them (Spring's default). All workers of one part form a
@@ -24,28 +24,43 @@
 //!
 //! Each event takes its core time just before it is written. So a large fetch does not delay answers or heartbeats.
 //!
-//! Left out: transactions over log and store, a queue for events that no store takes.
+//! From a queue, each thread takes one message, and deletes it when it is done. If a call fails, the worker drops the message, and the
+//! queue delivers it again.
+//!
+//! A worker can write an event to a store, a search index, another log or queue, a service or a provider. It can remove the row from
+//! a cache or a CDN. In a store that has the last word on other rows, it writes rows of its own, such as a thumbnail, or one row for each
+//! follower (fan-out).
+//!
+//! Left out: transactions over log and store, dead letters of an event log.
 
+pub mod capture;
 mod fetching;
 mod group;
+mod receiving;
 mod writing;
 
+use super::feed::FeedMessage;
+use super::journal::Journal;
 use super::message::{FrontHost, FrontTimer, FrontToken};
-use super::settings::{Callee, ConsumerSettings, Telling};
+use super::settings::{Callee, ConsumerSettings, Delivery, Source, Telling};
 use faultline_engine::table::Table;
 use faultline_engine::{Context, Heaviest, NodeId, PendingTable, SimDuration, SimTime, Ticket};
 use faultline_event_log::group::Assignment;
 use faultline_event_log::member::Member;
 use faultline_event_log::message::LogMessage;
+use faultline_event_log::producer::Producer;
+use faultline_event_log::settings::Log;
 use faultline_workload::operation::Request;
 use faultline_workload::route::{Route, Topology};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
+/// A second attempt could overtake the next write to its row. So replication waits through a cut, for as long as MySQL's `replica_net_timeout`.
+const REPLICATION_TIMEOUT: SimDuration = SimDuration::from_ms(60_000);
 /// A question to a broker without an answer is given up after this: longer than a fetch waits there.
 const ASK_TIMEOUT: SimDuration = SimDuration::from_ms(2_000);
 /// Two questions for each partition are open at most.
-const ASKED_MAX: usize = 1_024;
+const ASKED_MAX: usize = 4_096;
 /// Failures of its stores in a row, after which that is told.
 const TROUBLE_AFTER: u32 = 3;
 /// Core time for any answer.
@@ -65,7 +80,7 @@ enum Stage {
     Writing,
 }
 
-/// One partition at its worker.
+/// One partition at its worker; or one thread that works on a queue, or on a share of a binlog.
 #[derive(Clone)]
 struct Part {
     partition: u16,
@@ -88,6 +103,8 @@ struct Part {
     store: usize,
     attempt: u8,
     call: Option<(Ticket, u16)>,
+    /// The calls at that store that have succeeded, where an event needs several.
+    calls_done: u16,
     /// The first event is on a core, or waits for one.
     is_processing: bool,
 }
@@ -110,6 +127,9 @@ pub struct Consumer {
     asked: PendingTable<Asked>,
     /// By store.
     routes: Vec<Route>,
+    publisher: Option<Producer>,
+    /// By shard, if it reads a binlog.
+    tails: Vec<capture::Tail>,
     /// By partition and generation.
     calls: PendingTable<(u16, u64)>,
     /// By operation: the partition that waits for it.
@@ -122,16 +142,32 @@ pub struct Consumer {
 
 impl Consumer {
     /// A worker, which draws by its name.
-    pub fn new(settings: Rc<ConsumerSettings>, seed: u64, name: &str, region: u8) -> Consumer {
+    pub fn new(
+        settings: Rc<ConsumerSettings>,
+        seed: u64,
+        (node, name): (NodeId, &str),
+        region: u8,
+    ) -> Consumer {
         let route = |(place, store): (usize, &Callee)| {
             Route::new(Rc::clone(&store.way), seed, (&format!("{name} {place}"), region))
         };
         Consumer {
             member: Member::default(),
+            publisher: settings.publishing.as_ref().map(|publishing| {
+                Producer::new(Rc::clone(&publishing.log), publishing.producing, node.index())
+            }),
+            tails: Vec::new(),
             parts: Table::default(),
             asked: PendingTable::new(ASK_TIMEOUT, ASKED_MAX),
             routes: settings.stores.iter().enumerate().map(route).collect(),
-            calls: PendingTable::new(settings.timeout, ASKED_MAX),
+            calls: PendingTable::new(
+                if settings.deliveries.contains(&Delivery::Replicate) {
+                    REPLICATION_TIMEOUT
+                } else {
+                    settings.timeout
+                },
+                ASKED_MAX,
+            ),
             under_way: Table::default(),
             done: 0,
             keys_begun: Heaviest::default(),
@@ -140,9 +176,34 @@ impl Consumer {
         }
     }
 
+    /// The event log that it reads. Only what concerns a log asks for it.
+    fn source_log(&self) -> Rc<Log> {
+        match &self.settings.source {
+            Source::Log(log) => Rc::clone(log),
+            _ => unreachable!("only a consumer of a log has partitions"),
+        }
+    }
+
+    pub fn reads_log(&self) -> bool {
+        matches!(self.settings.source, Source::Log(_))
+    }
+
+    /// The events that it has taken and not done.
+    pub fn events(&self) -> impl Iterator<Item = &Request> {
+        self.parts.iter().flat_map(|(_, part)| &part.events)
+    }
+
+    /// Its threads; none while it waits for partitions.
+    pub fn threads(&self) -> usize {
+        if self.reads_log() { self.partitions().count() } else { self.parts.len() }
+    }
+
     /// Its partitions: what is before the first offset is done, and what was last known to be in the log.
     pub fn partitions(&self) -> impl Iterator<Item = (u16, u64, u64)> {
-        self.parts.iter().filter_map(|(_, part)| Some((part.partition, part.next?, part.end)))
+        self.parts
+            .iter()
+            .filter(|_| self.reads_log())
+            .filter_map(|(_, part)| Some((part.partition, part.next?, part.end)))
     }
 
     /// Partitions whose thread has an event to do.
@@ -172,9 +233,15 @@ impl Consumer {
 
     // What happens to it.
 
-    pub fn on_start<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+    pub fn on_start<P: FrontHost>(&mut self, journal: &Journal, ctx: &mut Context<P>) {
         self.asked.restarted(ctx.incarnation());
         self.calls.restarted(ctx.incarnation());
+        self.publisher.iter_mut().for_each(|publisher| publisher.on_start(ctx));
+        match self.settings.source {
+            Source::Log(_) => {}
+            Source::Queue { threads, .. } => return self.start_threads(threads, ctx),
+            Source::Binlog(_) => return self.start_tails(journal, ctx),
+        }
         ctx.set_timer(SimDuration::ZERO, FrontTimer::Alive);
         if let Telling::Every(interval) = self.settings.telling {
             ctx.set_timer(interval, FrontTimer::Tell);
@@ -185,7 +252,7 @@ impl Consumer {
         match timer {
             FrontTimer::Alive => {
                 self.say_alive(ctx);
-                ctx.set_timer(self.settings.log.member_heartbeat, FrontTimer::Alive);
+                ctx.set_timer(self.source_log().member_heartbeat, FrontTimer::Alive);
             }
             FrontTimer::Tell => {
                 for partition in self.numbers(|part| part.next.is_some_and(|next| next > part.told)) {
@@ -225,15 +292,31 @@ impl Consumer {
             }
             FrontToken::QuestionsExpire(at) => self.questions_time_out(at, ctx),
             FrontToken::CallsExpire(at) => self.calls_time_out(at, ctx),
-            FrontToken::SagaLogged { .. } => {}
+            FrontToken::SagaLogged { .. } | FrontToken::Journalled => {}
         }
         self.give_thread(ctx);
     }
 
-    pub fn on_log_message<P: FrontHost>(&mut self, message: LogMessage, ctx: &mut Context<P>) {
+    pub fn on_feed<P: FrontHost>(&mut self, message: FeedMessage, ctx: &mut Context<P>) {
         match message {
+            FeedMessage::Received { ticket, message } => self.on_received(ticket, message, ctx),
+            FeedMessage::Changes { ticket, rows, upto } => self.on_changes(ticket, &rows, upto, ctx),
+            _ => {}
+        }
+    }
+
+    pub fn on_log_message<P: FrontHost>(&mut self, from: NodeId, message: LogMessage, ctx: &mut Context<P>) {
+        match message {
+            LogMessage::Produced { ticket, outcome }
+                if self.settings.publishing.as_ref().is_some_and(|to| to.log.brokers.contains(&from)) =>
+            {
+                self.with_publisher(
+                    |publisher, told, ctx| publisher.on_produced(ticket, outcome, told, ctx),
+                    ctx,
+                );
+            }
             LogMessage::Assigned { epoch, target } => self.on_assigned(epoch, &target, ctx),
-            LogMessage::NotCoordinator { hint } if self.member.is_sent_on(&self.settings.log, hint) => {
+            LogMessage::NotCoordinator { hint } if self.member.is_sent_on(&self.source_log(), hint) => {
                 self.say_alive(ctx);
             }
             LogMessage::Fetched { ticket, outcome } => {
@@ -257,10 +340,55 @@ impl Consumer {
 
     /// A store has reset its connections, or a broker has refused or reset one.
     pub fn on_disconnected<P: FrontHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
-        self.member.on_disconnected(&self.settings.log, from);
-        self.reset_questions(from, ctx);
+        match self.settings.source {
+            Source::Log(_) => {
+                self.member.on_disconnected(&self.source_log(), from);
+                self.reset_questions(from, ctx);
+            }
+            Source::Queue { node, .. } if node != from => {}
+            _ => self.source_disconnected(from, ctx),
+        }
+        self.with_publisher(|publisher, told, ctx| publisher.on_disconnected(from, told, ctx), ctx);
         self.reset_calls(from, ctx);
         self.give_thread(ctx);
+    }
+
+    /// A queue or a server of a database will not answer what it was asked.
+    fn source_disconnected<P: FrontHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
+        let is_there = |asked: &Asked| {
+            self.tails.get(usize::from(asked.partition)).is_none_or(|tail| tail.server() == from)
+        };
+        for asked in self.asked.remove_where(is_there) {
+            self.unanswered(&asked, ctx);
+        }
+    }
+
+    /// A question to a queue or a database is asked again in a moment.
+    fn unanswered<P: FrontHost>(&mut self, asked: &Asked, ctx: &mut Context<P>) {
+        match (self.tails.get_mut(usize::from(asked.partition)), self.parts.get_mut(asked.partition.into())) {
+            (Some(tail), _) => tail.try_next_server(),
+            (None, Some(thread)) => thread.stage = Stage::Idle,
+            (None, None) => {}
+        }
+        ctx.set_timer(fetching::AGAIN, FrontTimer::Retry);
+    }
+
+    /// Asks a queue or a database, for one thread or shard.
+    fn ask_source<P: FrontHost>(
+        &mut self,
+        (node, partition): (NodeId, u16),
+        message: impl FnOnce(Ticket) -> FeedMessage,
+        ctx: &mut Context<P>,
+    ) {
+        // There is room for one question of each.
+        let Ok(ticket) = self.asked.insert(ctx.monotonic(), Asked { partition, generation: 0, done: None })
+        else {
+            return;
+        };
+        ctx.send(node, message(ticket));
+        if let Some(at) = self.asked.arm() {
+            ctx.set_timer_at(at, FrontTimer::Asked);
+        }
     }
 
     fn numbers(&self, is_wanted: impl Fn(&Part) -> bool) -> Vec<u16> {
@@ -311,6 +439,7 @@ impl Part {
             store: 0,
             attempt: 0,
             call: None,
+            calls_done: 0,
             is_processing: false,
         }
     }

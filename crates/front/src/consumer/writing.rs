@@ -1,10 +1,13 @@
 //! The events of a partition are written to the stores, one after the other, until each store has taken each.
 
 use super::{Consumer, Part, Stage, TROUBLE_AFTER};
-use crate::message::{FrontEvent, FrontHost, FrontTimer, FrontToken};
-use crate::settings::Telling;
+use crate::message::{FrontEvent, FrontHost, FrontMessage, FrontTimer, FrontToken};
+use crate::settings::{Delivery, Source, Telling};
+use faultline_engine::random::mix;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime};
-use faultline_workload::operation::{OperationId, Request, Response};
+use faultline_event_log::message::LogTimer;
+use faultline_event_log::producer::{Fate, Producer, Told};
+use faultline_workload::operation::{DERIVED, OperationId, Request, Response};
 
 impl Consumer {
     /// The first event of a partition is done next.
@@ -17,9 +20,15 @@ impl Consumer {
             part.stage = Stage::Queued;
             return;
         }
-        (part.stage, part.store, part.attempt) = (Stage::Writing, 0, 0);
-        let (Some(event), Some(next)) = (part.events.front().copied(), part.next) else { return };
-        ctx.output(FrontEvent::Logged { key: event.key, content: crate::application::logged(&event, next) });
+        (part.stage, part.store, part.attempt, part.calls_done) = (Stage::Writing, 0, 0, 0);
+        let Some(event) = part.events.front().copied() else { return };
+        if let Some(next) = part.next.filter(|_| self.settings.ordered.has(self.settings.data.of(event.key)))
+        {
+            ctx.output(FrontEvent::Logged {
+                key: event.key,
+                content: crate::application::logged(&event, next),
+            });
+        }
         self.under_way.entry(event.id.0, || partition);
         self.keys_begun.add(event.key, 1);
         part.is_processing = true;
@@ -48,8 +57,51 @@ impl Consumer {
             return self.is_done(partition, ctx);
         };
         part.store = place;
-        let endpoint = self.routes[place].pick(event.key, true, ctx.monotonic());
+        if event.is_malformed() && self.settings.sets_aside {
+            ctx.output(FrontEvent::Skipped { worker: ctx.id() });
+            return self.is_done(partition, ctx);
+        } else if event.is_malformed() {
+            return self.store_failed(partition, ctx);
+        }
+        let (calls_done, route) = (part.calls_done, &mut self.routes[place]);
+        let endpoint = match (&self.settings.deliveries[place], &mut self.publisher) {
+            (Delivery::Publish, Some(publisher)) => {
+                return publisher.write(publisher.partition_of(event.key.into()), event, ctx.id(), ctx);
+            }
+            // Every edge has a copy of its own.
+            (Delivery::Invalidate, _) if self.settings.stores[place].way.topology.owners.is_none() => {
+                calls_done
+            }
+            (delivery, _) => route.pick(call_of(delivery, event, calls_done).key, true, ctx.monotonic()),
+        };
         self.send(partition, endpoint, ctx);
+    }
+
+    /// Lets its producer act, if it has one, and goes on with the events whose fate is known then.
+    pub(super) fn with_publisher<P: FrontHost>(
+        &mut self,
+        act: impl FnOnce(&mut Producer, Told<P>, &mut Context<P>),
+        ctx: &mut Context<P>,
+    ) {
+        let Some(publisher) = &mut self.publisher else { return };
+        let mut ended = Vec::new();
+        act(publisher, &mut |event, _, fate, _| ended.push((event.id, fate)), ctx);
+        for (id, fate) in ended {
+            let part = self.under_way.get(id.0).and_then(|partition| self.parts.get((*partition).into()));
+            let waits = |part: &&Part| {
+                self.settings.deliveries.get(part.store) == Some(&Delivery::Publish) && !part.is_processing
+            };
+            match (part.filter(waits).map(|part| part.partition), fate) {
+                (Some(partition), Fate::Written(_)) => self.is_written(partition, ctx),
+                (Some(partition), _) => self.store_failed(partition, ctx),
+                (None, _) => {}
+            }
+        }
+    }
+
+    pub fn on_log_timer<P: FrontHost>(&mut self, timer: LogTimer, ctx: &mut Context<P>) {
+        self.with_publisher(|publisher, told, ctx| publisher.on_timer(timer, told, ctx), ctx);
+        self.give_thread(ctx);
     }
 
     fn send<P: FrontHost>(&mut self, partition: u16, endpoint: u16, ctx: &mut Context<P>) {
@@ -58,7 +110,13 @@ impl Consumer {
         // There is room for one call of each partition.
         let Ok(ticket) = self.calls.insert(ctx.monotonic(), (partition, part.generation)) else { return };
         part.call = Some((ticket, endpoint));
-        self.routes[part.store].send(endpoint, event, ctx);
+        let route = &mut self.routes[part.store];
+        match &self.settings.deliveries[part.store] {
+            Delivery::Invalidate => {
+                ctx.send(route.node(endpoint), FrontMessage::Remove { id: event.id, key: event.key })
+            }
+            delivery => route.send(endpoint, call_of(delivery, event, part.calls_done), ctx),
+        }
         if let Some(at) = self.calls.arm() {
             ctx.set_timer_at(at, FrontTimer::Calls);
         }
@@ -82,6 +140,14 @@ impl Consumer {
             Some((partition, _)) if response.outcome.is_ok() => self.is_written(partition, ctx),
             Some((partition, _)) => self.store_failed(partition, ctx),
             None => {}
+        }
+        self.give_thread(ctx);
+    }
+
+    /// A cache has removed a row, or its process is gone and has the row no more.
+    pub fn on_invalidated<P: FrontHost>(&mut self, from: NodeId, id: OperationId, ctx: &mut Context<P>) {
+        if let Some((partition, _)) = self.take_call(id, from) {
+            self.is_written(partition, ctx);
         }
         self.give_thread(ctx);
     }
@@ -118,7 +184,25 @@ impl Consumer {
     /// A store has taken the first event of a partition.
     fn is_written<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
         let Some(part) = self.parts.get_mut(partition.into()) else { return };
-        (part.store, part.attempt) = (part.store + 1, 0);
+        let (way, delivery) = (&self.settings.stores[part.store].way, &self.settings.deliveries[part.store]);
+        let (calls, is_reported) = match delivery {
+            Delivery::Write { is_reported } => (1, *is_reported),
+            Delivery::Replicate => (1, true),
+            Delivery::Derive { rows, .. } => (*rows, true),
+            Delivery::Invalidate if way.topology.owners.is_none() => (way.endpoints.len() as u16, false),
+            Delivery::Invalidate | Delivery::Publish => (1, false),
+        };
+        (part.calls_done, part.attempt) = (part.calls_done + 1, 0);
+        if part.calls_done == calls {
+            (part.store, part.calls_done) = (part.store + 1, 0);
+            if let Some(event) = part.events.front().filter(|_| is_reported) {
+                ctx.output(FrontEvent::Applied {
+                    node: way.endpoints[0],
+                    key: event.key,
+                    write: event.value,
+                });
+            }
+        }
         if self.is_in_trouble() {
             ctx.output(FrontEvent::StoreBack { worker: ctx.id() });
         }
@@ -136,6 +220,12 @@ impl Consumer {
         self.failures = self.failures.saturating_add(1);
         if self.failures == TROUBLE_AFTER {
             ctx.output(FrontEvent::StoreGone { worker: ctx.id() });
+        }
+        if matches!(self.settings.source, Source::Queue { .. }) {
+            // The queue delivers it again.
+            part.events.clear();
+            self.under_way.remove(id.0);
+            return self.go_on(partition, ctx);
         }
         if part.is_leaving && self.settings.telling != Telling::First {
             // It gives the event up, and so does not keep an evicted worker from returning.
@@ -169,6 +259,9 @@ impl Consumer {
     /// All stores have the first event of a partition, or it is skipped.
     fn is_done<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
         self.forget_event(partition);
+        if self.settings.telling != Telling::First {
+            self.delete(partition, ctx);
+        }
         let Some(part) = self.parts.get_mut(partition.into()) else { return };
         part.events.pop_front();
         part.next = part.next.map(|next| next + 1);
@@ -196,4 +289,17 @@ impl Consumer {
             self.begin(partition, ctx);
         }
     }
+}
+
+/// What a store is asked for an event, after so many calls for it.
+fn call_of(delivery: &Delivery, event: Request, calls_done: u16) -> Request {
+    let key = match delivery {
+        // A row always leads to the same others, as an author has the same followers.
+        Delivery::Derive { among, .. } => {
+            among[(mix(u64::from(event.key) << 16 | u64::from(calls_done)) % among.len() as u64) as usize]
+        }
+        Delivery::Replicate => event.key,
+        _ => return event,
+    };
+    Request { key, end: key, value: event.value | DERIVED, ..event }
 }

@@ -171,6 +171,16 @@ type Tried = (&'static str, &'static str, &'static [&'static str], &'static [&'s
 /// Before you list a value as a win, read what the task says when it is reached: that must be true of this value too.
 #[rustfmt::skip]
 const TRIED: &[Tried] = &[
+    ("cdn", "parts.cdn.cdn.ttl_ms", &[], &["100", "200", "1000", "60000"]),
+    ("cdn", "parts.cdn.cdn.purge", &["on"], &["off"]),
+    ("cdn", "cdn.cdn.stale_ms", &["1000", "60000"], &["100"]),
+    ("queues", "parts.queue.queue.visibility_ms", &[], &["100", "1000", "9000", "60000"]),
+    ("queues", "parts.mail.third_party.idempotency_keys", &["on"], &["off"]),
+    ("queues", "parts.queue.queue.deliveries_max", &["1", "3"], &["10", "100"]),
+    ("outbox", "parts.db.database.replicas", &[], &["0", "1", "2"]),
+    ("outbox", "parts.mail.third_party.idempotency_keys", &["on"], &["off"]),
+    ("rate-limits", "parts.app.service.rate_limit.algorithm", &["sliding window"], &["token bucket", "fixed window"]),
+    ("losing-a-region", "parts.db.database.replication", &[], &["no replica", "some replicas, for a while", "all replicas"]),
     ("latency-and-queues", "mysql_machine", &["m6i.xlarge, 4 cores", "m6i.2xlarge, 8 cores", "m6i.4xlarge, 16 cores"], &["m6i.large, 2 cores"]),
     ("latency-and-queues", "mysql_machine.queue_limit", &[], &["1", "10", "5000"]),
     ("replication-and-lag", "replicas", &[], &["0", "2", "5"]),
@@ -220,7 +230,7 @@ fn listed_values(switch: &str) -> Vec<(String, Value)> {
     let entries: Vec<Value> =
         serde_json::from_str(include_str!("../../../../static/switches.json")).expect("a list of switches");
     // A drawn database has the switches of a finished SQL cluster.
-    let switch = switch.replace(".database.", ".sharded_sql.");
+    let switch = switch.replace(".database.", ".sharded_sql.").replace(".app.service.", ".app.service_part.");
     let mut values = Vec::new();
     for entry in &entries {
         let (Some(cluster), Some(path)) = (entry["cluster"].as_str(), entry["path"].as_str()) else {

@@ -25,9 +25,22 @@ pub(super) fn on_refused(role: &mut Role, from: NodeId, refused: &Message, ctx: 
             Role::LoadBalancer(balancer),
             Message::Front(FrontMessage::Check { round } | FrontMessage::Connect { round }),
         ) => balancer.on_checked(from, *round, false, ctx),
+        // Without its counter, a rate limit lets a request pass.
+        (role, Message::Front(FrontMessage::Count { ticket, .. })) => {
+            super::deliver(
+                role,
+                from,
+                FrontMessage::Counted { ticket: *ticket, is_allowed: true }.into(),
+                ctx,
+            );
+        }
+        (Role::Consumer(consumer), Message::Front(FrontMessage::Remove { id, .. })) => {
+            consumer.on_invalidated(from, *id, ctx)
+        }
+        (Role::Index(index), Message::Front(_)) => index.on_disconnected(from, ctx),
         (Role::Service(service), Message::Front(question)) => service.on_cache_refused(*question, ctx),
         // Producers and consumers have one connection to a broker, and ask the next broker whatever has ended it.
-        (role, Message::Log(_)) => on_reset(role, from, ctx),
+        (role, Message::Log(_) | Message::Feed(_)) => on_reset(role, from, ctx),
         _ => {}
     }
 }
@@ -41,6 +54,7 @@ fn on_request_refused(role: &mut Role, from: NodeId, request: &Request, ctx: &mu
             cache.behind_mut().into_iter().for_each(|behind| behind.on_refused(from, request.id, ctx))
         }
         Role::Consumer(consumer) => consumer.on_refused(from, request, ctx),
+        Role::Edge(edge) => edge.on_refused(from, request.id, ctx),
         Role::Worker(worker) => worker.on_refused(from, *request, ctx),
         Role::Reader(reader) => reader.on_refused(from, *request, ctx),
         _ => {}
@@ -64,6 +78,10 @@ pub(super) fn on_reset(role: &mut Role, from: NodeId, ctx: &mut Context<Role>) {
         Role::Collector(collector) => collector.on_disconnected(from, ctx),
         Role::Worker(worker) => worker.on_disconnected(from, ctx),
         Role::Reader(reader) => reader.on_reset(from, ctx),
+        Role::Edge(edge) => edge.on_reset(from, ctx),
+        Role::Queue(queue) => queue.on_reset(from),
+        Role::Index(index) => index.on_disconnected(from, ctx),
+        Role::ThirdParty(_) | Role::MemoryStore(_) | Role::Autoscaler(_) => {}
         // As Cassandra's nodes and Kafka's controller do, they wait for their time-outs and failure detectors.
         Role::Ring(_) | Role::Broker(_) | Role::Config(_) | Role::BackupStore(_) | Role::ObjectStore(_) => {}
     }

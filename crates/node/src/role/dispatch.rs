@@ -6,6 +6,7 @@
 use super::{Role, connection};
 use crate::message::Message;
 use faultline_engine::{Context, NodeId};
+use faultline_front::feed::FeedMessage;
 use faultline_front::message::FrontMessage;
 use faultline_ring::message::RingMessage;
 use faultline_ring::ring_node::RingNode;
@@ -31,6 +32,7 @@ pub(super) fn deliver(role: &mut Role, from: NodeId, message: Message, ctx: &mut
             Role::Consumer(consumer) => consumer.on_response(from, &response, ctx),
             Role::Worker(worker) => worker.on_response(&response, ctx),
             Role::Reader(reader) => reader.on_response(&response, ctx),
+            Role::Edge(edge) => edge.on_response(response, ctx),
             Role::Ring(node) => node.on_batch_write_ended(&response, ctx),
             _ => {}
         },
@@ -51,8 +53,9 @@ pub(super) fn deliver(role: &mut Role, from: NodeId, message: Message, ctx: &mut
             Role::Consumer(consumer) => consumer.on_topology(from, &topology),
             _ => {}
         },
-        Message::Heartbeat(_) => match role {
-            Role::Ring(_) | Role::QueryProxy(_) => ctx.send(from, Heartbeat::Reply),
+        Message::Heartbeat(Heartbeat::Request) => ctx.send(from, Heartbeat::Reply),
+        Message::Heartbeat(Heartbeat::Reply) => match role {
+            Role::Edge(edge) => edge.on_heartbeat(from),
             Role::Client(client) => client.on_heartbeat(from),
             Role::Service(service) => service.on_heartbeat(from),
             Role::Cache(cache) => cache.on_heartbeat(from),
@@ -64,12 +67,14 @@ pub(super) fn deliver(role: &mut Role, from: NodeId, message: Message, ctx: &mut
         Message::Steps(steps) => match role {
             Role::LoadBalancer(balancer) => balancer.on_request(from, (steps.0[0], Some(steps)), ctx),
             Role::Service(service) => service.on_request(from, (steps.0[0], Some(steps)), ctx),
+            Role::Edge(edge) => edge.on_request(from, (steps.0[0], Some(steps)), ctx),
             Role::Ring(node) => node.on_batch(from, &steps, ctx),
             _ => {}
         },
         Message::Stepped(stepped) => match role {
             Role::Client(client) => client.on_stepped(&stepped, ctx),
             Role::LoadBalancer(balancer) => balancer.on_stepped(from, stepped, ctx),
+            Role::Edge(edge) => edge.on_stepped(stepped, ctx),
             Role::Service(service) => service.on_stepped(from, stepped, ctx),
             _ => {}
         },
@@ -77,6 +82,7 @@ pub(super) fn deliver(role: &mut Role, from: NodeId, message: Message, ctx: &mut
             Role::Reader(reader) => reader.on_selected(&selected, ctx),
             Role::Client(client) => client.on_selected(&selected, ctx),
             Role::LoadBalancer(balancer) => balancer.on_selected(from, selected, ctx),
+            Role::Edge(edge) => edge.on_selected(selected, ctx),
             Role::Service(service) => service.on_selected(from, selected, ctx),
             _ => {}
         },
@@ -91,7 +97,7 @@ pub(super) fn deliver(role: &mut Role, from: NodeId, message: Message, ctx: &mut
             Role::Collector(collector) => collector.on_message(message, ctx),
             Role::Worker(worker) => worker.on_log_message(message, ctx),
             Role::Service(service) => service.on_log_message(message, ctx),
-            Role::Consumer(consumer) => consumer.on_log_message(message, ctx),
+            Role::Consumer(consumer) => consumer.on_log_message(from, message, ctx),
             _ => {}
         },
         Message::Service(message) => match role {
@@ -100,16 +106,36 @@ pub(super) fn deliver(role: &mut Role, from: NodeId, message: Message, ctx: &mut
             Role::ObjectStore(store) => store.on_message(from, message, ctx),
             _ => {}
         },
-        Message::Front(message) => match (role, message) {
-            (Role::LoadBalancer(balancer), FrontMessage::Healthy { round }) => {
-                balancer.on_checked(from, round, true, ctx);
+        Message::Front(message) => on_front_message(role, from, message, ctx),
+        Message::Feed(message) => match (role, message) {
+            (Role::MySql(server), FeedMessage::Tail { ticket, after }) => {
+                let (rows, upto) = server.changes_after(after).unzip();
+                ctx.send(from, FeedMessage::Changes { ticket, rows: rows.unwrap_or_default().into(), upto });
             }
-            (Role::Service(service), message) => service.on_message(from, message, ctx),
-            (Role::Cache(cache), message) => cache.on_message(from, message, ctx),
+            (Role::Queue(queue), message) => queue.on_message(from, &message, ctx),
+            (Role::MemoryStore(store), message) => store.on_message(from, message, ctx),
+            (Role::Consumer(consumer), message) => consumer.on_feed(message, ctx),
             _ => {}
         },
         Message::Refused(refused) => connection::on_refused(role, from, &refused, ctx),
         Message::Reset => connection::on_reset(role, from, ctx),
+    }
+}
+
+fn on_front_message(role: &mut Role, from: NodeId, message: FrontMessage, ctx: &mut Context<Role>) {
+    match (role, message) {
+        (Role::LoadBalancer(balancer), message) => balancer.on_message(from, message, ctx),
+        (Role::Service(service), message) => service.on_message(from, message, ctx),
+        (Role::Cache(cache), message) => cache.on_message(from, message, ctx),
+        (Role::Index(index), message) => index.on_message(from, message, ctx),
+        (Role::Edge(edge), FrontMessage::Remove { id, key }) => edge.purge(from, (id, key), ctx),
+        (Role::MemoryStore(store), FrontMessage::Count { ticket, client, limit }) => {
+            store.counters.answer(from, (ticket, client, limit), ctx)
+        }
+        (Role::Autoscaler(autoscaler), FrontMessage::Polled { requests }) => autoscaler.on_polled(requests),
+        (Role::Consumer(consumer), FrontMessage::Done { id }) => consumer.on_invalidated(from, id, ctx),
+        (Role::Consumer(consumer), FrontMessage::Primary { pair }) => consumer.on_arranged(from, pair),
+        _ => {}
     }
 }
 
@@ -126,7 +152,13 @@ fn on_request(role: &mut Role, from: NodeId, request: Request, ctx: &mut Context
         Role::Collector(collector) => collector.on_request(from, request, ctx),
         Role::Reader(reader) => reader.on_request(from, request, ctx),
         Role::ObjectStore(store) => store.on_request(from, request, ctx),
+        Role::Edge(edge) => edge.on_request(from, (request, None), ctx),
+        Role::Queue(queue) => queue.on_request(from, request, ctx),
+        Role::Index(index) => index.on_request(from, request, ctx),
+        Role::ThirdParty(provider) => provider.on_request(from, request, ctx),
+        Role::MemoryStore(store) => store.on_request(from, request, ctx),
         Role::Client(_)
+        | Role::Autoscaler(_)
         | Role::Config(_)
         | Role::BackupStore(_)
         | Role::Broker(_)

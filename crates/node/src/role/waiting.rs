@@ -18,7 +18,13 @@ impl Role {
             Role::Ring(node) => node.awaited().collect(),
             Role::Collector(collector) => collector.awaited().collect(),
             Role::Reader(reader) => reader.awaited().collect(),
-            Role::Broker(_)
+            Role::Edge(edge) => edge.awaited().collect(),
+            Role::Index(index) => index.awaited().collect(),
+            Role::Queue(_)
+            | Role::ThirdParty(_)
+            | Role::MemoryStore(_)
+            | Role::Autoscaler(_)
+            | Role::Broker(_)
             | Role::Worker(_)
             | Role::Consumer(_)
             | Role::Config(_)

@@ -99,12 +99,19 @@ impl App {
 
     /// The worker says what runs.
     pub(super) fn described(&mut self, text: String, as_opened: String, kept: Kept) {
-        let Kept { scenario, refusal, is_restored } = kept;
+        let Kept { scenario, refusal, rest_runs, is_restored } = kept;
         let answers = self.running.answers + u32::from(!is_restored);
         let restores = self.running.restores + u32::from(is_restored);
         let (text, as_opened) = (Rc::new(text), Rc::new(as_opened));
-        self.running =
-            Shared::new(Running { text, kept: Rc::new(scenario), as_opened, refusal, answers, restores });
+        self.running = Shared::new(Running {
+            text,
+            kept: Rc::new(scenario),
+            as_opened,
+            refusal,
+            rest_runs,
+            answers,
+            restores,
+        });
         // Only a board says why a draft does not run.
         if self.running.has_draft() && !self.boards.are_there {
             self.open_board();

@@ -24,7 +24,7 @@ impl App {
             <>
                 { draw(Questions {
                     layout: run.layout.clone(), hues: run.hues.clone(), figures: run.clusters.iter().map(|cluster| cluster.figures.clone()).collect(),
-                    before_change: self.before_change.0.clone(), chosen, is_open, shown: self.shown, is_outdated: self.running.has_draft(), send: self.send.clone(),
+                    before_change: self.before_change.0.clone(), chosen, is_open, shown: self.shown, is_outdated: self.running.has_draft() && !self.running.rest_runs, send: self.send.clone(),
                 }) }
                 { self.stage(run) }
                 if self.is_presented {

@@ -11,6 +11,8 @@ use faultline_board::Kind;
 use faultline_board::refusal::Fix;
 use faultline_scenario::document::parse_tree;
 use faultline_scenario::draft::as_on_board;
+use faultline_scenario::limits::FAN_OUT_MAX;
+use faultline_scenario::meaning::Meaning;
 use faultline_texts::text;
 use web_sys::{KeyboardEvent, MouseEvent, PointerEvent};
 
@@ -32,6 +34,11 @@ pub enum Act {
     NameData(String, String, String),
     /// How a service uses a cache, in the words of files.
     SetCaching(String, String, String),
+    SetMeaning(String, String, Option<Meaning>),
+    /// How many rows workers write for each event, as it was typed.
+    SetFanOut(String, String, String),
+    /// The regions of a part, as they were typed.
+    SetRegions(String, String),
     /// What people ask for, a line for each kind.
     WriteRequests(String),
     AddRequest(faultline_board::ready_made::ReadyMade),
@@ -61,8 +68,8 @@ pub enum Act {
     Fetched(Result<String, String>),
     /// Another tab has changed the same board.
     KeptElsewhere,
-    /// The names of the site's scenarios.
-    Named(Vec<String>),
+    /// The site's scenarios.
+    Named(Vec<crate::gallery::Listed>),
     /// A pointer was pressed on something that can be held.
     Press(Held, PointerEvent),
     /// Any pointer of the page went down, moved, went up or was lost.
@@ -109,6 +116,22 @@ impl Editor {
             Act::NameData(from, to, typed) => self.name_data(props, (&from, &to), &typed),
             Act::SetCaching(from, to, caching) => self.draw(props, &to, |drawing| {
                 drawing.set_caching((&from, &to), Some(&caching));
+                Ok(text!("board.set").to_string())
+            }),
+            Act::SetMeaning(from, to, meaning) => self.draw(props, &to, |drawing| {
+                drawing.set_meaning((&from, &to), meaning);
+                Ok(text!("board.set").to_string())
+            }),
+            Act::SetFanOut(from, to, typed) => self.draw(props, &to, |drawing| {
+                let rows = typed.trim().parse().ok().filter(|rows| (1..=FAN_OUT_MAX).contains(rows));
+                drawing.set_fan_out(
+                    (&from, &to),
+                    rows.ok_or_else(|| text!("board.fan-out-refused", most = FAN_OUT_MAX))?,
+                );
+                Ok(text!("board.set").to_string())
+            }),
+            Act::SetRegions(key, typed) => self.draw(props, &key, |drawing| {
+                drawing.set_regions(&key, &typed);
                 Ok(text!("board.set").to_string())
             }),
             Act::AddRequest(ready) => self.add_request(props, ready),

@@ -15,8 +15,9 @@ impl Editor {
     pub(super) fn data_rows(&self, props: &BoardEditor, from: &str, drawing: &Drawing) -> Html {
         let kind = drawing.kind(from);
         let asked = drawing.called(from).into_iter().filter(|to| drawing.kind(to) != Some(Kind::Cache));
+        let is_channel = |to: &str| drawing.kind(to).is_some_and(Kind::is_channel);
         let asked: Vec<&str> = asked.collect();
-        let is_read = |to: &&&str| kind != Some(Kind::Workers) || drawing.kind(to) != Some(Kind::EventLog);
+        let is_read = |to: &&&str| kind != Some(Kind::Workers) || !is_channel(to);
         let has_choice = match kind {
             Some(Kind::Service | Kind::LoadBalancer) => asked.len() > 1,
             // One of them is the log that they read.
@@ -30,7 +31,9 @@ impl Editor {
         let is_split = asked.iter().any(|to| !data(to).is_empty());
         let row = |to: &&str| {
             let (caller, called) = (from.to_string(), to.to_string());
-            let is_other = is_split && drawing.kind(to) != Some(Kind::EventLog);
+            let is_other = is_split
+                && !is_channel(to)
+                && !matches!(drawing.kind(to), Some(Kind::SearchIndex | Kind::ThirdParty));
             let field = NameField {
                 class: "",
                 label: drawing.name(to),

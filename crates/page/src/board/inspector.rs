@@ -62,6 +62,7 @@ impl Editor {
                 { self.ways(props, key, drawing) }
                 { self.wires(key, drawing) }
                 { self.data_rows(props, key, drawing) }
+                if !kind.counts_views() { { self.regions(key, kind, drawing) } }
                 // The traffic of an interview is the interviewer's, but for the steps of its requests.
                 if !is_interview || kind != Kind::Users { { self.settings(props, key, kind) } }
                 else if !self.design.draft["workload"]["requests"].is_null() { { super::requests::requests(&self.design.draft, true, &self.act) } }
@@ -161,6 +162,23 @@ impl Editor {
                 }
             </div>
         }
+    }
+
+    fn regions(&self, key: &str, kind: Kind, drawing: &Drawing) -> Html {
+        let part = key.to_string();
+        let field = NameField {
+            class: "",
+            label: text!("board.regions").to_string(),
+            hint: match kind {
+                _ if drawing.regions().is_empty() => text!("board.regions-none"),
+                Kind::Users | Kind::Cdn => text!("board.regions-all"),
+                _ => text!("board.regions-first"),
+            },
+            text: drawing.regions_of(key),
+            done: self.act.reform(move |typed| Act::SetRegions(part.clone(), typed)),
+        };
+        html! { <><label class="board-field"><span>{ text!("board.regions") }</span>{ name_field(format!("regions-{key}"), field) }</label>
+        if drawing.regions().len() > 1 { <p class="hint">{ text!("board.regions-far") }</p> }</> }
     }
 
     fn settings(&self, props: &BoardEditor, key: &str, kind: Kind) -> Html {

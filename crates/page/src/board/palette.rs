@@ -50,6 +50,10 @@ fn about(kind: Kind) -> &'static str {
         Kind::EventLog => text!("board.about-event-log"),
         Kind::Workers => text!("board.about-workers"),
         Kind::ObjectStore => text!("board.about-object-store"),
+        Kind::Cdn => text!("board.about-cdn"),
+        Kind::Queue => text!("board.about-queue"),
+        Kind::SearchIndex => text!("board.about-search-index"),
+        Kind::ThirdParty => text!("board.about-third-party"),
         Kind::Collectors | Kind::Readers => text!("board.about-counting"),
     }
 }

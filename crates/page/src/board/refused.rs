@@ -32,6 +32,7 @@ impl Editor {
         let blamed = self.design.refusal.as_ref().and_then(|refusal| self.design.switch_at(refusal.place?));
         let (part, place) = (drawing.name(key), blamed.as_ref().map(|switch| switch.place));
         let has_figures = designs(&self.design.running).get(usize::from(cluster)).is_some_and(has_users);
+        let (wire, rest_runs) = (wire_of(field, &drawing), all.running.rest_runs);
         let earlier = self.said.take().filter(|said| said.tone == Tone::Refused);
         let words = match (blamed, earlier) {
             (Some(switch), _) if key.is_empty() => {
@@ -42,15 +43,19 @@ impl Editor {
             }
             // Why a new part has no wire says more than that it reaches nothing.
             (None, Some(earlier)) => earlier.words,
+            _ if wire.is_some() && rest_runs => text!("board.wire-idle", problem),
             _ if key.is_empty() && field.contains(".steps[") => text!("board.steps-refused", problem),
             _ if key.is_empty() => text!("board.cannot-run", problem),
+            _ if rest_runs => text!("board.part-idle", part, problem),
             _ if has_figures => text!("board.part-refused", part, problem),
             _ => format!("{part} {problem}."),
         };
         let fixes = if place.is_none() && !key.is_empty() {
             fixes(&self.design.draft, usize::from(cluster), key)
         } else {
-            Vec::new()
+            wire.into_iter()
+                .map(|(from, to)| Fix::Unwire { from: from.to_string(), to: to.to_string() })
+                .collect()
         };
         self.said = Some(Said {
             tone: Tone::Stuck,
@@ -90,6 +95,7 @@ impl Editor {
     pub(super) fn fix(&mut self, props: &BoardEditor, fix: Fix) {
         match fix {
             Fix::Wire { from, to } => self.wire(props, &from, &to),
+            Fix::Unwire { from, to } => self.unwire(props, &from, &to),
             Fix::Add { kind, beside } => self.add(props, kind, Some(beside), None),
             Fix::QueryProxy(ref key) => self.draw(props, key, |drawing| {
                 fix.make(drawing).map(|()| text!("board.proxy-added").to_string())
@@ -126,4 +132,10 @@ fn part_of(field: &str) -> Option<(u8, &str)> {
     let (number, rest) = field.strip_prefix("clusters[")?.split_once(']')?;
     let key = rest.strip_prefix(".design.parts.").and_then(|rest| rest.split('.').next());
     Some((number.parse().ok()?, key.unwrap_or_default()))
+}
+
+/// The wire that a field belongs to: `clusters[0].design.wires[2]`.
+fn wire_of<'d>(field: &str, drawing: &'d Drawing) -> Option<(&'d str, &'d str)> {
+    let (place, _) = field.split_once(".design.wires[")?.1.split_once(']')?;
+    drawing.wires().get(place.parse::<usize>().ok()?).copied()
 }

@@ -22,6 +22,9 @@ const SERVER: &[Kind] = &[Kind::Users, Kind::Database];
 const DIAGRAM: &[Kind] = &[Kind::Users, Kind::Service, Kind::Database];
 const RING: &[Kind] = &[Kind::Users, Kind::Ring];
 
+/// The group of the site's scenarios that are offered first.
+const ARCHITECTURES: &str = "Architectures from the books";
+
 /// Opens the board that was kept, or an empty one.
 pub fn begin(send: Callback<Message>) {
     open(&send, kept(&Route::Build).unwrap_or_else(|| empty(text!("board.mine"))));
@@ -100,16 +103,30 @@ impl Editor {
             let onclick = act.reform(move |_: MouseEvent| Act::Begin(kinds));
             html! { <button {onclick}>{ words }</button> }
         };
-        let onchange =
-            act.reform(|event: Event| Act::Fetch(event.target_unchecked_into::<HtmlSelectElement>().value()));
         // In an interview nothing hands the candidate a design.
         if matches!(Route::current(), Route::Interview(_)) {
             return html! { <div class="board-start"><p>{ text!("room.empty-board") }</p></div> };
         }
         // A scenario takes the place of all designs.
         let is_alone = self.design.draft["clusters"].as_array().is_none_or(|clusters| clusters.len() == 1);
-        let scenario =
-            |name: &String| html! { <option value={name.clone()}>{ name.replace('-', " ") }</option> };
+        let list = |words: &'static str, is_architecture: bool| {
+            let listed: Vec<_> = self
+                .scenarios
+                .iter()
+                .filter(|listed| is_alone && (listed.group == ARCHITECTURES) == is_architecture)
+                .collect();
+            let onchange = act.reform(|event: Event| {
+                Act::Fetch(event.target_unchecked_into::<HtmlSelectElement>().value())
+            });
+            html! {
+                if !listed.is_empty() {
+                    <select aria-label={words} {onchange}>
+                        <option value="" selected=true disabled=true>{ words }</option>
+                        { for listed.iter().map(|listed| html! { <option value={listed.name.clone()}>{ listed.name.replace('-', " ") }</option> }) }
+                    </select>
+                }
+            }
+        };
         html! {
             <div class="board-start">
                 <p>{ text!("board.empty") }</p>
@@ -117,12 +134,8 @@ impl Editor {
                     { way(text!("board.start-server"), SERVER) }
                     { way(text!("board.start-diagram"), DIAGRAM) }
                     { way(text!("board.start-ring"), RING) }
-                    if is_alone && !self.scenarios.is_empty() {
-                        <select aria-label={text!("board.start-scenario")} {onchange}>
-                            <option value="" selected=true disabled=true>{ text!("board.start-scenario") }</option>
-                            { for self.scenarios.iter().map(scenario) }
-                        </select>
-                    }
+                    { list(text!("board.start-architecture"), true) }
+                    { list(text!("board.start-scenario"), false) }
                 </div>
             </div>
         }

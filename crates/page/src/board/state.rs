@@ -56,7 +56,7 @@ pub struct Editor {
     pub said: Option<Said>,
     pub said_ends: Option<Timeout>,
     /// Scenarios of the site, to begin with.
-    pub scenarios: Vec<String>,
+    pub scenarios: Vec<gallery::Listed>,
     /// The drawing that it was opened with, if that did not run.
     pub opened_draft: Option<Value>,
     /// Whether it runs like the scenario that was opened.
@@ -79,7 +79,7 @@ impl Component for Editor {
         let loaded = act.clone();
         yew::platform::spawn_local(async move {
             loaded.emit(Act::Set(Change::Loaded(design::read_switches().await)));
-            loaded.emit(Act::Named(gallery::read_names().await.unwrap_or_default()));
+            loaded.emit(Act::Named(gallery::read_index().await.unwrap_or_default()));
         });
         let design = Design { number: instance::next(), ..Design::default() };
         let mut editor = Editor {
@@ -319,6 +319,7 @@ impl Editor {
                 if let Some(design) = draft.pointer_mut(&place) {
                     *design = drawing.design().clone();
                     forget_lost_kinds(&self.design.draft, &mut draft);
+                    faultline_board::regions::forget_lost_regions(&self.design.draft, &mut draft);
                     self.apply(props, draft, what);
                 }
             }

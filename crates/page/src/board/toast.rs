@@ -37,6 +37,7 @@ impl Editor {
                 Fix::Wire { from, to } => {
                     text!("board.fix-wire", from = drawing.name(from), to = drawing.name(to))
                 }
+                Fix::Unwire { to, .. } => text!("board.unwire", part = drawing.name(to)),
                 Fix::Add { kind, .. } => text!("board.fix-add", part = kind.title()),
                 Fix::QueryProxy(_) => text!("board.fix-proxy").to_string(),
                 Fix::Remove(key) => text!("board.design-remove", design = drawing.name(key)),

@@ -1,9 +1,11 @@
-//! The selected wire: what goes along it, and how a cache at its end is used.
+//! The selected wire: what it does, what goes along it, and how a cache at its end is used.
 
 use super::act::Act;
 use super::state::Editor;
 use super::{BoardEditor, Order};
+use crate::name_field::{NameField, name_field};
 use faultline_board::{Drawing, Kind};
+use faultline_scenario::meaning::{Meaning, meanings};
 use faultline_texts::text;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
@@ -16,16 +18,66 @@ impl Editor {
         drawing: &Drawing,
     ) -> Html {
         let title = text!("board.wire-title", from = drawing.name(from), to = drawing.name(to));
+        let running = self.cluster(props).and_then(|cluster| {
+            let key = |part: u8| cluster.parts[usize::from(part)].key.as_str();
+            cluster.wire_meanings
+                [cluster.wires.iter().position(|wire| (key(wire.0), key(wire.1)) == (from, to))?]
+        });
+        // A wire that cannot do what it says does not run.
+        let stated = drawing
+            .said_on((from, to), "as")
+            .and_then(|name| meanings_of((from, to), drawing).iter().find(|meaning| name == meaning.name()));
+        let meaning = stated.copied().or(running);
         html! {
             <section key={format!("{from} {to}")} class="board-part" aria-label={title.clone()}>
                 <div class="section-head"><h3>{ title }</h3>{ self.closes() }</div>
-                if drawing.kind(to) == Some(Kind::Cache) { { self.caching((from, to), drawing) } } else { { self.data_rows(props, from, drawing) } }
+                { for meaning.map(|meaning| self.meaning((from, to), meaning, drawing)) }
+                if meaning == Some(Meaning::Derives) { { self.fan_out((from, to), drawing) } }
+                if drawing.kind(to) == Some(Kind::Cache) && meaning.is_none_or(|meaning| meaning == Meaning::Caches) {
+                    { self.caching((from, to), drawing) }
+                } else {
+                    { self.data_rows(props, from, drawing) }
+                }
                 <div class="board-ways">
                     { self.order(text!("board.remove-wire"), Order::Remove) }
                     { self.order(text!("board.settings-of", part = drawing.name(from)), Order::Settings(from.to_string())) }
                 </div>
             </section>
         }
+    }
+
+    /// What the wire does, and what else it could do.
+    fn meaning(&self, wire: (&str, &str), chosen: Meaning, drawing: &Drawing) -> Html {
+        let (from, to, possible) = (wire.0.to_string(), wire.1.to_string(), meanings_of(wire, drawing));
+        let onchange = self.act.reform(move |event: Event| {
+            let name = event.target_unchecked_into::<HtmlSelectElement>().value();
+            Act::SetMeaning(
+                from.clone(),
+                to.clone(),
+                possible.iter().copied().find(|meaning| meaning.name() == name),
+            )
+        });
+        let option = |meaning: &Meaning| html! { <option value={meaning.name()} selected={*meaning == chosen}>{ meaning.words().0 }</option> };
+        html! {
+            <>
+                if possible.len() > 1 {
+                    <label class="board-field"><span>{ text!("board.meaning") }</span><select {onchange}>{ for possible.iter().map(option) }</select></label>
+                }
+                if possible != [Meaning::Asks] { <p class="hint">{ chosen.words().1 }</p> }
+            </>
+        }
+    }
+
+    fn fan_out(&self, wire: (&str, &str), drawing: &Drawing) -> Html {
+        let (from, to) = (wire.0.to_string(), wire.1.to_string());
+        let field = NameField {
+            class: "",
+            label: text!("board.fan-out").to_string(),
+            hint: "",
+            text: drawing.said_on(wire, "fan_out").and_then(|rows| rows.as_u64()).unwrap_or(1).to_string(),
+            done: self.act.reform(move |typed| Act::SetFanOut(from.clone(), to.clone(), typed)),
+        };
+        html! { <label class="board-field"><span>{ text!("board.fan-out") }</span>{ name_field(format!("fan-out-{}-{}", wire.0, wire.1), field) }</label> }
     }
 
     fn caching(&self, wire: (&str, &str), drawing: &Drawing) -> Html {
@@ -56,4 +108,8 @@ impl Editor {
             </label>
         }
     }
+}
+
+fn meanings_of((from, to): (&str, &str), drawing: &Drawing) -> &'static [Meaning] {
+    drawing.kind(from).zip(drawing.kind(to)).map_or(&[], |(from, to)| meanings(from, to))
 }

@@ -76,6 +76,7 @@ kinds! {
     HotKey: Traffic, Breaks, "hot_key", "hot_key", text!("faults.hot-key");
     Restart: Nodes, Breaks, "restart", "restart_node", text!("faults.restart");
     SlowDisk: Nodes, Breaks, "slow_disk", "slow_disk", text!("faults.slow-disk");
+    Errors: Nodes, Breaks, "errors", "warning", text!("faults.errors");
     OneWayCut: Traffic, Breaks, "one_way_cut", "one_way_cut", text!("faults.one-way-cut");
     Delay: Traffic, Breaks, "delay", "delay", text!("faults.delay");
     Duplication: Traffic, Breaks, "duplication", "duplication", text!("faults.duplication");
@@ -229,6 +230,18 @@ impl Kind {
                 Ok(FaultSpec::SlowDisk { nodes: draft.nodes(layout)?, factor: draft.amount })
             })
             .with(slower(&[5.0, 20.0, 100.0], 20.0)),
+            Kind::Errors => ask(text!("faults.errors-about"), Whom::Nodes, |draft, layout| {
+                let nodes = draft.nodes(layout)?;
+                let mut all = layout.clusters.iter().flat_map(|cluster| &cluster.nodes);
+                let is_meant = |name: &String| nodes.nodes.is_empty() || nodes.nodes.contains(name);
+                if !all.any(|node| {
+                    ["service", "third-party"].contains(&node.role.as_str()) && is_meant(&node.name)
+                }) {
+                    return Err(text!("faults.choose-service"));
+                }
+                Ok(FaultSpec::Errors { nodes, share: draft.share() })
+            })
+            .with(percent(text!("faults.how-many"), &[5.0, 20.0, 50.0, 100.0], 20.0)),
             Kind::OneWayCut => ask(text!("faults.one-way-cut-about"), Whom::WayFromZone, |draft, layout| {
                 let (from, to) = draft.way(layout)?;
                 Ok(FaultSpec::OneWayCut { from, to: draft.apart_from(layout, to) })

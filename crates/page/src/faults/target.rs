@@ -37,6 +37,16 @@ pub fn groups(layout: &Layout, with_everything: bool) -> Vec<Group> {
     if !together.is_empty() {
         groups.push(Group { heading: text!("faults.every-cluster").to_string(), targets: together });
     }
+    let mut regions: Vec<&String> =
+        layout.clusters.iter().flat_map(|cluster| &cluster.regions).map(|(name, _)| name).collect();
+    regions.sort();
+    regions.dedup();
+    if !regions.is_empty() {
+        groups.push(Group {
+            heading: text!("faults.regions").to_string(),
+            targets: regions.into_iter().map(|name| of_region(name)).collect(),
+        });
+    }
     groups.push(Group {
         heading: text!("faults.zones").to_string(),
         targets: layout.zones.iter().map(|zone| of_zone(zone)).collect(),
@@ -136,6 +146,14 @@ pub fn of_zone(zone: &str) -> Target {
         value: format!("zone:{zone}"),
         words: text!("faults.zone", zone),
         selector: Selector::zone(zone),
+    }
+}
+
+fn of_region(region: &str) -> Target {
+    Target {
+        value: format!("region:{region}"),
+        words: text!("said.fault.region", region),
+        selector: Selector { regions: vec![region.to_string()], ..Selector::default() },
     }
 }
 

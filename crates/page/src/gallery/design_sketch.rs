@@ -62,7 +62,7 @@ fn shape(kind: &str, has_copies: bool, (x, y): Point) -> Html {
             x - 13.0,
             y - 9.0
         ),
-        "ring" => format!("M{} {y}a13 13 0 1 0 26 0a13 13 0 1 0 -26 0", x - 13.0),
+        "ring" | "cdn" => format!("M{} {y}a13 13 0 1 0 26 0a13 13 0 1 0 -26 0", x - 13.0),
         "load_balancer" => format!("M{} {y}L{x} {}L{} {y}L{x} {}Z", x - 13.0, y - 13.0, x + 13.0, y + 13.0),
         _ => format!("M{} {}h32v20h-32Z", x - 16.0, y - 10.0),
     };

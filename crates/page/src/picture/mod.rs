@@ -10,6 +10,7 @@ mod node_mark;
 mod part_mark;
 mod partition_strip;
 mod path_scene;
+mod region_marks;
 mod ring_scene;
 mod ring_track;
 mod scene;

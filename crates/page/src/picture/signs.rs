@@ -21,6 +21,10 @@ pub fn icon_of(kind: Kind) -> &'static str {
         Kind::EventLog => "M3 7H27V17H3ZM9 7V17M15 7V17M21 7V17",
         Kind::Workers => "M4 8H15L11 4M15 8L11 12M26 16H15L19 12M15 16L19 20",
         Kind::ObjectStore => "M5 5H25L22 21H8ZM5 5Q15 10 25 5",
+        Kind::Cdn => "M15 3a9 9 0 1 0 0 18a9 9 0 1 0 0 -18M6 12H24M15 3Q8 12 15 21Q22 12 15 3",
+        Kind::Queue => "M2 6H20M2 18H20M7 10V14M12 10V14M17 10V14M21 12H28M25 9L28 12L25 15",
+        Kind::SearchIndex => "M13 3a7 7 0 1 0 0 14a7 7 0 1 0 0 -14M18 15L25 22",
+        Kind::ThirdParty => "M9 20a5 5 0 0 1 -1 -10a7 7 0 0 1 13.5 -1a5.5 5.5 0 0 1 0.5 11Z",
         Kind::Collectors | Kind::Readers => "M5 21V13H10V21M13 21V8H18V21M21 21V3H26V21",
     }
 }

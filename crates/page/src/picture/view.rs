@@ -6,6 +6,7 @@ use super::cut_mark::cut_mark;
 use super::node_mark::{NodeMark, NodeView};
 use super::part_mark::PartMark;
 use super::partition_strip::partition_strip;
+use super::region_marks::region_marks;
 use super::ring_track::ring_track;
 use super::scene::{Arrangement, Mark, Scene, Shape};
 use super::stroke::Stroke;
@@ -250,6 +251,7 @@ impl Picture {
         html! {
             <svg role="group" aria-label={label} width={scene.width.to_string()} height={scene.height.to_string()}>
                 { for scene.headings.iter().map(heading) }
+                { region_marks(cluster, &scene.plan.boxes) }
                 { draw(WireMarks {
                     layout: props.layout.clone(), cluster: props.cluster, scene: scene.clone(), wires: props.now.wires.clone(), parts: props.now.parts.clone(),
                 }) }

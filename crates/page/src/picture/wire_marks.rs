@@ -9,6 +9,7 @@ use crate::shared::Shared;
 use crate::view::View;
 use faultline_board::layout::{Pair, Placed};
 use faultline_board::routes::label_place;
+use faultline_scenario::meaning::Meaning;
 use faultline_session::conditions::rounded;
 use faultline_session::frame::{ClusterLayout, Layout, PartFrame, WireFrame};
 use faultline_texts::text;
@@ -20,6 +21,7 @@ const WIDTH_OF_TENFOLD: f32 = 3.4;
 /// How far signs and numbers stand out from a box.
 const SIGNS: f32 = 9.0;
 const LINE: f32 = 13.0;
+const LABEL_CHARS: usize = 10;
 /// Room that a rate is given, whatever it is now: a label must not jump when its number changes.
 const RATE: &str = "0,000/s";
 /// The dots of a queue: from one to the next, and how many columns and rows there are at most.
@@ -67,18 +69,23 @@ impl WireMarks {
         let (from, to) = (&cluster.parts[usize::from(from)], &cluster.parts[usize::from(to)]);
         let now = self.wires.iter().find(|wire| wire.from == from.key && wire.to == to.key);
         let per_second = now.map_or(0.0, |wire| wire.per_second);
-        let meaning = match (cluster.wire_data[number].as_str(), from.kind.as_str(), to.kind.as_str()) {
-            ("", "workers", "event_log") => text!("wire.delivers"),
-            ("", _, "event_log") => text!("wire.publishes"),
-            ("", _, "cache") => text!("wire.looks-up"),
-            ("", "cache" | "workers", _) => text!("wire.writes"),
+        let does = cluster.wire_meanings[number];
+        let meaning = match (cluster.wire_data[number].as_str(), does, from.kind.as_str(), to.kind.as_str()) {
+            ("", Some(Meaning::Reads), ..) | ("", None, "workers", "event_log") => text!("wire.delivers"),
+            ("", None, _, "event_log") => text!("wire.publishes"),
+            ("", None, "workers", _) => text!("wire.writes"),
+            ("", Some(does), ..) if does != Meaning::Asks => does.words().0,
             (data, ..) => data,
         };
         let rate = now.map(|_| text!("board.a-second", count = rounded(per_second)));
+        // A long label would lie under the boxes on both sides.
+        let (first, second) =
+            meaning.rsplit_once(' ').filter(|_| meaning.len() > LABEL_CHARS).unwrap_or((meaning, ""));
         let lines: Vec<&str> =
-            [meaning].into_iter().chain(rate.as_deref()).filter(|line| !line.is_empty()).collect();
-        let size =
-            (width_of(meaning, LABEL_SIZE).max(width_of(RATE, LABEL_SIZE)) * 0.85, LINE * lines.len() as f32);
+            [first, second].into_iter().chain(rate.as_deref()).filter(|line| !line.is_empty()).collect();
+        let widest =
+            [first, second, RATE].map(|line| width_of(line, LABEL_SIZE)).into_iter().fold(0.0, f32::max);
+        let size = (widest * 0.85, LINE * lines.len() as f32);
         let place = label_place(curve.points(), size, taken, frame);
         taken.push(place);
         let line = |(row, line): (usize, &&str)| {
@@ -91,7 +98,7 @@ impl WireMarks {
             "wire",
             now.is_some_and(|wire| wire.is_troubled).then_some("troubled"),
             // Nobody waits for what goes this way.
-            (from.kind == "workers" || from.kind == "cache").then_some("later"),
+            ["workers", "cache", "database"].contains(&from.kind.as_str()).then_some("later"),
         );
         html! {
             <g {class}>

@@ -6,6 +6,7 @@ use crate::app::{Message, Popup};
 use crate::icon::icon;
 use crate::number;
 use crate::view::View;
+use faultline_session::copy_figures::CopyFigures;
 use faultline_session::frame::{Figures, ServiceFigures, TransactionFigures};
 use faultline_texts::text;
 use std::rc::Rc;
@@ -198,8 +199,46 @@ fn of_database(figures: &Figures, failed: Figure, cost: Figure) -> Vec<Figure> {
     ];
     all.splice(
         AFTER_FAILED..AFTER_FAILED,
-        rejected.into_iter().chain(figures.transactions.into_iter().flat_map(of_transactions)),
+        rejected
+            .into_iter()
+            .chain(figures.transactions.into_iter().flat_map(of_transactions))
+            .chain(figures.copies.into_iter().flat_map(of_copies)),
     );
+    all
+}
+
+fn of_copies(of: CopyFigures) -> Vec<Figure> {
+    let mut all = vec![
+        none_is_right(
+            "missing in copies",
+            text!("cluster.copies-missing"),
+            of.missing,
+            text!("cluster.copies-missing-about"),
+        ),
+        figure(
+            "copy delay",
+            text!("cluster.copy-delay"),
+            of.age_ms_p99.map_or("–".to_string(), number::milliseconds),
+            text!("cluster.copy-delay-about", count = number::count(of.waiting)),
+            Tone::Plain,
+        ),
+    ];
+    if of.effects_twice > 0 {
+        all.push(none_is_right(
+            "effects twice",
+            text!("cluster.effects-twice"),
+            of.effects_twice,
+            text!("copies.twice.remedy"),
+        ));
+    }
+    if of.conflicts > 0 {
+        all.push(none_is_right(
+            "conflicts",
+            text!("cluster.conflicts"),
+            of.conflicts,
+            text!("copies.conflicts.remedy"),
+        ));
+    }
     all
 }
 

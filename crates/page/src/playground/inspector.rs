@@ -8,6 +8,7 @@ use crate::shared::Shared;
 use crate::site;
 use crate::view::View;
 use faultline_learn::glossary::Glossary;
+use faultline_scenario::meaning::Meaning;
 use faultline_session::frame::{Inspector, Layout};
 use faultline_texts::text;
 use std::collections::BTreeSet;
@@ -44,7 +45,24 @@ impl View for InspectorPanel {
         };
         // Workers that count views do more than those that only write what others have published.
         let is_alone = node.role == "worker" && !cluster.nodes.iter().any(|node| node.role == "collector");
-        let card = if is_alone { "consumer" } else { &node.role };
+        let is_own = |part: u8| {
+            cluster.parts[usize::from(part)]
+                .nodes
+                .iter()
+                .any(|other| cluster.nodes[usize::from(*other)].name == node.name)
+        };
+        let keeps_rows = |(wire, does): (&(u8, u8), &Option<Meaning>)| {
+            is_own(wire.1) && matches!(does, Some(Meaning::Stores | Meaning::Writes | Meaning::Derives))
+        };
+        let is_store =
+            node.role == "cache" && cluster.wires.iter().zip(&cluster.wire_meanings).any(keeps_rows);
+        let card = if is_alone {
+            "consumer"
+        } else if is_store {
+            "memory-store"
+        } else {
+            &node.role
+        };
         html! {
             <section class="inspector" aria-label={text!("node.inspector", node = node.title)}>
                 <div class="section-head">

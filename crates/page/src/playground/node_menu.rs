@@ -79,8 +79,8 @@ impl View for NodeMenu {
             let onclick = self.send.reform(move |_| Message::Begin(fault.clone(), for_ms));
             html! { <button {onclick}>{ icon(name) }<span>{ words }</span></button> }
         };
-        // Users have no machines here, and an object store has those of somebody else: they can only be cut off.
-        let has_machine = !["client", "object-store"].contains(&first.role.as_str());
+        // Users have no machines here, and an object store or a provider has those of somebody else: they can only be cut off.
+        let has_machine = faultline_scenario::names::role_has_machine(&first.role);
         let has_crashed =
             self.faults.iter().filter(acts_on).any(|fault| ["crash", "kill"].contains(&fault.name.as_str()));
         let for_ms = self.for_ms;
@@ -95,7 +95,7 @@ impl View for NodeMenu {
                 { list(html! { <>
                     <button onclick={inspect}>{ icon("inspect") }<span>{ text!("node.inspect") }</span></button>
                     { for self.faults.iter().filter(acts_on).map(lift) }
-                    if first.role == "object-store" {
+                    if !has_machine && first.role != "client" {
                         <p>{ text!("node.no-machine") }</p>
                     }
                     if has_machine && !has_crashed {
@@ -110,6 +110,9 @@ impl View for NodeMenu {
                         { begin("slow_disk", text!("node.slow-disk"), FaultSpec::SlowDisk { nodes: all(), factor: 20.0 }, for_ms) }
                         { begin("clock_skew", text!("node.clock-ahead"), FaultSpec::ClockSkew { nodes: all(), offset_ms: 5_000.0 }, for_ms) }
                         { begin("clock_skew", text!("node.clock-back"), FaultSpec::ClockSkew { nodes: all(), offset_ms: -5_000.0 }, for_ms) }
+                    }
+                    if ["service", "third-party"].contains(&first.role.as_str()) {
+                        { begin("warning", text!("node.errors"), FaultSpec::Errors { nodes: all(), share: 0.5 }, for_ms) }
                     }
                     { begin("isolate", text!("node.isolate"), FaultSpec::Partition { groups: vec![all(), Selector::all()] }, for_ms) }
                 </> }) }

@@ -69,6 +69,9 @@ fn reply(question: Question, figures: &Figures, before: Option<Answers>) -> Repl
         Question::Answers => Reply {
             value: now.answered.map_or("–".to_string(), percent),
             note: match figures.unanswered() {
+                0 if figures.rejected > 0 => {
+                    text!("question.rejected", count = number::count(figures.rejected))
+                }
                 0 => text!("question.answers-about").to_string(),
                 failed => text!("question.failed", count = number::count(failed)),
             },
@@ -91,10 +94,16 @@ fn reply(question: Question, figures: &Figures, before: Option<Answers>) -> Repl
                 text!("question.none-old")
             };
             // The worst stands first.
-            let inconsistency = figures.transactions.and_then(|transactions| transactions.wrong());
+            let inconsistency = faultline_session::ending::inconsistency(figures);
             let (value, note, tone) = match (now.lost, wrong) {
                 (0, _) if let Some((words, ..)) = inconsistency => {
-                    (words, text!("question.in-transactions").to_string(), "bad")
+                    let is_of_transactions = figures.transactions.is_some_and(|of| of.wrong().is_some());
+                    let note = if is_of_transactions {
+                        text!("question.in-transactions")
+                    } else {
+                        text!("question.none-lost")
+                    };
+                    (words, note.to_string(), "bad")
                 }
                 (0, None) if figures.transactions.is_some() => (
                     text!("question.nothing-lost").to_string(),

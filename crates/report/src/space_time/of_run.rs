@@ -325,6 +325,8 @@ fn sentence(run: &ClusterRun, tap: &Tap, violation: &Violation) -> String {
                 ServedBy::Replica => text!("space-time.from_replica"),
                 ServedBy::Primary => text!("space-time.from_primary"),
                 ServedBy::Nodes => text!("space-time.from_nodes"),
+                ServedBy::Index => text!("space-time.from_index"),
+                ServedBy::Service => text!("space-time.from_service"),
             };
             text!(
                 "space-time.stale",

@@ -109,7 +109,7 @@ fn a_fault_whose_nodes_are_not_there_says_so() {
     let has_target: Vec<bool> = report.faults.iter().map(|fault| fault.has_target).collect();
     assert_eq!(has_target, [false, true, true]);
     let line =
-        "0.1 s to the end: db-mysql-9-9 crashed; it touched nothing, for no machine here has that name";
+        "0.1 s to the end: db-mysql-9-9 crashed; it touched nothing, for it names no machine that is here";
     assert_eq!(fault_line(&report.faults[0]), line);
 }
 
@@ -128,8 +128,8 @@ fn users_a_service_and_one_server_are_a_whole_system() {
     let counts = run.recorder().counts;
     assert_eq!((counts.stale_reads, run.lost_acknowledged_writes()), (0, 0));
     let report = report(&session);
-    assert_eq!(report["parts"]["db"], json!({"kind": "database", "nodes": 1}));
-    assert_eq!(report["parts"]["people"], json!({"kind": "users", "nodes": 12}));
+    assert_eq!(report["parts"]["db"], json!({"kind": "database", "nodes": 1, "handled": 1_970}));
+    assert_eq!(report["parts"]["people"], json!({"kind": "users", "nodes": 12, "handled": 1_970}));
 }
 
 #[test]
@@ -322,9 +322,6 @@ fn what_cannot_be_is_refused_with_the_part_the_reason_and_what_would_be_right() 
         let found = refusal(parts.clone(), wires);
         assert!(found.contains(wanted), "{found}\nlacks: {wanted}");
     }
-    let two = json!({"a": {"users": {}}, "b": {"users": {}}, "db": {"database": {}}, "ring": {"ring": {}}});
-    let found = refusal(two, json!([["a", "db"], ["b", "ring"]]));
-    assert!(found.contains("or draw a design for each"), "{found}");
     let found = refusal(json!({"Meine Datenbank": {"database": {}}}), json!([]));
     assert!(found.contains("lower-case letters, digits and hyphens"), "{found}");
     let found = refusal(json!({"reports": {"collectors": {}}}), json!([]));
@@ -365,7 +362,7 @@ fn a_fault_whose_target_was_removed_stays_and_says_that_it_has_none() {
     let session = run(drawn(json!({}), parts, json!([["people", "db"]]), crash));
     let told: Vec<&str> = session.narration().map(|line| line.text.as_str()).collect();
     assert!(
-        told.iter().any(|line| line.contains("memory") && line.contains("no machine here has that name")),
+        told.iter().any(|line| line.contains("memory") && line.contains("it names no machine that is here")),
         "{told:?}"
     );
 }

@@ -1,5 +1,6 @@
 //! The tests of this crate, in one binary.
 
+mod architectures;
 mod backups;
 mod behaviours;
 mod charts;
@@ -10,6 +11,7 @@ mod cut_ledger;
 mod data;
 mod dead_ring_node;
 mod designs;
+mod drawn_graphs;
 mod expression;
 mod kafka;
 mod killed;

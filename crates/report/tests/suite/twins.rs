@@ -69,7 +69,10 @@ fn simulated(twin: &Twin, seed: u64) -> Side {
         };
         Some((operation.invoked.as_ms_f64(), took_ms, operation.kind.name().to_string(), outcome.to_string()))
     });
-    Side { requests: requests.collect(), facts: json!({"acknowledged_lost": run.lost_acknowledged_writes()}) }
+    let origin = run.blueprint().design.parts.iter().position(|part| part.key == "origin");
+    let at_origin = origin.map(|place| run.handled()[place]);
+    let facts = json!({"acknowledged_lost": run.lost_acknowledged_writes(), "origin_requests": at_origin});
+    Side { requests: requests.collect(), facts }
 }
 
 impl Figure {
@@ -101,6 +104,7 @@ impl Figure {
                 times.get(times.len() / 2).copied().unwrap_or(f64::NAN)
             }
             "lost_writes" => side.facts["acknowledged_lost"].as_f64().unwrap(),
+            "origin_requests" => side.facts["origin_requests"].as_f64().unwrap(),
             other => panic!("there is no figure {other}"),
         }
     }
@@ -120,6 +124,7 @@ impl Figure {
             "share" => (of.to_string(), " %", 1),
             "last_s" => (format!("last of the {of}"), " s", 1),
             "median_ms" => (format!("median time of {of}"), " ms", 0),
+            "origin_requests" => ("requests that reach the origin".to_string(), "", 0),
             _ => ("acknowledged writes lost".to_string(), "", 0),
         };
         let span =

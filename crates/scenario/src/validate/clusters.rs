@@ -27,6 +27,8 @@ pub(super) fn check(scenario: &Scenario, prices: &PriceSheet) -> Checked {
             ClusterSection::Design(drawn) => design::check(&path, scenario, drawn, prices)?,
         }
         let design = Design::of(cluster);
+        super::wires::check(index, &design, scenario)?;
+        super::traffic::check(index, &design, scenario)?;
         super::events::check(index, &design, scenario)?;
         super::design::one_record(&path, &design, scenario)?;
         super::service::check(&path, scenario, cluster, &design, prices)?;

@@ -30,6 +30,8 @@ pub(super) fn check(path: &str, scenario: &Scenario, design: &DesignSection, pri
             }
             PartSection::Service(service) => machine(&format!("{at}.machine"), &service.machine, prices)?,
             PartSection::Cache(cache) => machine(&format!("{at}.machine"), &cache.machine, prices)?,
+            PartSection::Queue(queue) => machine(&format!("{at}.machine"), &queue.machine, prices)?,
+            PartSection::SearchIndex(index) => machine(&format!("{at}.machine"), &index.machine, prices)?,
             _ => {}
         }
     }
@@ -118,11 +120,7 @@ fn wires(path: &str, scenario: &Scenario, design: &DesignSection) -> Checked {
             return wrong(format!("is a second wire from {caller} to {called}; one is enough"));
         }
         if let Some(right) = who_is_called(from, to) {
-            return wrong(format!(
-                "leads from {caller} to {called}, and {} do not call {}: {right}",
-                from.kind(),
-                to.kind()
-            ));
+            return wrong(format!("leads from {caller} to {called}, which has no meaning: {right}"));
         }
         let data = &scenario.workload.data;
         if let Some(kind) = wire.data.iter().find(|kind| !data.contains_key(*kind)) {
@@ -145,21 +143,35 @@ fn wires(path: &str, scenario: &Scenario, design: &DesignSection) -> Checked {
 
 /// What would be right, if one part may not call another.
 fn who_is_called(from: &PartSection, to: &PartSection) -> Option<&'static str> {
-    use PartSection::{
-        Cache, Collectors, Database, EventLog, LoadBalancer, ObjectStore, Readers, Ring, Service, Users,
-        Workers,
+    let right = match from.kind() {
+        Kind::Users => "users call a CDN, a load balancer, a service or a store",
+        Kind::Cdn => "a CDN calls a load balancer, a service or an object store",
+        Kind::LoadBalancer => "a load balancer calls services",
+        Kind::Service => {
+            "a service calls caches, stores, logs, queues, search indexes, providers and other services"
+        }
+        Kind::Cache => "a cache calls only a store, which it writes to later; wire the service to the cache",
+        Kind::Database if may_call(to.kind(), Kind::Database) => {
+            "a database calls nobody; draw the wire the other way"
+        }
+        Kind::Database => {
+            "a database sends its writes only to a log, a queue, a search index, a cache, a CDN or another store"
+        }
+        Kind::Collectors => "collectors write to the event log",
+        Kind::Workers => "workers read a log or a queue, and write to what stands behind them",
+        Kind::Readers => "readers call a store and the object store",
+        Kind::Ring => "a ring is only called; draw the wire the other way",
+        Kind::EventLog => "an event log is only called; draw the wire the other way",
+        Kind::Queue => "a queue is only called; draw the wire the other way",
+        Kind::ObjectStore => "an object store is only called; draw the wire the other way",
+        Kind::SearchIndex => "a search index is only called; draw the wire the other way",
+        Kind::ThirdParty => "a provider is only called; draw the wire the other way",
     };
-    let right = match from {
-        Users(_) => "users call a load balancer, a service or a store",
-        LoadBalancer(_) => "a load balancer calls services",
-        Service(_) => "a service calls caches, stores, event logs and other services",
-        Cache(_) => "a cache calls only a store, which it writes to later; wire the service to the cache",
-        Database(_) | Ring(_) => "a store is only called; draw the wire the other way",
-        Collectors(_) => "collectors write to the event log",
-        EventLog(_) => "an event log is only called; draw the wire the other way",
-        Workers(_) => "workers call the event log, a store and the object store",
-        Readers(_) => "readers call a store and the object store",
-        ObjectStore(_) => "an object store is only called; draw the wire the other way",
+    let is_turned = may_call(to.kind(), from.kind());
+    let right = if right.ends_with("the other way") && !is_turned {
+        "neither calls the other; let a service or workers call both"
+    } else {
+        right
     };
     (!may_call(from.kind(), to.kind())).then_some(right)
 }
@@ -184,7 +196,9 @@ impl<'a> Known<'a> {
     fn reaches(&self, key: &str, part: &PartSection, scenario: &Scenario) -> Checked {
         match part {
             PartSection::Users(_) => self.users(key),
-            PartSection::LoadBalancer(_) if self.called_by(key).next().is_none() => {
+            PartSection::LoadBalancer(_) | PartSection::Cdn(_)
+                if self.called_by(key).all(|(_, called)| called.kind() == Kind::Cache) =>
+            {
                 self.wrong(key, "passes requests on to nobody: draw a wire from it to a service".to_string())
             }
             PartSection::Service(_) => self.service(key, scenario),
@@ -203,6 +217,7 @@ impl<'a> Known<'a> {
                 self.wrong(key, format!("reach nothing: {right}"))
             }
             [(_, one)] if !counts(one) => Ok(()),
+            _ if called.iter().all(|(_, part)| !counts(part) && !part.kind().is_store()) => Ok(()),
             [(_, one), (_, other)] if counts(one) && counts(other) => Ok(()),
             [(only, _)] => self.wrong(
                 key,
@@ -212,24 +227,22 @@ impl<'a> Known<'a> {
             ),
             [(one, _), (other, _), ..] => self.wrong(
                 key,
-                format!("reach {one} and {other}; people ask in one place: put a service between them"),
+                format!("reach {one} and {other}; people cannot choose between a store and another part: put a service between them and the store"),
             ),
         }
     }
 
     fn service(&self, key: &str, scenario: &Scenario) -> Checked {
         let called: Vec<_> = self.called_by(key).collect();
-        let caches = called.iter().filter(|(_, part)| matches!(part, PartSection::Cache(_))).count();
-        if called.len() == caches {
+        let callers = self.design.wires.iter().filter(|wire| wire.to == key);
+        // For another service or for workers, it can be enough that it computes.
+        let mut callers = callers.filter_map(|wire| self.design.parts.get(&wire.from)).map(PartSection::kind);
+        let is_balanced_for_others = |kind: Kind| kind == Kind::LoadBalancer && !self.serves_users(key);
+        if called.is_empty()
+            && !callers
+                .any(|kind| matches!(kind, Kind::Service | Kind::Workers) || is_balanced_for_others(kind))
+        {
             let problem = "has nowhere to keep data: draw a wire from it to a store, or to another service";
-            return self.wrong(key, problem.to_string());
-        }
-        if caches > 1 {
-            let problem = format!("looks into {caches} caches; one is enough, and it can have more nodes");
-            return self.wrong(key, problem);
-        }
-        if self.comes_back(key) {
-            let problem = "calls itself by way of others; a request would go round without end";
             return self.wrong(key, problem.to_string());
         }
         for (store, part) in called {
@@ -280,6 +293,14 @@ impl<'a> Known<'a> {
             return self.wrong(key, problem);
         }
         if let Some(other) = self.writes_past(key, store) {
+            if self.called_by(other).all(|(called, _)| called != store) {
+                return self.wrong(
+                    key,
+                    format!(
+                        "does not fetch rows from {store} itself: draw a wire from {other} to {store} too"
+                    ),
+                );
+            }
             let problem = format!(
                 "writes behind to {store}, and {other} writes to {store} without it; whoever writes there must be a service with \
                  wires to {key} and to {store}, and {store} must be its first store"
@@ -303,7 +324,9 @@ impl<'a> Known<'a> {
     fn writes_past(&self, cache: &str, store: &str) -> Option<&'a str> {
         let calls = |key: &str, called: &str| self.called_by(key).any(|(other, _)| other == called);
         let is_cache = |part: &PartSection| matches!(part, PartSection::Cache(_));
-        let is_asked = |part: &PartSection| !matches!(part, PartSection::Cache(_) | PartSection::EventLog(_));
+        let is_asked = |part: &PartSection| {
+            part.kind().is_store() || matches!(part.kind(), Kind::Service | Kind::ObjectStore)
+        };
         let first = |key: &str| self.called_by(key).find(|(_, part)| is_asked(part)).map(|(first, _)| first);
         let is_idle = |key: &str| {
             is_cache(&self.design.parts[key]) && !self.design.wires.iter().any(|wire| wire.to == key)
@@ -316,16 +339,17 @@ impl<'a> Known<'a> {
         })
     }
 
-    /// Whether a service can be reached from itself.
-    fn comes_back(&self, key: &str) -> bool {
-        let mut seen: BTreeSet<&str> = BTreeSet::new();
-        let mut next: Vec<&str> = self.called_by(key).map(|(called, _)| called.as_str()).collect();
-        while let Some(called) = next.pop() {
-            if called == key {
-                return true;
-            }
-            if seen.insert(called) {
-                next.extend(self.called_by(called).map(|(further, _)| further.as_str()));
+    /// Whether users reach a part through nothing but CDNs and load balancers.
+    fn serves_users(&self, key: &str) -> bool {
+        let (mut next, mut seen) = (vec![key], BTreeSet::new());
+        while let Some(key) = next.pop() {
+            for from in self.design.wires.iter().filter(|wire| wire.to == key).map(|wire| wire.from.as_str())
+            {
+                match self.design.parts[from].kind() {
+                    Kind::Users => return true,
+                    kind if kind.is_router() && seen.insert(from) => next.push(from),
+                    _ => {}
+                }
             }
         }
         false
@@ -344,19 +368,47 @@ pub(super) fn one_record(path: &str, design: &Design, scenario: &Scenario) -> Ch
     let users =
         (0..design.parts.len()).filter(|part| matches!(design.parts[*part].content, Content::Users(_)));
     let mut records = BTreeSet::new();
-    for data in scenario.workload.kinds_of_data() {
-        let is_read = scenario.workload.requests.is_empty() || asks_for(scenario, Act::Read, data);
-        if let Some(part) = users.clone().find_map(|users| design.dead_end(users, data, is_read)) {
+    let has_steps = scenario.workload.requests.values().any(|request| request.steps.len() > 1)
+        || scenario.has_transactions();
+    let behind = (0..design.parts.len()).find(|part| design.behind(*part).is_some());
+    if design.has_own_kinds()
+        && let Some(part) = behind.or(users.clone().next().filter(|_| has_steps))
+    {
+        let problem = match behind {
+            Some(_) => {
+                "writes behind, which it can only where all rows have one store: take its wire to the store away"
+            }
+            None => {
+                "reach several stores, and their requests have several steps: name on the wires which data each store has"
+            }
+        };
+        return wrong(part, problem.to_string());
+    }
+    for data in design.kinds(&scenario.workload) {
+        let is_read = scenario.workload.requests.is_empty()
+            || design.has_own_kinds()
+            || asks_for(scenario, Act::Read, data);
+        // Where the design has divided the rows itself, users ask only for those that they reach.
+        let mut asking = users
+            .clone()
+            .filter(|users| !design.has_own_kinds() || design.asked_for(*users, data).next().is_some());
+        if let Some(part) = asking.find_map(|users| design.dead_end(users, data, is_read)) {
             let problem = match data {
-                "" => "is asked for what was written, and has no store to read it from: draw a wire from it to one".to_string(),
-                _ => format!("is asked for {data}, and has no wire for that: draw one, or name {data} on one"),
+                _ if design.has_own_kinds() => {
+                    format!("is asked for the rows of {data}, and has no way there: draw a wire to it")
+                }
+                _ => {
+                    format!("is asked for {data}, and has no wire for that: draw one, or name {data} on one")
+                }
             };
             return wrong(part, problem);
         }
         let Some(record) = design.record_of(data) else { continue };
         records.insert(record);
         for users in users.clone() {
-            if let Some(other) = design.asked_first(users, data).into_iter().find(|store| *store != record) {
+            if let Some(other) =
+                design.asked_first(users, data).into_iter().find(|store| !design.are_peers(*store, record))
+            {
                 let [record, other] = [record, other].map(|store| &design.parts[store].key);
                 let problem = format!(
                     "ask {other}, and others ask {record}; people must ask the same store first for the same data: give \

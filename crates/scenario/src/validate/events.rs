@@ -1,11 +1,13 @@
-//! Event logs of a drawn design, the workers that read them, and who writes what they are for.
+//! Event logs and queues of a drawn design, the workers that read them, and who writes what they are for.
 
 use super::{Checked, part_path};
 use crate::design::{Content, Design};
 use crate::error::ScenarioError;
-use crate::kind::OF_COUNTING_WORKERS;
+use crate::flow::closure;
+use crate::kind::{Kind, OF_COUNTING_WORKERS};
+use crate::meaning::Meaning;
 use crate::requests::steps;
-use crate::schema::{Scenario, VersionsMode, WorkersSection};
+use crate::schema::{Scenario, WorkersSection};
 use faultline_workload::steps::Act;
 
 pub(super) fn check(index: usize, design: &Design, scenario: &Scenario) -> Checked {
@@ -15,14 +17,14 @@ pub(super) fn check(index: usize, design: &Design, scenario: &Scenario) -> Check
     let known = Known { index, design, scenario };
     for (part, content) in design.parts.iter().map(|part| &part.content).enumerate() {
         match content {
-            Content::EventLog(_) => known.event_log(part)?,
+            Content::EventLog(_) | Content::Queue(_) => known.channel(part)?,
             Content::Workers(workers) => known.workers(part, workers)?,
-            Content::Service(_) => known.publisher(part)?,
             Content::ObjectStore(_) => known.object_store(part)?,
+            Content::Cache(_) if design.is_store(part) => known.one_row_at_a_time(part, &[])?,
             _ => {}
         }
     }
-    scenario.workload.kinds_of_data().try_for_each(|data| known.published(data))
+    design.kinds(&scenario.workload).try_for_each(|data| known.published(data))
 }
 
 struct Known<'a> {
@@ -40,51 +42,39 @@ impl Known<'_> {
         &self.design.parts[part].key
     }
 
-    fn called(&self, part: usize, is_wanted: fn(&Content) -> bool) -> Vec<usize> {
-        let called = self.design.called_by(part).map(|wire| wire.to);
-        called.filter(|called| is_wanted(&self.design.parts[*called].content)).collect()
-    }
-
-    fn readers(&self, log: usize) -> Vec<usize> {
-        let is_worker = |part: &usize| matches!(self.design.parts[*part].content, Content::Workers(_));
-        self.design.callers_of(log).filter(is_worker).collect()
-    }
-
-    fn event_log(&self, log: usize) -> Checked {
-        match self.readers(log).as_slice() {
-            [] if self.design.callers_of(log).next().is_some() => {
-                let problem = "keeps events that nobody reads: add workers, and draw a wire from them to it";
-                self.wrong(log, problem.to_string())
+    fn channel(&self, channel: usize) -> Checked {
+        let readers = self.design.readers(channel).count();
+        if readers == 0 && self.design.callers_of(channel).next().is_some() {
+            let problem = "keeps events that nobody reads: add workers, and draw a wire from them to it";
+            return self.wrong(channel, problem.to_string());
+        }
+        let takes_writes = self.design.wires_to(channel).any(|wire| wire.meaning == Meaning::Instead);
+        match self.design.writers(channel).next() {
+            Some(workers)
+                if takes_writes
+                    && self
+                        .design
+                        .named_kinds()
+                        .all(|data| self.design.stores_behind(workers, data).is_empty()) =>
+            {
+                self.wrong(
+                    workers,
+                    "read events, and have nowhere to write them: draw a wire from them to a store"
+                        .to_string(),
+                )
             }
-            [] | [_] => Ok(()),
-            [one, other, ..] => {
-                let problem = format!(
-                    "is read by {} and by {}, and has one group of readers; give one of them more `nodes`, or draw a log for each",
-                    self.key(*one),
-                    self.key(*other)
-                );
-                self.wrong(log, problem)
-            }
+            _ => Ok(()),
         }
     }
 
     fn workers(&self, part: usize, workers: &WorkersSection) -> Checked {
-        match self.called(part, is_log).as_slice() {
-            [_] => {}
-            [] => {
-                let problem = "have nothing to do: draw a wire from them to an event log";
-                return self.wrong(part, problem.to_string());
-            }
-            [one, other, ..] => {
-                let problem = format!(
-                    "read {} and {}; workers read one log: add others for the second",
-                    self.key(*one),
-                    self.key(*other)
-                );
-                return self.wrong(part, problem);
-            }
+        if self.design.source_of(part).is_none() {
+            return self.wrong(
+                part,
+                "have nothing to do: draw a wire from them to an event log or a queue".to_string(),
+            );
         }
-        if !self.design.called_by(part).any(|wire| self.design.is_store(wire.to)) {
+        if self.design.called_by(part).count() == 1 {
             let problem = "read events, and have nowhere to write them: draw a wire from them to a store";
             return self.wrong(part, problem.to_string());
         }
@@ -94,50 +84,20 @@ impl Known<'_> {
             let path = format!("{}.{field}", part_path(self.index, self.design, part));
             return Err(ScenarioError::wrong(path, problem));
         }
-        self.rings(part)
-    }
-
-    /// Whoever writes for others knows only the last write.
-    fn rings(&self, workers: usize) -> Checked {
-        for store in self.design.called_by(workers).map(|wire| wire.to) {
-            if let Content::Ring(ring) = &self.design.parts[store].content
-                && ring.versions != VersionsMode::LastWriteWins
-            {
-                let problem = format!(
-                    "write to {}, which must keep the last write then: choose `last_write_wins` for its `versions`",
-                    self.key(store)
-                );
-                return self.wrong(workers, problem);
-            }
-        }
         Ok(())
     }
 
-    fn publisher(&self, service: usize) -> Checked {
-        match self.called(service, is_log).as_slice() {
-            [one, other, ..] => {
-                let problem = format!(
-                    "writes to {} and {}; one event log is enough for a service, and it can have more `partitions`",
-                    self.key(*one),
-                    self.key(*other)
-                );
-                self.wrong(service, problem)
-            }
-            _ => Ok(()),
-        }
+    fn object_store(&self, store: usize) -> Checked {
+        self.one_row_at_a_time(store, &[("counts", f64::from(u8::from(self.scenario.workload.counts)))])?;
+        self.conditional(store)
     }
 
-    /// It knows one key at a time.
-    fn object_store(&self, store: usize) -> Checked {
+    /// It knows one key at a time, and cannot do what these settings ask for either.
+    fn one_row_at_a_time(&self, store: usize, also: &[(&str, f64)]) -> Checked {
         let workload = &self.scenario.workload;
-        let others = [
-            ("counts", f64::from(u8::from(workload.counts))),
-            ("scans", workload.scans),
-            ("tops", workload.tops),
-            ("joins", workload.joins),
-        ];
+        let queries = [("scans", workload.scans), ("tops", workload.tops), ("joins", workload.joins)];
         let is_called = self.design.callers_of(store).next().is_some();
-        match others.iter().find(|(_, value)| *value > 0.0 && is_called) {
+        match also.iter().chain(&queries).find(|(_, value)| *value > 0.0 && is_called) {
             Some((field, _)) => {
                 let problem = format!(
                     "gets, puts and deletes one object at a time, and `workload.{field}` asks for more; leave that out, or give \
@@ -145,7 +105,7 @@ impl Known<'_> {
                 );
                 self.wrong(store, problem)
             }
-            None => self.conditional(store),
+            None => Ok(()),
         }
     }
 
@@ -173,7 +133,16 @@ impl Known<'_> {
         let services = 0..design.parts.len();
         let publisher = services.clone().find_map(|part| Some((part, design.published_to(part, data)?)));
         let Some((publisher, log)) = publisher else {
-            return match self.design.record_of(data).filter(|_| asks_for(self.scenario, Act::Publish, data)) {
+            let is_told = design.wires.iter().any(|wire| {
+                design.kind_of(wire.to).is_channel()
+                    && wire.meaning != Meaning::Reads
+                    && design.carries(wire, data)
+            });
+            return match self
+                .design
+                .record_of(data)
+                .filter(|_| !is_told && asks_for(self.scenario, Act::Publish, data))
+            {
                 Some(store) => {
                     let what = if data.is_empty() { "something" } else { data };
                     let problem = format!(
@@ -199,10 +168,15 @@ impl Known<'_> {
             return self.wrong(log, problem);
         }
         let Some(record) = design.record_of(data) else { return Ok(()) };
-        let Some(workers) = self.readers(log).first().copied() else { return Ok(()) };
+        let Some(workers) = design.writers(log).next() else { return Ok(()) };
         let is_read = self.scenario.workload.requests.is_empty() || asks_for(self.scenario, Act::Read, data);
         let read = design.asked_for(publisher, data).next().filter(|_| is_read);
-        if let Some(read) = read.filter(|read| design.asked_for(workers, data).all(|store| store != *read)) {
+        if let Some(read) = read.filter(|read| {
+            !design
+                .stores_behind(*read, data)
+                .iter()
+                .any(|store| design.stores_behind(workers, data).contains(store))
+        }) {
             let problem = format!(
                 "take {what} out of {}, and people read {what} from {}: draw a wire from them to {1}",
                 self.key(log),
@@ -210,13 +184,12 @@ impl Known<'_> {
             );
             return self.wrong(workers, problem);
         }
-        let is_reached = |part: usize| {
-            matches!(design.parts[part].content, Content::Users(_))
-                || design.callers_of(part).next().is_some()
-        };
+        let written_later = closure(design.writers(log), |part| design.asked_for(part, data).collect());
+        let passed = design.passed(design.parts_of(Kind::Users), data, true);
         let writes = |part: &usize| {
             let asks = design.asked_for(*part, data).any(|store| store == record);
-            *part != workers && asks && is_reached(*part) && design.published_to(*part, data).is_none()
+            let is_reached = passed.contains(part) || design.behind(*part).is_some();
+            !written_later.contains(part) && asks && is_reached && design.published_to(*part, data).is_none()
         };
         match design.callers_of(record).find(writes) {
             Some(cache) if matches!(design.parts[cache].content, Content::Cache(_)) => {
@@ -252,10 +225,6 @@ pub(super) fn asks_for(scenario: &Scenario, act: Act, data: &str) -> bool {
     steps.flatten().any(|step| step.act == act && Some(step.data) == kind)
 }
 
-fn is_log(content: &Content) -> bool {
-    matches!(content, Content::EventLog(_))
-}
-
 /// A setting that only means something to workers of a counting service.
 fn of_counting(workers: &WorkersSection) -> Option<&'static str> {
     let plain = WorkersSection::default();
@@ -271,7 +240,6 @@ fn of_counting(workers: &WorkersSection) -> Option<&'static str> {
         "enrichment" => workers.enrichment != plain.enrichment,
         "buffer_rows" => workers.buffer_rows != plain.buffer_rows,
         "spill_rows" => workers.spill_rows != plain.spill_rows,
-        "dead_letters" => workers.dead_letters != plain.dead_letters,
         _ => false,
     };
     OF_COUNTING_WORKERS.into_iter().find(is_set)

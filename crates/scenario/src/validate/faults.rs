@@ -10,7 +10,7 @@ use crate::error::ScenarioError;
 use crate::fault::{FaultSpec, Selector};
 use crate::limits::{DURATION_MS_MAX, KEY_REPLICAS_MAX};
 use crate::names::{self, Post, Seat};
-use crate::schema::{PartitioningMode, Scenario, VersionsMode};
+use crate::schema::{PartitioningMode, RegionSection, Scenario, VersionsMode};
 use faultline_setting::{Check, above_zero, between};
 use faultline_sql::shard_map::hash_point;
 
@@ -56,6 +56,7 @@ fn fault(known: &Known, path: &str, fault: &FaultSpec) -> Checked {
         | FaultSpec::Pause { nodes }
         | FaultSpec::SlowMachine { nodes, .. }
         | FaultSpec::SlowDisk { nodes, .. }
+        | FaultSpec::Errors { nodes, .. }
         | FaultSpec::ClockSkew { nodes, .. } => known.check(&at("nodes"), nodes),
         FaultSpec::Partition { groups } => known.check_groups(&at("groups"), groups),
         FaultSpec::OneWayCut { from, to }
@@ -65,6 +66,7 @@ fn fault(known: &Known, path: &str, fault: &FaultSpec) -> Checked {
             known.check(&at("from"), from)?;
             known.check(&at("to"), to)
         }
+        FaultSpec::Poison { .. } if known.is_drawn() => Ok(()),
         FaultSpec::Poison { .. }
         | FaultSpec::CountingBug { .. }
         | FaultSpec::Recount {}
@@ -110,6 +112,7 @@ fn fault(known: &Known, path: &str, fault: &FaultSpec) -> Checked {
 /// What can be named: the zones, and the nodes of every cluster.
 struct Known<'a> {
     zones: &'a [String],
+    regions: &'a [RegionSection],
     designs: Vec<Design>,
     /// Per cluster; a name stands once, with its zone.
     clusters: Vec<Vec<(String, Seat, u8)>>,
@@ -143,7 +146,7 @@ impl Known<'_> {
             nodes.into_iter().partition(|name| is_client(name));
         nodes.extend(clients);
         let roles = names::ROLES.into_iter().filter(|role| found_roles.contains(role)).collect();
-        Known { zones: &scenario.zones, designs, clusters, roles, nodes }
+        Known { zones: &scenario.zones, regions: &scenario.regions, designs, clusters, roles, nodes }
     }
 
     fn check(&self, path: &str, selector: &Selector) -> Checked {
@@ -158,6 +161,15 @@ impl Known<'_> {
             "zone",
             |name| self.zones.iter().any(|zone| zone == name),
             || self.zones.to_vec(),
+        )?;
+        let regions = || self.regions.iter().map(|region| &region.name);
+        each(
+            path,
+            "regions",
+            &selector.regions,
+            "region",
+            |name| regions().any(|region| region == name),
+            || regions().cloned().collect(),
         )?;
         each(
             path,
@@ -314,7 +326,10 @@ impl Known<'_> {
         selector.all
             || selector.nodes.iter().any(|node| node == name)
             || selector.roles.iter().any(|role| role == seat.role())
-            || self.zones.get(usize::from(zone)).is_some_and(|zone| selector.zones.contains(zone))
+            || self.zones.get(usize::from(zone)).is_some_and(|zone| {
+                let mut named = self.regions.iter().filter(|region| selector.regions.contains(&region.name));
+                selector.zones.contains(zone) || named.any(|region| region.zones.contains(zone))
+            })
     }
 }
 

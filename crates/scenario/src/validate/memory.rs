@@ -19,6 +19,8 @@ pub fn check(scenario: &Scenario) -> Checked {
                 }
                 Content::Ring(ring) => written * f64::from(ring.copies_max(scenario.regions.len())),
                 Content::Cache(_) => read,
+                Content::Cdn(cdn) => read.min(f64::from(cdn.entries)) * f64::from(cdn.nodes),
+                Content::SearchIndex(_) => written,
                 _ => 0.0,
             };
         }

@@ -16,7 +16,9 @@ mod requests;
 mod script;
 mod service;
 mod sharded_sql;
+mod traffic;
 mod transactions;
+mod wires;
 
 use super::design::{Content, Design};
 use super::error::ScenarioError;
@@ -30,6 +32,13 @@ type Checked = Result<(), ScenarioError>;
 
 /// Checks a whole scenario: each value by itself, then what one has to do with another.
 pub fn validate(scenario: &Scenario) -> Checked {
+    if scenario.zones.len() > ZONES_MAX && scenario.regions.len() > 3 {
+        let problem = format!(
+            "are {}, and have more than {ZONES_MAX} zones together; use at most three regions, or give each fewer zones",
+            scenario.regions.len()
+        );
+        return Err(ScenarioError::wrong("regions", problem));
+    }
     Check::all("", scenario)?;
     name(&scenario.name)?;
     for (index, sentence) in scenario.things_to_try.iter().enumerate() {
@@ -39,6 +48,7 @@ pub fn validate(scenario: &Scenario) -> Checked {
     regions(scenario)?;
     probes(&scenario.workload)?;
     design::data(scenario)?;
+    traffic::groups(&scenario.workload)?;
     queries(scenario)?;
     versions(scenario)?;
     let prices = money::price_sheet(scenario)?;

@@ -3,6 +3,8 @@
 use super::{Checked, design, part_path};
 use crate::ScenarioError;
 use crate::design::{Content, Design};
+use crate::flow::closure;
+use crate::meaning::Meaning;
 use crate::requests::{program, steps};
 use crate::schema::{Scenario, VersionsMode};
 use faultline_workload::data::Kinds;
@@ -86,7 +88,7 @@ fn served(cluster: usize, design: &Design, names: &[&str], every: &[Vec<Step>]) 
             return wrong(users, problem.to_string());
         }
         let several = || every.iter().filter(|steps| steps.len() > 1);
-        for first in first_services(design, users) {
+        for first in first_services(design, users, names) {
             if !matches!(design.parts[first].content, Content::Service(_)) && several().next().is_some() {
                 let problem = format!(
                     "ask {} themselves, and their requests have several steps, which a service does; put one between them",
@@ -95,7 +97,10 @@ fn served(cluster: usize, design: &Design, names: &[&str], every: &[Vec<Step>]) 
                 return wrong(users, problem);
             }
             for data in several().flatten().map(|step| names[step.data]) {
-                let is_kept = design.asked_for(first, data).next().is_some();
+                let is_told = design
+                    .called_by(first)
+                    .any(|wire| wire.meaning == Meaning::Notifies && design.carries(wire, data));
+                let is_kept = is_told || design.asked_for(first, data).next().is_some();
                 if !design.is_store(first) && !is_kept && design.published_to(first, data).is_none() {
                     let problem = format!(
                         "does requests that also need {data}, and has no wire for that: draw one, or name {data} on one"
@@ -127,12 +132,11 @@ fn served(cluster: usize, design: &Design, names: &[&str], every: &[Vec<Step>]) 
     }
 }
 
-/// Whom people reach first that does more than to pass requests on.
-fn first_services(design: &Design, users: usize) -> Vec<usize> {
-    let called = |part: usize| design.called_by(part).map(|wire| wire.to);
-    let direct = called(users).flat_map(|part| match design.parts[part].content {
-        Content::LoadBalancer(_) => called(part).collect(),
-        _ => vec![part],
-    });
-    direct.collect()
+/// Whom people reach first that does more than to pass requests on. Steps take the way of writes.
+fn first_services(design: &Design, users: usize, names: &[&str]) -> Vec<usize> {
+    let is_router = |part: &usize| design.kind_of(*part).is_router();
+    let further = |part: usize| {
+        names.iter().filter(|_| is_router(&part)).flat_map(|data| design.routes(part, data, true)).collect()
+    };
+    closure([users], further).into_iter().filter(|part| !is_router(part)).collect()
 }

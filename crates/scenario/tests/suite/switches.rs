@@ -12,7 +12,17 @@ use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
 /// Fields that no switch changes, and why. A field stands for all that is in it.
-const EXCEPTIONS: [(&str, &str, &str); 33] = [
+const EXCEPTIONS: [(&str, &str, &str); 43] = [
+    ("UsersSection", "group", "groups are named in the file"),
+    ("WorkloadSection", "groups", "groups are named in the file"),
+    ("CdnSection", "name", "names the part, does nothing"),
+    ("QueueSection", "name", "names the part, does nothing"),
+    ("SearchIndexSection", "name", "names the part, does nothing"),
+    ("ThirdPartySection", "name", "names the part, does nothing"),
+    ("QueueSection", "machine.provisioned_iops", "their disk is the usual one"),
+    ("QueueSection", "machine.provisioned_mb_per_s", "their disk is the usual one"),
+    ("SearchIndexSection", "machine.provisioned_iops", "their disk is the usual one"),
+    ("SearchIndexSection", "machine.provisioned_mb_per_s", "their disk is the usual one"),
     ("UsersSection", "name", "names the part, does nothing"),
     ("BalancerSection", "name", "names the part, does nothing"),
     ("AppSection", "name", "names the part, does nothing"),
@@ -61,7 +71,11 @@ const EXCEPTIONS: [(&str, &str, &str); 33] = [
 ];
 
 /// The sections whose fields must have switches: in the schema, the kind of cluster, the path to it.
-const SECTIONS: [(&str, &str, &str); 10] = [
+const SECTIONS: [(&str, &str, &str); 14] = [
+    ("CdnSection", "cdn", ""),
+    ("QueueSection", "queue", ""),
+    ("SearchIndexSection", "search_index", ""),
+    ("ThirdPartySection", "third_party", ""),
     ("UsersSection", "users", ""),
     ("BalancerSection", "load_balancer", ""),
     ("AppSection", "service_part", ""),
@@ -101,9 +115,13 @@ fn drawn() -> Value {
     json!({"design": {
         "parts": {
             "people": {"users": {}}, "balancer": {"load_balancer": {}}, "app": {"service": {}},
-            "memory": {"cache": {}}, "db": {"database": {}},
+            "memory": {"cache": {}}, "db": {"database": {}}, "cdn": {"cdn": {}}, "queue": {"queue": {}}, "work": {"workers": {}},
+            "search": {"search_index": {}}, "mail": {"third_party": {}},
         },
-        "wires": [["people", "balancer"], ["balancer", "app"], ["app", "memory"], ["app", "db"]],
+        "wires": [
+            ["people", "cdn"], ["cdn", "balancer"], ["balancer", "app"], ["app", "memory"], ["app", "db"], ["app", "search"], ["app", "queue"],
+            ["work", "queue"], ["work", "mail"],
+        ],
     }})
 }
 
@@ -134,6 +152,10 @@ fn pointer(switch: &Value, path: &str) -> String {
         "load_balancer" => "/clusters/2/design/parts/balancer/load_balancer/",
         "service_part" => "/clusters/2/design/parts/app/service/",
         "cache" => "/clusters/2/design/parts/memory/cache/",
+        "cdn" => "/clusters/2/design/parts/cdn/cdn/",
+        "queue" => "/clusters/2/design/parts/queue/queue/",
+        "search_index" => "/clusters/2/design/parts/search/search_index/",
+        "third_party" => "/clusters/2/design/parts/mail/third_party/",
         other => panic!("there is no kind of cluster `{other}`"),
     };
     format!("{section}{}", path.replace('.', "/"))
@@ -306,6 +328,10 @@ fn every_path_exists_in_the_format() {
             "load_balancer" => &schema["$defs"]["BalancerSection"],
             "service_part" => &schema["$defs"]["AppSection"],
             "cache" => &schema["$defs"]["CachePartSection"],
+            "cdn" => &schema["$defs"]["CdnSection"],
+            "queue" => &schema["$defs"]["QueueSection"],
+            "search_index" => &schema["$defs"]["SearchIndexSection"],
+            "third_party" => &schema["$defs"]["ThirdPartySection"],
             _ => &schema,
         };
         for path in ["path", "when"].map(|path| text(switch, path)) {
@@ -361,6 +387,14 @@ fn everything_that_a_switch_writes_can_be_run_and_is_known_again() {
         for new in writes(switch).into_iter().chain(switch.get("default")) {
             let mut changed = scenario.clone();
             write(switch, new, &mut changed);
+            if text(switch, "path") == "rate_limit.shared" && *new == true {
+                let (design, from) = (
+                    &mut changed["clusters"][2]["design"],
+                    if switch["cluster"] == "load_balancer" { "balancer" } else { "app" },
+                );
+                design["parts"]["counts"] = json!({"cache": {}});
+                design["wires"].as_array_mut().expect("a list").push(json!([from, "counts"]));
+            }
             let read = full(&changed).unwrap_or_else(|error| panic!("{}: {new}: {error}", named(switch)));
             let found = value(switch, text(switch, "path"), &read);
             assert!(fits(new, found), "{}: {new} was written, and {found} is read", named(switch));

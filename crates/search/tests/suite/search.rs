@@ -222,6 +222,14 @@ fn every_remedy_changes_some_design_and_names_promises_that_exist() {
     let mut tree = json!(all[0].scenario);
     tree["clusters"] = json!([careless]);
     all.push(Quest { scenario: faultline_test_runs::scenario(&tree), ..all[0].clone() });
+    tree["clusters"] = json!([{"design": {
+        "parts": {
+            "people": {"users": {}}, "cdn": {"cdn": {}}, "app": {"service": {}}, "db": {"database": {}},
+            "queue": {"queue": {"durable": false, "ordered": false}}, "work": {"workers": {}}, "mail": {"third_party": {}},
+        },
+        "wires": [["people", "cdn"], ["cdn", "app"], ["app", "db"], ["app", "queue"], ["work", "queue"], ["work", "mail"]],
+    }}]);
+    all.push(Quest { scenario: faultline_test_runs::scenario(&tree), ..all[0].clone() });
     let stages = all
         .iter()
         .flat_map(|quest| Promise::ALL.map(|promise| Stage::new(&Quest { promise, ..quest.clone() })));

@@ -108,7 +108,7 @@ fn every_wire_that_is_not_legal_has_a_sentence_and_leaves_the_drawing_as_it_was(
             let before = drawing.clone();
             match drawing.wire(&caller, &called) {
                 // Whoever draws the way of events gets the wire that leads there.
-                Ok(()) if (from, to) == (Kind::EventLog, Kind::Workers) => {
+                Ok(()) if from.is_channel() && to == Kind::Workers => {
                     assert!(drawing.has_wire(&called, &caller));
                 }
                 Ok(()) => {
@@ -202,14 +202,6 @@ fn counts_stay_within_what_a_part_can_have() {
     }
     assert_eq!(drawing.count_by("db", 1), Err("Database cannot have more than 5.".to_string()));
     assert_eq!(drawing.count("db"), Some((5, 0, 5)));
-}
-
-#[test]
-fn a_service_looks_into_one_cache() {
-    let mut drawing = drawn(&[Kind::Users, Kind::Service, Kind::Cache]);
-    drawing.add(Kind::Cache, None, None).expect("there is room");
-    let why = drawing.wire("app", "memory-2").expect_err("it looks into another cache");
-    assert_eq!(why, "Service looks into Cache already. One cache is enough: it can have more nodes.");
 }
 
 #[test]
@@ -482,15 +474,11 @@ fn assert_holds_together(drawing: &Drawing) {
         assert!(kinds.is_some_and(|(from, to)| may_call(from, to)), "{from} calls {to}: {kinds:?}");
         assert!(!wires[..number].contains(&(*from, *to)), "{from} is wired to {to} twice");
     }
-    for users in drawing.parts().iter().filter(|part| part.kind == Kind::Users) {
-        let asked: Vec<_> = wires
-            .iter()
-            .filter(|(from, _)| *from == users.key)
-            .filter_map(|(_, to)| drawing.kind(to))
-            .collect();
-        let is_service = asked.iter().all(|kind| matches!(kind, Kind::Collectors | Kind::Readers));
-        assert!(asked.len() < 2 || is_service, "{} ask {asked:?}", users.key);
-    }
+    // Databases may send each other their writes, and workers may read where they write.
+    let is_call = |(from, to): &(&str, &str)| {
+        drawing.kind(from) != Some(Kind::Database) && !drawing.kind(to).is_some_and(Kind::is_channel)
+    };
+    let wires: Vec<(&str, &str)> = wires.into_iter().filter(is_call).collect();
     // What nobody calls is taken away until nothing is left: a circle would stay.
     let mut left: Vec<Value> = drawing.parts().iter().map(|part| Value::from(part.key)).collect();
     while let Some(free) = left

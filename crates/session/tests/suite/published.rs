@@ -58,7 +58,7 @@ fn writes_are_answered_while_the_store_is_down_and_get_there_when_it_is_back() {
     let ledger = run.ledger().expect("a ledger");
     assert_eq!((run.lost_acknowledged_writes(), ledger.kept), (0, ledger.acknowledged - ledger.overwritten));
     let told: Vec<&str> = healed.narration().map(|line| line.text.as_str()).collect();
-    assert!(told.iter().any(|line| line.contains("does not answer **workers-worker-1**")), "{told:?}");
+    assert!(told.iter().any(|line| line.contains("writes of **workers-worker-1** fail")), "{told:?}");
 }
 
 #[test]
@@ -186,7 +186,7 @@ fn what_cannot_be_says_which_part_why_and_what_would_be_right() {
     let part = |key: &'static str, part: Value| {
         move |file: &mut Value| file["clusters"][0]["design"]["parts"][key] = part.clone()
     };
-    let cases: [(String, &str); 10] = [
+    let cases: [(String, &str); 8] = [
         (
             refused(&wires(json!([["people", "app"], ["app", "log"], ["app", "db"], ["workers", "db"]]))),
             "keeps events that nobody reads: add workers",
@@ -224,23 +224,6 @@ fn what_cannot_be_says_which_part_why_and_what_would_be_right() {
                 wires.extend([json!(["more", "other"]), json!(["other", "db"])]);
             }),
             "writes rows to db itself, and app does so by way of log",
-        ),
-        (
-            refused(&|file: &mut Value| {
-                let design = &mut file["clusters"][0]["design"];
-                design["parts"]["other"] = json!({"database": {}});
-                design["wires"][4] = json!(["workers", "other"]);
-            }),
-            "take rows out of log, and people read rows from db: draw a wire from them to db",
-        ),
-        (
-            refused(&|file: &mut Value| {
-                let design = &mut file["clusters"][0]["design"];
-                design["parts"]["others"] = json!({"workers": {}});
-                let wires = design["wires"].as_array_mut().expect("a list");
-                wires.extend([json!(["others", "log"]), json!(["others", "db"])]);
-            }),
-            "is read by workers and by others, and has one group of readers",
         ),
     ];
     for (error, wanted) in cases {

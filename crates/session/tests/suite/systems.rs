@@ -15,6 +15,11 @@ fn the_simplest_part_answers_with_the_defaults_of_each_system_in_turn() {
                 &["users", "service", "event_log", "workers", "database"],
                 &[[0, 1], [1, 2], [1, 4], [3, 2], [3, 4]],
             ),
+            "cdn" => (&["users", "cdn", "service", "database"], &[[0, 1], [1, 2], [2, 3]]),
+            "queue" | "search_index" | "third_party" => (
+                &["users", "service", "queue", "workers", "database", "search_index", "third_party"],
+                &[[0, 1], [1, 2], [1, 4], [1, 5], [3, 2], [3, 5], [3, 6]],
+            ),
             _ => (
                 &["users", "load_balancer", "service", "cache", "database"],
                 &[[0, 1], [1, 2], [2, 3], [2, 4]],

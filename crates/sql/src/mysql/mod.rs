@@ -50,6 +50,7 @@
 
 mod backup;
 mod buffer_pool;
+mod capture;
 mod commit;
 mod conclusion;
 mod connections;

@@ -18,7 +18,7 @@ impl Client {
             return self.route.send_batch(endpoint, &batch, ctx);
         }
         match &waiting.steps {
-            Some(steps) => ctx.send(self.route.node(endpoint), steps.clone()),
+            Some(steps) => self.route.send_steps(endpoint, steps.clone(), ctx),
             None if waiting.is_reading => {
                 self.route.send(
                     endpoint,
@@ -39,7 +39,9 @@ impl Client {
             return;
         };
         let now = ctx.monotonic();
+        let has_steps = self.pending.get(ticket).is_some_and(|waiting| waiting.steps.is_some());
         let other = match self.settings.service {
+            None if has_steps => self.route.other_than(endpoint, (request.key, true), now),
             None => self.route.instead_of(endpoint, &request, now),
             Some(service) => {
                 self.route.avoid(endpoint, now);

@@ -1,7 +1,7 @@
 //! How operations end, as whoever watches a client is told. Of a request of several steps each is told, and the last one
 //! stands for all of it.
 
-use super::{Client, ClientHost, MALFORMED_ROWS, Waiting};
+use super::{Client, ClientHost, Waiting};
 use crate::client_event::{ClientEvent, Completed};
 use crate::operation::{OperationKind, Outcome, Request, Response, ServedBy, Versioned};
 use crate::steps::{Stepped, Steps};
@@ -113,7 +113,7 @@ impl Client {
             served_by: ServedBy::default(),
             shard: 0,
             probe: waiting.probe,
-            is_malformed: request.rows == MALFORMED_ROWS,
+            is_malformed: request.is_malformed(),
         }
     }
 }

@@ -22,6 +22,7 @@ mod following;
 mod scripted;
 mod transaction;
 
+pub use super::operation::MALFORMED_ROWS;
 pub use following::{Follow, followed};
 pub use scripted::ScriptedRequest;
 
@@ -192,7 +193,9 @@ impl Client {
     pub fn on_timer<P: ClientHost>(&mut self, timer: ClientTimer, ctx: &mut Context<P>) {
         match timer {
             ClientTimer::Arrival { generation } if generation == self.arrival_generation => {
-                self.invoke(ctx);
+                if self.generator.is_due(ctx.monotonic()) {
+                    self.invoke(ctx);
+                }
                 if let Some(gap) = self.generator.next_gap() {
                     self.work_left = gap;
                     self.work_as_of = ctx.monotonic();
@@ -413,19 +416,38 @@ impl Client {
 
     fn invoke<P: ClientHost>(&mut self, ctx: &mut Context<P>) {
         let hot_share = self.hot_shares.iter().copied().fold(0.0, f64::max);
-        if let Some(steps) = self.generator.next_steps(self.next_id(), hot_share) {
-            let has_one = steps.0.len() == 1 && steps.1.is_none();
-            self.start(steps.0[0], (!has_one).then_some(steps), (None, None), ctx);
+        if let Some(mut steps) = self.generator.next_steps(self.next_id(), hot_share) {
+            if steps.writes().next().is_some() && self.is_poisoned(ctx) {
+                let poisoned = |step: &Request| {
+                    if step.is_write() { Request { rows: MALFORMED_ROWS, ..*step } } else { *step }
+                };
+                steps.0 = steps.0.iter().map(poisoned).collect();
+            }
+            match steps.0.len() == 1 && steps.1.is_none() {
+                true => self.start(self.within_reach(steps.0[0]), None, (None, None), ctx),
+                false => self.start(steps.0[0], Some(steps), (None, None), ctx),
+            }
         } else if let Some(mut request) = self.generator.next_arrival(self.next_id(), hot_share) {
             if self.settings.service.is_some() && request.is_write() {
                 request.after = ctx.monotonic().0;
-                let poison = self.poison_shares.iter().copied().fold(0.0, f64::max);
-                if poison > 0.0 && ctx.random().chance(poison) {
-                    request.rows = MALFORMED_ROWS;
-                }
             }
-            self.start(request, None, (None, None), ctx);
+            if request.is_write() && self.is_poisoned(ctx) {
+                request.rows = MALFORMED_ROWS;
+            }
+            self.start(self.within_reach(request), None, (None, None), ctx);
         }
+    }
+
+    fn is_poisoned<P: ClientHost>(&self, ctx: &mut Context<P>) -> bool {
+        let poison = self.poison_shares.iter().copied().fold(0.0, f64::max);
+        poison > 0.0 && ctx.random().chance(poison)
+    }
+
+    #[inline]
+    fn within_reach(&self, request: Request) -> Request {
+        let Some((data, kinds)) = &self.settings.reach else { return request };
+        let key = data.next_of(*kinds, request.key, self.generator.keys().drawn() as u32);
+        Request { key, end: if request.end == request.key { key } else { request.end }, ..request }
     }
 
     /// Begins an operation of generated or recorded traffic that has the next number, or several.
@@ -436,7 +458,11 @@ impl Client {
         (probe, follow): (Option<Probe>, Option<Follow>),
         ctx: &mut Context<P>,
     ) {
-        let waiting = Waiting { steps, probe, follow, ..self.invoked(request, ctx) };
+        let mut waiting = Waiting { steps, probe, follow, ..self.invoked(request, ctx) };
+        // Only a service does steps, and the way of writes leads to one.
+        if waiting.steps.is_some() && self.route.is_to_nearest() {
+            waiting.endpoint = self.route.pick(request.key, true, ctx.monotonic());
+        }
         if let Some(ticket) = self.admit(waiting, ctx) {
             self.send_first(ticket, ctx);
             self.arm_time_out(ctx);
@@ -539,9 +565,6 @@ impl Client {
         self.session.push_back((key, version));
     }
 }
-
-/// Rows of a request that makes no sense to whoever is to count it.
-pub const MALFORMED_ROWS: u16 = 0;
 
 fn remove_one(values: &mut Vec<f64>, value: f64) {
     if let Some(at) = values.iter().position(|other| *other == value) {

@@ -22,7 +22,7 @@ const TOPICS: [(&str, &[&str]); 4] = [
     ("checks", &["ChecksSection"]),
 ];
 /// Products that have no entry among the real systems, by the kind of part that stands for them.
-const PRODUCTS: [(&str, &[&str]); 7] = [
+const PRODUCTS: [(&str, &[&str]); 11] = [
     ("cache", &["valkey", "elasticache"]),
     (
         "database",
@@ -42,7 +42,11 @@ const PRODUCTS: [(&str, &[&str]); 7] = [
     ("ring", &["dynamo", "scylla", "voldemort"]),
     ("load_balancer", &["envoy", "traefik", "caddy", "alb", "elb"]),
     ("service", &["spring", "springboot", "django", "rails", "express", "nodejs"]),
-    ("event_log", &["rabbitmq", "sqs", "kinesis", "pulsar", "nats", "pubsub"]),
+    ("event_log", &["kinesis", "pulsar", "nats", "pubsub"]),
+    ("queue", &["activemq", "celery", "sidekiq"]),
+    ("cdn", &["cloudflare", "fastly", "akamai", "varnish"]),
+    ("search_index", &["opensearch", "solr", "algolia"]),
+    ("third_party", &["twilio", "sendgrid", "paypal", "adyen"]),
     ("object_store", &["s3", "minio", "gcs"]),
 ];
 

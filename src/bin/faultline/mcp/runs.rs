@@ -26,7 +26,7 @@ const SCRIPT_LINES_MAX: usize = 160;
 const STRIDE_MS: u64 = 100;
 
 /// The figures of a design that every answer has: their names, and their places in its report.
-const FIGURES: [(&str, &str); 13] = [
+const FIGURES: [(&str, &str); 17] = [
     ("name", "/name"),
     ("operations", "/operations"),
     ("causes", "/causes"),
@@ -37,6 +37,10 @@ const FIGURES: [(&str, &str); 13] = [
     ("lost_acknowledged_writes", "/lost_acknowledged_writes"),
     ("writes_waiting", "/writes_waiting"),
     ("diverged_rows", "/diverged_rows"),
+    ("copies", "/copies"),
+    ("dead_letters", "/dead_letters"),
+    ("rate_limit_excess", "/rate_limit_excess"),
+    ("cdn_hit_share", "/cdn_hit_share"),
     ("views", "/service/views"),
     ("usd_per_month", "/cost/usd_per_month"),
     ("bottleneck", "/forecast/first"),

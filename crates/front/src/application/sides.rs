@@ -1,0 +1,215 @@
+//! Calls beside the stores: services that are consulted before a request, and whoever is told of its writes afterwards.
+//!
+//! They are made in turn or at once, and the request keeps its thread meanwhile. If one fails before the request, nothing is done.
+//! If one fails afterwards, the stores keep the write, and the client is told that the outcome is unknown.
+
+use super::{Application, Step, Task};
+use crate::gate::Arrival;
+use crate::message::{FrontEvent, FrontHost};
+use crate::settings::Side;
+use faultline_engine::{Context, NodeId};
+use faultline_workload::operation::{
+    Cause, Operand, OperationId, OperationKind, Outcome, Precondition, Request, Response, Selected,
+};
+use faultline_workload::steps::{Stepped, Steps};
+use std::collections::VecDeque;
+
+/// What a client is answered.
+#[derive(Clone)]
+pub(super) enum Reply {
+    One(Response),
+    Selected(Selected),
+    Stepped(Stepped),
+}
+
+/// What a request does when its side calls have ended.
+#[derive(Clone)]
+enum Then {
+    Begin(Arrival),
+    Reply(NodeId, Reply),
+}
+
+/// The side calls of one request.
+#[derive(Clone)]
+pub(super) struct Fork {
+    waiting: VecDeque<(Step, Request)>,
+    under_way: usize,
+    failure: Option<Cause>,
+    then: Then,
+}
+
+impl Reply {
+    fn send<P: FrontHost>(self, to: NodeId, ctx: &mut Context<P>) {
+        match self {
+            Reply::One(response) => ctx.send(to, response),
+            Reply::Selected(selected) => ctx.send(to, selected),
+            Reply::Stepped(stepped) => ctx.send(to, stepped),
+        }
+    }
+
+    /// The same, where the request as a whole has not succeeded.
+    fn in_doubt(self, cause: Cause) -> Reply {
+        let doubted = |response: &Response| Response::unknown(response.id, cause);
+        match self {
+            Reply::One(response) | Reply::Selected(Selected { response, .. }) => {
+                Reply::One(doubted(&response))
+            }
+            Reply::Stepped(stepped) => {
+                let before = stepped.0[..stepped.0.len() - 1].iter().copied();
+                Reply::Stepped(Stepped(before.chain([doubted(stepped.last())]).collect()))
+            }
+        }
+    }
+}
+
+impl Application {
+    /// The places of those that are called for a request in this way.
+    fn sides(&self, side: Side, request: &Request) -> impl Iterator<Item = Step> + use<'_> {
+        let (callees, kind) = (&self.settings.callees, self.settings.data.of(request.key));
+        let places = (callees.len() - self.settings.sides.len()..).zip(&self.settings.sides);
+        places
+            .filter(move |(place, own)| **own == side && callees[*place].written.has(kind))
+            .map(|(place, _)| Step::Call(place as u8))
+    }
+
+    /// Begins a request that has a thread, as soon as all who are consulted have agreed.
+    pub(super) fn consult<P: FrontHost>(&mut self, arrival: Arrival, ctx: &mut Context<P>) {
+        if self.settings.sides.is_empty() {
+            return self.begin(arrival, ctx);
+        }
+        // A request that writes is shown as its writes, and any other as its first read.
+        let writes: Vec<Request> = arrival.2.iter().flat_map(Steps::writes).copied().collect();
+        let first = arrival
+            .2
+            .iter()
+            .flat_map(|steps| steps.0.iter())
+            .chain([&arrival.1])
+            .find(|step| step.kind.is_of_rows());
+        let shown = writes.iter().chain(first.filter(|_| writes.is_empty()));
+        let calls =
+            shown.flat_map(|shown| self.sides(Side::Consulted, shown).map(|step| (step, *shown))).collect();
+        self.fork(arrival.1.id, calls, Then::Begin(arrival), ctx);
+    }
+
+    /// The side calls that have not ended.
+    pub fn side_calls(&self) -> impl Iterator<Item = &Request> {
+        let under_way =
+            self.tasks.iter().filter(|(_, task)| task.fork.is_some()).map(|(_, task)| &task.request);
+        under_way.chain(self.forks.values().flat_map(|fork| &fork.waiting).map(|(_, request)| request))
+    }
+
+    /// Whether anybody is told of writes.
+    pub(super) fn notifies(&self) -> bool {
+        self.settings.sides.contains(&Side::Notified)
+            || self.settings.publishing.as_ref().is_some_and(|log| !log.notified.is_empty())
+    }
+
+    /// Answers a request, as soon as all have been told of the writes that it has done.
+    pub(super) fn reply<P: FrontHost>(
+        &mut self,
+        id: OperationId,
+        (client, reply): (NodeId, Reply),
+        writes: &[Request],
+        ctx: &mut Context<P>,
+    ) {
+        let mut calls = VecDeque::new();
+        for write in writes {
+            let log = self
+                .settings
+                .publishing
+                .as_ref()
+                .filter(|log| log.notified.has(self.settings.data.of(write.key)));
+            calls.extend(
+                self.sides(Side::Notified, write)
+                    .chain(log.map(|_| Step::Publish))
+                    .map(|step| (step, *write)),
+            );
+            ctx.output(FrontEvent::Stored { key: write.key, write: write.value });
+        }
+        self.fork(id, calls, Then::Reply(client, reply), ctx);
+    }
+
+    fn fork<P: FrontHost>(
+        &mut self,
+        id: OperationId,
+        waiting: VecDeque<(Step, Request)>,
+        then: Then,
+        ctx: &mut Context<P>,
+    ) {
+        if waiting.is_empty() {
+            return self.join(Fork { waiting, under_way: 0, failure: None, then }, ctx);
+        }
+        self.forks.entry(id).or_insert(Fork { waiting, under_way: 0, failure: None, then });
+        self.call_sides(id, ctx);
+    }
+
+    fn call_sides<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
+        while let Some(fork) = self.forks.get_mut(&id)
+            && (fork.under_way == 0 || self.settings.calls_at_once)
+            && let Some((step, request)) = fork.waiting.pop_front()
+        {
+            fork.under_way += 1;
+            self.side_calls += 1;
+            let mut call = request.id.branch(u64::from(ctx.id().0) << 16 | fork.waiting.len() as u64);
+            while self.tasks.contains(call.0) {
+                call = call.branch(0);
+            }
+            let request =
+                Request { id: call, transaction: None, precondition: Precondition::None, ..request };
+            self.tasks.entry(call.0, || Task { fork: Some(id), ..Task::new(ctx.id(), request, step) });
+            self.go(call, ctx);
+        }
+    }
+
+    pub(super) fn side_call_ended<P: FrontHost>(
+        &mut self,
+        id: OperationId,
+        outcome: Outcome,
+        ctx: &mut Context<P>,
+    ) {
+        self.side_calls -= 1;
+        let Some(fork) = self.forks.get_mut(&id) else { return };
+        fork.under_way -= 1;
+        fork.failure = fork.failure.or(outcome.cause());
+        if fork.failure.is_some() {
+            fork.waiting.clear();
+        }
+        if fork.under_way > 0 || !fork.waiting.is_empty() {
+            return self.call_sides(id, ctx);
+        }
+        if let Some(fork) = self.forks.remove(&id) {
+            self.join(fork, ctx);
+        }
+    }
+
+    fn join<P: FrontHost>(&mut self, fork: Fork, ctx: &mut Context<P>) {
+        match (fork.then, fork.failure) {
+            (Then::Begin(arrival), None) => return self.begin(arrival, ctx),
+            (Then::Begin((client, request, _)), Some(cause)) => {
+                ctx.send(client, Response::failed(request.id, cause))
+            }
+            (Then::Reply(client, reply), None) => reply.send(client, ctx),
+            (Then::Reply(client, reply), Some(cause)) => reply.in_doubt(cause).send(client, ctx),
+        }
+        self.admit(ctx);
+    }
+}
+
+/// The writes among some steps that these answers confirm, each as the row that it has left.
+pub(super) fn confirmed(steps: &[Request], answers: &[Response]) -> Vec<Request> {
+    let write = |answer: &Response| {
+        let step = steps
+            .iter()
+            .find(|step| step.is_write() && [answer.id, answer.id.in_attempt(0)].contains(&step.id))?;
+        let operand = answer.result.number.map_or(step.operand, Operand::Set);
+        let kind = if step.is_delete() { step.kind } else { OperationKind::Write };
+        answer.outcome.is_ok().then_some(Request {
+            id: answer.id,
+            kind,
+            operand,
+            value: if answer.id == step.id { step.value } else { answer.id.0 },
+            ..*step
+        })
+    };
+    answers.iter().filter_map(write).collect()
+}

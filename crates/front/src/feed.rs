@@ -1,0 +1,99 @@
+//! How changes get from the node that has them to one that follows it.
+
+use crate::message::{CLASS_CHECK, CLASS_FEED, CLASS_FEED_ASKED};
+use faultline_engine::{Ticket, Transport};
+use faultline_workload::operation::{Cell, HEADER_BYTES, KeyId, Request};
+use std::rc::Rc;
+
+#[derive(Clone, Debug)]
+pub enum FeedMessage {
+    /// Worker to queue: the next message. It is answered when there is one, or after a while.
+    Receive {
+        ticket: Ticket,
+    },
+    /// And back, with the number by which it is deleted.
+    Received {
+        ticket: Ticket,
+        message: Option<(u64, Request)>,
+    },
+    /// Worker to queue: this message is done.
+    Delete {
+        number: u64,
+    },
+    /// Connector to a server of a database: what was written after this version.
+    Tail {
+        ticket: Ticket,
+        after: u64,
+    },
+    /// And back, with the version to ask for next; none from a server that is not the primary.
+    Changes {
+        ticket: Ticket,
+        rows: Rc<[(KeyId, Cell)]>,
+        upto: Option<u64>,
+    },
+    /// The primary of a memory store to its replica, again and again: it is there, since this epoch, and has sent so many rows.
+    Beat {
+        epoch: u64,
+        sent: u64,
+    },
+    /// The same: a row was written.
+    Row {
+        epoch: u64,
+        key: KeyId,
+        cell: Cell,
+    },
+    /// The replica asks for all rows, and gets them.
+    Resync,
+    Snapshot {
+        epoch: u64,
+        sent: u64,
+        rows: Rc<[(KeyId, Cell)]>,
+    },
+}
+
+impl FeedMessage {
+    pub fn transport(&self) -> Transport {
+        match self {
+            FeedMessage::Beat { .. } | FeedMessage::Row { .. } | FeedMessage::Snapshot { .. } => {
+                Transport::Stream
+            }
+            _ => Transport::Pooled,
+        }
+    }
+
+    pub fn class(&self) -> u8 {
+        match self {
+            FeedMessage::Receive { .. }
+            | FeedMessage::Delete { .. }
+            | FeedMessage::Tail { .. }
+            | FeedMessage::Resync => CLASS_FEED_ASKED,
+            FeedMessage::Beat { .. } => CLASS_CHECK,
+            _ => CLASS_FEED,
+        }
+    }
+
+    pub fn bytes(&self) -> u32 {
+        let payload = match self {
+            FeedMessage::Received { message: Some((_, event)), .. } => event.bytes,
+            FeedMessage::Row { cell, .. } => cell.bytes,
+            FeedMessage::Changes { rows, .. } | FeedMessage::Snapshot { rows, .. } => {
+                rows.iter().fold(0u32, |sum, (_, cell)| sum.saturating_add(20 + cell.bytes))
+            }
+            _ => 0,
+        };
+        (HEADER_BYTES + 20).saturating_add(payload)
+    }
+
+    /// The events that it hands over.
+    pub fn events(&self) -> usize {
+        match self {
+            FeedMessage::Received { message, .. } => message.iter().len(),
+            FeedMessage::Changes { rows, .. } => rows.len(),
+            _ => 0,
+        }
+    }
+
+    pub fn is_answer(&self) -> bool {
+        matches!(self, FeedMessage::Received { .. } | FeedMessage::Changes { .. })
+    }
+}

@@ -1,0 +1,187 @@
+//! A search index: a copy of the rows that is made for finding them.
+//!
+//! Models: Elasticsearch (8) or OpenSearch. Each node is one shard, and has the rows that hash to it. A write is confirmed when it
+//! is on the node's disk (the translog). Searches find it only after the next refresh, so the index is always a little behind.
+//!
+//! A search goes to any node. That node asks all the others, and answers when the last one has. So a search is as slow as the
+//! slowest shard, and fails if one shard is down.
+//!
+//! The index has not the last word on anything. Whoever writes a row to its store has to write it here too, and nobody repairs what
+//! was missed. Writes that arrive in the wrong order leave the older one.
+//!
+//! Simplified: a search looks for one row, and its core time does not depend on the size of the index.
+//!
+//! Left out: replicas of shards, partial results, merging of segments, building the index anew.
+
+use crate::journal::{Journal, JournalRecord};
+use crate::message::{FrontEvent, FrontHost, FrontMessage, FrontTimer, FrontToken};
+use crate::settings::CacheNodes;
+use faultline_engine::table::Table;
+use faultline_engine::{Context, Distribution, NodeId, SimDuration, SimTime, Stream};
+use faultline_workload::operation::{Cause, Cell, KeyId, OperationId, Request, Response, ServedBy};
+use std::collections::{BTreeMap, VecDeque};
+use std::rc::Rc;
+
+/// Writes that wait for the disk, and searches that wait for shards, at most.
+const WAITING_MAX: usize = 4_096;
+/// Writes that one refresh takes in at most.
+const UNREFRESHED_MAX: usize = 16_384;
+/// A search that has waited so long is forgotten at the next refresh.
+const SEARCH_TIMEOUT: SimDuration = SimDuration::from_ms(5_000);
+
+pub struct IndexSettings {
+    pub shards: CacheNodes,
+    pub refresh: SimDuration,
+    pub query_service: Distribution,
+    pub write_service: Distribution,
+}
+
+#[derive(Clone)]
+struct Search {
+    from: NodeId,
+    began: SimTime,
+    awaited: Vec<NodeId>,
+    found: Option<Cell>,
+}
+
+#[derive(Clone)]
+pub struct IndexNode {
+    settings: Rc<IndexSettings>,
+    /// What searches find, and the writes since the last refresh.
+    rows: BTreeMap<KeyId, Cell>,
+    unrefreshed: Vec<(u64, Request)>,
+    unsynced: VecDeque<(NodeId, u64, Request)>,
+    /// The number of the last write in the translog.
+    last_number: u64,
+    searches: Table<Search>,
+}
+
+fn cell_of(write: &Request) -> Cell {
+    Cell { content: write.written_blindly(1), bytes: write.bytes, count: 0 }
+}
+
+impl IndexNode {
+    pub fn new(settings: Rc<IndexSettings>) -> IndexNode {
+        IndexNode {
+            settings,
+            rows: BTreeMap::new(),
+            unrefreshed: Vec::new(),
+            unsynced: VecDeque::new(),
+            last_number: 0,
+            searches: Table::default(),
+        }
+    }
+
+    /// What searches find.
+    pub fn rows(&self) -> &BTreeMap<KeyId, Cell> {
+        &self.rows
+    }
+
+    /// The writes that they find after the next refresh.
+    pub fn unrefreshed(&self) -> impl Iterator<Item = &Request> {
+        self.unrefreshed.iter().map(|(_, write)| write)
+    }
+
+    pub fn shard_of(&self, key: KeyId) -> NodeId {
+        self.settings.shards.of(key)
+    }
+
+    /// For each search, a shard that it waits for.
+    pub fn awaited(&self) -> impl Iterator<Item = NodeId> + '_ {
+        self.searches.iter().filter_map(|(_, search)| search.awaited.first().copied())
+    }
+
+    pub fn service_time(&self, is_write: bool, stream: &mut Stream) -> SimDuration {
+        if is_write { &self.settings.write_service } else { &self.settings.query_service }.sample(stream)
+    }
+
+    pub fn on_start<P: FrontHost>(&mut self, journal: &Journal, ctx: &mut Context<P>) {
+        self.rows.clone_from(&journal.rows);
+        self.unrefreshed = journal.messages.iter().map(|(number, write)| (*number, *write)).collect();
+        self.last_number = journal.messages.keys().next_back().copied().unwrap_or(0);
+        ctx.set_timer(self.settings.refresh, FrontTimer::Tick);
+    }
+
+    pub fn on_request<P: FrontHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
+        let Request { id, key, .. } = request;
+        if self.unsynced.len() + self.searches.len() >= WAITING_MAX
+            || request.is_write() && self.unrefreshed.len() >= UNREFRESHED_MAX
+            || ctx.disk_falls_behind()
+        {
+            return ctx.send(from, Response::failed(id, Cause::Overloaded));
+        }
+        if request.is_write() {
+            self.last_number += 1;
+            self.unsynced.push_back((from, self.last_number, request));
+            ctx.disk_append(JournalRecord::Message(self.last_number, Some(request)));
+            return ctx.disk_sync(FrontToken::Journalled);
+        }
+        let awaited: Vec<NodeId> =
+            self.settings.shards.all().iter().copied().filter(|shard| *shard != ctx.id()).collect();
+        awaited.iter().for_each(|shard| ctx.send(*shard, FrontMessage::Query { id, key }));
+        let search = Search { from, began: ctx.monotonic(), awaited, found: self.rows.get(&key).copied() };
+        self.searches.entry(id.0, || search);
+        self.on_hits(ctx.id(), id, None, ctx);
+    }
+
+    pub fn on_journalled<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+        let Some((from, number, write)) = self.unsynced.pop_front() else { return };
+        self.unrefreshed.push((number, write));
+        ctx.send(
+            from,
+            Response { served_by: ServedBy::Index, ..Response::ok(write.id, cell_of(&write).content, 0) },
+        );
+    }
+
+    pub fn on_message<P: FrontHost>(&mut self, from: NodeId, message: FrontMessage, ctx: &mut Context<P>) {
+        match message {
+            FrontMessage::Query { id, key } => {
+                ctx.send(from, FrontMessage::Hits { id, cell: self.rows.get(&key).copied() })
+            }
+            FrontMessage::Hits { id, cell } => self.on_hits(from, id, cell, ctx),
+            _ => {}
+        }
+    }
+
+    fn on_hits<P: FrontHost>(
+        &mut self,
+        shard: NodeId,
+        id: OperationId,
+        cell: Option<Cell>,
+        ctx: &mut Context<P>,
+    ) {
+        let Some(search) = self.searches.get_mut(id.0) else { return };
+        search.awaited.retain(|other| *other != shard);
+        search.found = search.found.or(cell);
+        if search.awaited.is_empty() {
+            let Cell { content, bytes, .. } = search.found.unwrap_or_default();
+            ctx.send(
+                search.from,
+                Response { served_by: ServedBy::Index, ..Response::ok(id, content, bytes) },
+            );
+            self.searches.remove(id.0);
+        }
+    }
+
+    /// Another shard has refused or reset the connection.
+    pub fn on_disconnected<P: FrontHost>(&mut self, shard: NodeId, ctx: &mut Context<P>) {
+        for (id, search) in self.searches.iter().filter(|(_, search)| search.awaited.contains(&shard)) {
+            ctx.send(search.from, Response::failed(OperationId(*id), Cause::ConnectionRefused));
+        }
+        self.searches.retain(|search| !search.awaited.contains(&shard));
+    }
+
+    pub fn refresh<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+        for (number, write) in self.unrefreshed.drain(..) {
+            let (key, cell) = (write.key, cell_of(&write));
+            self.rows.insert(key, cell);
+            ctx.disk_append(JournalRecord::Row(key, cell));
+            ctx.disk_append(JournalRecord::Message(number, None));
+            ctx.output(FrontEvent::Applied { node: ctx.id(), key, write: cell.content.value });
+        }
+        ctx.disk_sync_background();
+        let now = ctx.monotonic();
+        self.searches.retain(|search| now.since(search.began) < SEARCH_TIMEOUT);
+        ctx.set_timer(self.settings.refresh, FrontTimer::Tick);
+    }
+}

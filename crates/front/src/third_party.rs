@@ -1,0 +1,131 @@
+//! A provider outside of your system: it charges a card or sends a mail for each write that it is told of.
+//!
+//! Models: an API such as Stripe's or that of Amazon SES. A call takes a while, and some calls fail. Calls above the provider's
+//! rate limit are refused (HTTP 429). The effect happens when the call has been worked on, also if the caller has stopped waiting
+//! by then. A caller that tries again therefore causes the effect twice.
+//!
+//! With idempotency keys, the provider remembers each write that has had its effect. It confirms a second call for the same write,
+//! and does nothing.
+//!
+//! Simplified: the provider cannot crash, but it can be cut off or answer with errors. A call that fails has no effect. The
+//! newest 100,000 keys are remembered, where real providers remember them for a day. Its fees are a price for each call.
+//!
+//! Left out: webhooks, refunds.
+
+use crate::message::{FrontEvent, FrontHost, FrontTimer};
+use faultline_call::limiter::{Limit, Limiter};
+use faultline_engine::{Context, Distribution, NodeId, PendingTable, SimDuration, SimTime};
+use faultline_workload::operation::{Cause, DERIVED, Request, Response, ServedBy};
+use std::collections::{BTreeSet, VecDeque};
+use std::rc::Rc;
+
+const KEYS_MAX: usize = 100_000;
+/// Calls under way at most, and a time that none reaches.
+const CALLS_MAX: usize = 65_536;
+const CALL_MAX: SimDuration = SimDuration::from_ms(86_400_000);
+
+pub struct ThirdPartySettings {
+    pub latency: Distribution,
+    /// The share of calls that fail when nothing is wrong.
+    pub errors: f64,
+    pub limit: Option<Limit>,
+    pub has_idempotency_keys: bool,
+}
+
+#[derive(Clone)]
+pub struct ThirdParty {
+    settings: Rc<ThirdPartySettings>,
+    calls: PendingTable<(NodeId, Request)>,
+    limiter: Limiter,
+    /// The writes that have had their effect, and the same with the oldest first.
+    keys: BTreeSet<u64>,
+    keys_in_order: VecDeque<u64>,
+    /// The share of calls that a fault lets fail.
+    pub errors: f64,
+    effects: u64,
+    throttled_at: Option<SimTime>,
+}
+
+impl ThirdParty {
+    pub fn new(settings: Rc<ThirdPartySettings>) -> ThirdParty {
+        ThirdParty {
+            settings,
+            calls: PendingTable::new(CALL_MAX, CALLS_MAX),
+            limiter: Limiter::default(),
+            keys: BTreeSet::new(),
+            keys_in_order: VecDeque::new(),
+            errors: 0.0,
+            effects: 0,
+            throttled_at: None,
+        }
+    }
+
+    pub fn effects(&self) -> u64 {
+        self.effects
+    }
+
+    /// The share of its calls that fail now.
+    pub fn error_share(&self) -> f64 {
+        self.errors.max(self.settings.errors)
+    }
+
+    /// Whether it has refused a call in the last second.
+    pub fn throttles(&self, now: SimTime) -> bool {
+        self.throttled_at.is_some_and(|at| now.since(at) <= SimDuration::from_ms(1_000))
+    }
+
+    /// The calls that it works on.
+    pub fn calls(&self) -> impl Iterator<Item = &Request> {
+        self.calls.iter().map(|(_, request)| request)
+    }
+
+    pub fn on_request<P: FrontHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
+        let now = ctx.monotonic();
+        let is_allowed = self.settings.limit.is_none_or(|limit| self.limiter.allows(limit, now));
+        match is_allowed.then(|| self.calls.insert(now, (from, request))) {
+            Some(Ok(ticket)) => {
+                let takes = self.settings.latency.sample(ctx.random());
+                ctx.set_timer(takes, FrontTimer::Served { ticket });
+            }
+            _ => {
+                self.throttled_at = Some(now);
+                ctx.send(from, Response::failed(request.id, Cause::Throttled));
+            }
+        }
+    }
+
+    pub fn on_timer<P: FrontHost>(&mut self, timer: FrontTimer, ctx: &mut Context<P>) {
+        let FrontTimer::Served { ticket } = timer else { return };
+        let Some((from, request)) = self.calls.remove(ticket) else { return };
+        if ctx.random().chance(self.error_share()) {
+            return ctx.send(from, Response::failed(request.id, Cause::ServerError));
+        }
+        if self.is_new(request.value & !DERIVED) {
+            self.effects += 1;
+            ctx.output(FrontEvent::Applied { node: ctx.id(), key: request.key, write: request.value });
+        }
+        ctx.send(
+            from,
+            Response {
+                served_by: ServedBy::Service,
+                ..Response::ok(request.id, request.written_blindly(0), 0)
+            },
+        );
+    }
+
+    fn is_new(&mut self, key: u64) -> bool {
+        if !self.settings.has_idempotency_keys {
+            return true;
+        }
+        if !self.keys.insert(key) {
+            return false;
+        }
+        self.keys_in_order.push_back(key);
+        if self.keys.len() > KEYS_MAX
+            && let Some(oldest) = self.keys_in_order.pop_front()
+        {
+            self.keys.remove(&oldest);
+        }
+        true
+    }
+}

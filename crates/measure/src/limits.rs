@@ -1,0 +1,33 @@
+//! How far a rate limit has let a client go, whatever its nodes believed.
+
+use faultline_engine::{SimDuration, SimTime};
+use std::collections::{BTreeMap, VecDeque};
+
+#[derive(Clone)]
+pub struct LimitLedger {
+    pub part: usize,
+    pub limit: u32,
+    pub window: SimDuration,
+    /// By client: when its requests of the last window were let through.
+    passed: BTreeMap<u32, VecDeque<SimTime>>,
+    /// The most requests of one client that passed in any span as long as a window.
+    pub most: u32,
+}
+
+impl LimitLedger {
+    pub fn new(part: usize, limit: u32, window: SimDuration) -> LimitLedger {
+        LimitLedger { part, limit, window, passed: BTreeMap::new(), most: 0 }
+    }
+
+    pub fn admitted(&mut self, client: u32, now: SimTime) {
+        let passed = self.passed.entry(client).or_default();
+        while passed.pop_front_if(|at| now.since(*at) >= self.window).is_some() {}
+        passed.push_back(now);
+        self.most = self.most.max(passed.len() as u32);
+    }
+
+    /// By what share of the limit that was too much.
+    pub fn excess(&self) -> f64 {
+        f64::from(self.most.saturating_sub(self.limit)) / f64::from(self.limit)
+    }
+}

@@ -1,0 +1,36 @@
+// What people draw runs: a part without a meaning idles, wires offer their meanings, and regions are frames.
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+
+import { addParts, partIn } from "./controls.mjs";
+import { launchBrowser, openPage, settings } from "./harness.mjs";
+
+let browser;
+before(async () => (browser = await launchBrowser()));
+after(() => browser.close());
+
+test("idle workers leave the rest running, a queue gives them work, and its wire can mean something else", async () => {
+  const opened = await openPage(browser, { url: `${settings.url}#/build`, screen: { viewport: { width: 1280, height: 720 } } });
+  const { page } = opened;
+  const label = (words) => page.locator(".wire text", { hasText: words }).first().waitFor();
+  await addParts(page, "Users", "Service", "Database", "Workers");
+  await page.getByText(/^Workers have nothing to do.*The rest runs meanwhile\./).waitFor();
+  assert.equal(await page.locator(".questions.outdated").count(), 0);
+
+  await addParts(page, "Queue");
+  await label("takes the");
+  await partIn(page, "Service").click();
+  await page.locator(".board-called").getByText("Queue", { exact: true }).click();
+  await page.getByLabel("What it does").selectOption("notify");
+  await label("writes own");
+
+  await partIn(page, "Database").click();
+  await page.getByRole("textbox", { name: "Region" }).fill("Europe");
+  await page.keyboard.press("Enter");
+  await page.locator(".region text", { hasText: "region Europe" }).waitFor();
+  await page.getByRole("textbox", { name: "Region" }).fill("");
+  await page.keyboard.press("Enter");
+  await page.locator(".region").waitFor({ state: "detached" });
+  opened.assertNoProblems();
+});
