@@ -426,7 +426,7 @@ fn content(part: &PartSection) -> Content {
 /// The settings of a counting service, if all its parts are there.
 fn counting(drawn: &DesignSection) -> Option<ServiceSection> {
     let mut service = ServiceSection::default();
-    let (mut found, mut database, mut has_ring) = (0, None, false);
+    let (mut database, mut has_ring) = (None, false);
     for part in drawn.parts.values() {
         match part {
             PartSection::Collectors(collectors) => service.collectors = collectors.clone(),
@@ -438,13 +438,12 @@ fn counting(drawn: &DesignSection) -> Option<ServiceSection> {
             PartSection::Ring(_) => has_ring = true,
             _ => {}
         }
-        found += usize::from(part.kind().is_counting());
     }
     let CountingSection { store, model, follow_every } = drawn.counting.clone().unwrap_or_default();
     // Counts are in the ring, titles and names in the database beside it.
     let metadata = database.filter(|_| has_ring).cloned();
     let service = ServiceSection { store, model, follow_every, metadata, ..service };
-    (found == Kind::COUNTING.len()).then_some(service)
+    Kind::COUNTING.iter().all(|kind| drawn.parts.values().any(|part| part.kind() == *kind)).then_some(service)
 }
 
 /// Writes every cluster of a scenario out as parts and wires. A run of it has the same trace hash.

@@ -99,7 +99,12 @@ fn handled(report: &ClusterReport, part: &str) -> u64 {
     report.parts[part].handled
 }
 
-const PLAIN: [(&str, &str); 11] = [
+const PLAIN: [(&str, &str); 12] = [
+    // As many parts of the counting service's kinds as that has.
+    (
+        "people>app app>db db>log workers>log workers>files workers2>log workers2>files2",
+        "ask ask capture read write read write",
+    ),
     (
         "people>cdn cdn>files people>balancer balancer>app app>db app>cache app>files app>queue workers>queue workers>files",
         "ask ask ask ask ask cache own_data notify read derive",

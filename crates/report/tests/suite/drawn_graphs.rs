@@ -10,7 +10,6 @@ use faultline_scenario::idle::without_idle;
 use faultline_scenario::meaning::meanings;
 use faultline_scenario::{Scenario, ScenarioError};
 use faultline_test_runs::run;
-use std::ops::Range;
 
 /// Wires that grow out from the users, as people draw them. A few lead where none can, or join parts that are there already.
 fn graph(seed: u64) -> String {
@@ -87,15 +86,19 @@ fn trouble(scenario: Scenario) -> Option<String> {
     let without_work: Vec<&String> = keys.filter(|key| report.parts[*key].handled == 0).collect();
     // Where two ways lead to a provider, it is drawn to act twice.
     let is_tree = design.wires.iter().filter(|wire| reached.contains(&wire.from)).count() < reached.len();
-    let wrong =
-        report.copies.as_ref().map_or(0, |copies| copies.missing + copies.effects_twice * u64::from(is_tree))
-            + report.lost_acknowledged_writes;
+    // Where users choose among ways to one store, those writes are rightly missing that pass by the service which tells a copy.
+    let has_bypass =
+        !is_tree && design.parts_of(Kind::Users).any(|users| design.called_by(users).count() > 1);
+    let wrong = report.copies.as_ref().map_or(0, |copies| {
+        copies.missing * u64::from(!has_bypass) + copies.effects_twice * u64::from(is_tree)
+    }) + report.lost_acknowledged_writes;
     (operations.ok + operations.under_way < operations.invoked || wrong > 0 || !without_work.is_empty()).then(
         || format!("{:?}, {wrong} writes lost or doubled, without work: {without_work:?}", report.causes),
     )
 }
 
-fn all_work(seeds: Range<u64>) {
+#[test]
+fn whatever_runs_answers_everything_and_gives_every_part_work() {
     let of_seed = |seed: u64| {
         let wires = graph(seed);
         let mut tree = drawn(&wires);
@@ -104,17 +107,6 @@ fn all_work(seeds: Range<u64>) {
         let (scenario, idle) = without_idle(&tree).ok()?;
         Some(format!("{wires} ({} idle): {}", idle.len(), trouble(scenario)?))
     };
-    let troubles: Vec<String> = seeds.filter_map(of_seed).collect();
+    let troubles: Vec<String> = (0..1_000).filter_map(of_seed).collect();
     assert!(troubles.is_empty(), "{}", troubles.join("\n"));
-}
-
-#[test]
-fn whatever_runs_answers_everything_and_gives_every_part_work() {
-    all_work(0..150);
-}
-
-#[test]
-#[ignore = "cargo xtask test --long seeds"]
-fn so_do_a_thousand_graphs() {
-    all_work(150..1_000);
 }
