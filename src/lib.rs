@@ -18,6 +18,7 @@ pub use faultline_on_call as on_call;
 #[cfg(all(target_arch = "wasm32", feature = "page"))]
 pub use faultline_page as ui;
 pub use faultline_quantity as quantity;
+pub use faultline_raft as raft;
 pub use faultline_report as report;
 pub use faultline_ring as ring;
 pub use faultline_search as search;

@@ -52,6 +52,20 @@ for (const screen of ["desktop", "phone"]) {
   });
 }
 
+test("a timer that is pressed runs out, and its server leads the next term", async () => {
+  const { opened, hand } = await open("#/learn/electing-a-leader");
+  await hand.scrollIntoViewIfNeeded();
+  const row = (server) => hand.locator(`tr[data-server=db-mysql-1-${server}]`);
+  await row(1).getByText("leader, term 1").waitFor();
+  await row(3).getByRole("button", { name: /^Let the timer of C run out/ }).click();
+  await hand.and(hand.page().locator("[aria-busy=false]")).waitFor();
+  await finish(hand);
+  await row(3).getByText("leader, term 2").waitFor();
+  await row(2).getByText("follower, term 2, voted for C").waitFor();
+  assert.deepEqual(opened.problems, []);
+  await opened.close();
+});
+
 /** A lesson with two graded puzzles. A prediction asks about the figure `cache`; in the figure `ring`, an addition is to be lost. */
 const PUZZLES = fileURLToPath(new URL("../released/3/cache.md", import.meta.url));
 

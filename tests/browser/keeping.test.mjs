@@ -211,8 +211,8 @@ test("an interview keeps an unfinished drawing, also when an answer changes its 
   const second = await page.context().newPage();
   await second.goto(`${settings.url}#/interview/url-shortener`);
   await shows(second, parts, 1);
-  await addAlone(second, "Object store");
-  await shows(page, [...parts, "Object store"].sort(), 2);
+  await addAlone(second, "Workers");
+  await shows(page, [...parts, "Workers"].sort(), 2);
   await second.close();
   await press(page, "Hand in the design");
   await page.getByText("Your last change cannot run").waitFor();

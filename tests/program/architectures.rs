@@ -113,7 +113,7 @@ fn wired_parts_that_no_request_reaches_get_a_warning() {
 
 #[test]
 fn the_released_samples_of_architectures_run() {
-    for (file, part) in [("architectures.json", "cdn"), ("regions.json", "db2")] {
+    for (file, part) in [("architectures.json", "cdn"), ("regions.json", "db2"), ("raft.json", "db")] {
         let sample = root().join("tests/released/3").join(file).display().to_string();
         assert!(
             json_of(&["run", &sample, "--json"])["clusters"][0]["parts"][part]["handled"].as_u64() > Some(50),

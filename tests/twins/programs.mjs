@@ -19,6 +19,7 @@ const PROGRAMS = {
     versionFlag: "--version",
     source: "`micromamba create -n mysql -c conda-forge mysql-server=8.4`, and put that environment's bin on PATH",
   },
+  etcd: { product: "etcd", versionFlag: "--version", source: "`micromamba create -n etcd -c conda-forge etcd`, and put that environment's bin on PATH" },
   initdb: POSTGRESQL,
   postgres: POSTGRESQL,
   "redis-server": {
@@ -40,7 +41,7 @@ export async function versionOf(program) {
   const { product, versionFlag } = PROGRAMS[program];
   const { stdout, stderr } = await promisify(execFile)(program, [versionFlag]);
   // The words before the number matter: mysqld prints its own path first, which may hold another version.
-  const version = /(?:nginx\/|version |Ver |v=|\(PostgreSQL\) )(\d+\.\d+(?:\.\d+)?)/.exec(stdout + stderr);
+  const version = /(?:nginx\/|version |Version: |Ver |v=|\(PostgreSQL\) )(\d+\.\d+(?:\.\d+)?)/.exec(stdout + stderr);
   if (!version) throw new Error(`\`${program} ${versionFlag}\` printed no version: ${stdout}${stderr}`);
   return `${product} ${version[1]}`;
 }

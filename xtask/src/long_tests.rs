@@ -46,7 +46,7 @@ pub static PARTS: [Part; 9] = [
     },
     Part {
         name: "twins",
-        about: "experiments on real nginx, HAProxy, MySQL, PostgreSQL and Redis, held against the simulator",
+        about: "experiments on real nginx, HAProxy, MySQL, PostgreSQL, Redis and etcd, held against the simulator",
         needs_browser: false,
         run: twins::test,
     },

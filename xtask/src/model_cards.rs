@@ -10,7 +10,7 @@ use anyhow::{Context, Result};
 use crate::checkout;
 
 /// Role name and the module whose doc is its model card.
-const CARDS: [(&str, &str); 24] = [
+const CARDS: [(&str, &str); 25] = [
     // Of no role: the search shows it.
     ("fault-model", "crates/scenario/src/fault_model.rs"),
     ("client", "crates/workload/src/client/mod.rs"),
@@ -19,6 +19,8 @@ const CARDS: [(&str, &str); 24] = [
     ("backup-store", "crates/sql/src/backup_store.rs"),
     ("shard-proxy", "crates/sql/src/shard_proxy/mod.rs"),
     ("mysql", "crates/sql/src/mysql/mod.rs"),
+    // Of a database server whose shard replicates by Raft.
+    ("raft", "crates/sql/src/mysql/consensus/mod.rs"),
     ("ring-node", "crates/ring/src/ring_node/mod.rs"),
     ("collector", "crates/service/src/collector.rs"),
     ("broker", "crates/event_log/src/lib.rs"),

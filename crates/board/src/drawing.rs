@@ -265,7 +265,10 @@ impl Drawing {
     pub fn waits_for_person(&self, key: &str) -> bool {
         let number = |part: &Part, field: &str| part.section[field].as_u64().unwrap_or_default();
         self.part(key).is_some_and(|part| {
-            part.kind == Kind::Database && number(&part, "replicas") > 0 && number(&part, "config_nodes") == 0
+            part.kind == Kind::Database
+                && number(&part, "replicas") > 0
+                && number(&part, "config_nodes") == 0
+                && part.section["replication"] != "raft"
         })
     }
 

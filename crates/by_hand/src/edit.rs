@@ -194,6 +194,7 @@ pub enum Second {
     Copy,
     Database,
     Ring,
+    Raft,
 }
 
 /// The scenario with a second design, which plays the same script.
@@ -203,6 +204,7 @@ pub fn with_second(scenario: &Scenario, second: Second) -> Result<Scenario, Scen
     let (mut cluster, name) = match second {
         Second::Copy => (tree["clusters"][0].clone(), text!("hand.second-copy")),
         Second::Database => (drawn(json!({"database": {"replicas": 1}})), text!("hand.second-database")),
+        Second::Raft => (drawn(json!({"database": {"replication": "raft"}})), text!("hand.second-raft")),
         Second::Ring => (drawn(json!({"ring": {"nodes": 3}})), text!("hand.second-ring")),
     };
     let is_taken = scenario.clusters.iter().any(|first| first.name() == name);
@@ -223,6 +225,11 @@ pub fn with_only(scenario: &Scenario, cluster: usize) -> Result<Scenario, Scenar
 /// The scenario with its traffic paused if it goes on, and the reverse.
 pub fn with_other_traffic(scenario: &Scenario) -> Result<Scenario, ScenarioError> {
     checked(scenario, |_, script| script.traffic ^= true)
+}
+
+/// The scenario that shows the Raft of its event log if it does not, and the reverse.
+pub fn with_other_raft_view(scenario: &Scenario) -> Result<Scenario, ScenarioError> {
+    checked(scenario, |_, script| script.shows_raft ^= true)
 }
 
 pub fn with_another_client(scenario: &Scenario) -> Result<Scenario, ScenarioError> {

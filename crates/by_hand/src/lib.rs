@@ -13,6 +13,7 @@ mod findings;
 pub mod follow;
 pub mod geometry;
 pub mod playback;
+mod raft;
 mod scenes;
 mod stage;
 pub mod table;

@@ -72,6 +72,8 @@ pub struct Scene {
     /// By node.
     pub nodes: Vec<Shown>,
     pub messages: Vec<Message>,
+    /// The Raft groups that have a watched row.
+    pub groups: Vec<Group>,
     /// The indexes of the links that are cut, in one direction or both.
     pub cuts: Vec<usize>,
     /// The steps whose faults last, each with its words.
@@ -81,6 +83,36 @@ pub struct Scene {
     pub place: Place,
     /// Whether the last step is over here.
     pub is_turn: bool,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Group {
+    /// The index of the first entry that is shown.
+    pub first_index: u64,
+    pub servers: Vec<ServerLog>,
+}
+
+/// One server of a Raft group.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct ServerLog {
+    /// What steps call it.
+    pub name: String,
+    pub title: String,
+    /// Its role, its term and its vote.
+    pub state: String,
+    pub is_leader: bool,
+    pub is_down: bool,
+    /// What is left of its election timer, and the most that it can have, in ms.
+    pub timer: Option<(u32, u32)>,
+    /// By index, equally many for all servers of the group.
+    pub entries: Vec<Option<LogEntry>>,
+}
+
+/// Its chip is an outline until the server knows that it is committed.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct LogEntry {
+    pub term: u32,
+    pub chip: Chip,
 }
 
 /// How far a script has come. Designs that play the same script are kept in step by it.

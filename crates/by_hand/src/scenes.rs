@@ -118,6 +118,7 @@ impl Writer<'_> {
             caption: String::new(),
             nodes: (0..stage.ids.len()).map(|node| self.node(node, moment)).collect(),
             messages: self.messages(moment),
+            groups: subject.groups(moment),
             cuts: (0..stage.links.len()).filter(is_cut).collect(),
             faults: moment.faults.iter().filter_map(fault).collect(),
             has_other_faults: moment.has_other_faults,
@@ -202,7 +203,8 @@ impl Writer<'_> {
 
     fn node(&self, node: usize, moment: &Moment) -> Shown {
         let id = self.stage.ids[node];
-        let NodeState { standing, is_primary, holdings, locks } = &*moment.nodes[id.index()];
+        let NodeState { standing, is_primary, holdings, locks, raft } = &*moment.nodes[id.index()];
+        let office = raft.as_ref().map(crate::raft::short_office);
         let has_peers =
             self.stage.nodes.iter().filter(|other| other.group == self.stage.nodes[node].group).count() > 1;
         let state = match (standing, is_primary) {
@@ -210,6 +212,7 @@ impl Writer<'_> {
             (Standing::Killed, _) => text!("hand.state.killed"),
             (Standing::Starting, _) => text!("hand.state.starting"),
             (Standing::Paused, _) => text!("hand.state.paused"),
+            (Standing::Up, _) if let Some(office) = &office => office,
             (Standing::Up, Some(true)) if has_peers => text!("hand.state.primary"),
             (Standing::Up, Some(false)) => text!("hand.state.replica"),
             (Standing::Up, _) => "",
@@ -284,6 +287,7 @@ fn actor(happening: &Happening) -> Option<NodeId> {
         | Happening::Forgot { node, .. }
         | Happening::Became { node, .. }
         | Happening::Promoted { node }
+        | Happening::Raft { node, .. }
         | Happening::Degraded { node }
         | Happening::Balanced { balancer: node, .. }
         | Happening::Answered { client: node, .. }

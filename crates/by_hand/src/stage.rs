@@ -103,7 +103,9 @@ fn shown(subject: &Subject, ways: &BTreeSet<(NodeId, NodeId)>, servers: &[NodeId
     }
     others.extend(ways.iter().flat_map(|(from, to)| [*from, *to]));
     for moment in subject.runner.moments() {
-        others.extend(servers.iter().filter(|node| !moment.nodes[node.index()].holdings.is_empty()));
+        others.extend(servers.iter().filter(|node| {
+            !moment.nodes[node.index()].holdings.is_empty() || moment.nodes[node.index()].raft.is_some()
+        }));
     }
     subject
         .clients

@@ -302,6 +302,7 @@ pub(crate) fn label(subject: &Subject, cargo: &Cargo) -> &'static str {
             text!("hand.label.done")
         }
         Purpose::Response(kind, Outcome::Ok) if !kind.is_of_rows() => text!("hand.label.committed"),
+        Purpose::Raft(says) => crate::raft::label(says),
         Purpose::Inquire => text!("hand.label.inquire"),
         Purpose::StoreBatch => text!("hand.label.batch"),
         Purpose::Request(kind) if kind.is_write() => text!("hand.label.write"),

@@ -2,6 +2,7 @@
 
 use crate::values::{Subject, label, list, value_text};
 use faultline_cluster::script::cargo::{Cargo, Purpose};
+use faultline_cluster::script::consensus::Office;
 use faultline_cluster::script::holdings::{Holding, Keeping, Value, Version};
 use faultline_cluster::script::{Answer, Happening, Moment, Passage, Standing, UnderWay};
 use faultline_engine::NodeId;
@@ -240,6 +241,7 @@ impl Subject<'_> {
         match cargo.purpose {
             Purpose::Request(kind) if !kind.is_of_rows() => ending_asked(kind, from, to),
             Purpose::Response(kind, Outcome::Ok) if !kind.is_of_rows() => ending_confirmed(kind, from, to),
+            Purpose::Raft(says) => crate::raft::sent(says, from, to),
             Purpose::Inquire => text!("hand.sent.inquire", from, to),
             Purpose::Verdict { commits } => text!("hand.sent.verdict", from, to, commits),
             Purpose::StoreBatch => text!("hand.sent.store-batch", from, to),
@@ -273,6 +275,7 @@ impl Subject<'_> {
                 }
             }
             Purpose::Response(_, Outcome::Failed(Cause::Deadlock)) => text!("hand.sent.deadlock", from, to),
+            Purpose::Response(_, Outcome::Unknown(Cause::NotPrimary)) => text!("hand.sent.deposed", from, to),
             Purpose::Response(_, Outcome::Failed(cause) | Outcome::Unknown(cause)) => {
                 text!("hand.sent.error", from, to, cause = describe(cause))
             }
@@ -378,12 +381,22 @@ impl Subject<'_> {
             Happening::Undelivered(ref message) => {
                 text!("hand.said.undelivered", message = self.message(message))
             }
+            Happening::Holds { node, ref holding } if let Some(said) = self.logs(node, holding, moment) => {
+                said
+            }
             Happening::Holds { node, ref holding } => {
                 self.holds(&self.named(node), holding, &moment.nodes[node.index()].holdings)
             }
             Happening::Forgot { node, ref holding } => {
+                let follows = moment.nodes[node.index()]
+                    .raft
+                    .as_ref()
+                    .is_some_and(|own| matches!(own.office, Office::Follower { .. }));
                 let (node, value) = (self.named(node), value_text(&holding.value));
                 match holding.keeping {
+                    Keeping::Uncommitted if follows && !self.is_statement(holding.value.write) => {
+                        text!("hand.said.truncated", node, value)
+                    }
                     Keeping::HintFor(_) => text!("hand.said.forgot-hint", node),
                     Keeping::Uncommitted | Keeping::Prepared => {
                         text!("hand.said.undone", node, key = self.key(holding.key))
@@ -413,6 +426,10 @@ impl Subject<'_> {
                     Standing::Killed | Standing::Crashed => text!("hand.said.down", node),
                 }
             }
+            Happening::Raft { node, turn } => crate::raft::turn(turn, &self.named(node)),
+            Happening::Promoted { node } if moment.nodes[node.index()].raft.is_some() => {
+                text!("hand.said.takes-office", node = self.named(node))
+            }
             Happening::Promoted { node } => text!("hand.said.promoted", node = self.named(node)),
             Happening::Degraded { node } => text!("hand.said.degraded", node = self.named(node)),
             Happening::Balanced { balancer, backend, is_in } => {
@@ -425,6 +442,18 @@ impl Subject<'_> {
             }
             Happening::WritesLost { writes } => text!("hand.said.writes-lost", writes),
             Happening::Step { .. } | Happening::Sent { .. } | Happening::Answered { .. } => String::new(),
+        }
+    }
+
+    /// What it means if a server of a Raft shard holds a value that reads do not see.
+    fn logs(&self, node: NodeId, holding: &Holding, moment: &Moment) -> Option<String> {
+        let server = moment.nodes[node.index()].raft.as_ref()?;
+        let is_open = server.office == Office::Leader && self.is_statement(holding.value.write);
+        let (node, value) = (self.named(node), values_text(&[holding.value]));
+        match holding.keeping {
+            Keeping::Uncommitted if !is_open => Some(text!("hand.holds.appended", node, value)),
+            Keeping::Unapplied => Some(text!("hand.holds.learnt", node, value)),
+            _ => None,
         }
     }
 

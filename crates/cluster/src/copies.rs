@@ -4,6 +4,7 @@ use super::role::Role;
 use super::run::ClusterRun;
 use super::watcher::Notable;
 use faultline_engine::{NodeId, SimDuration};
+use faultline_event_log::entries::Offsets;
 use faultline_measure::copies::{CopyLedger, DerivedCopy};
 use faultline_measure::limits::LimitLedger;
 use faultline_scenario::design::Design;

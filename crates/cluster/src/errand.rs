@@ -3,9 +3,9 @@
 use super::message::Message;
 use faultline_event_log::message::LogMessage;
 use faultline_front::message::FrontMessage;
+use faultline_raft::{Message as RaftMessage, StateMachine};
 use faultline_ring::gossip_message::GossipMessage;
 use faultline_ring::message::RingMessage;
-use faultline_sql::config_service::agreement::Agreement;
 use faultline_sql::message::SqlMessage;
 use faultline_texts::text;
 use faultline_workload::heartbeat::Heartbeat;
@@ -50,13 +50,22 @@ fn of_sql(message: &SqlMessage) -> Option<&'static str> {
         SqlMessage::Replicate { .. } | SqlMessage::Batch { .. } => text!("errand.copy"),
         SqlMessage::Acknowledge { .. } => text!("errand.has_copy"),
         SqlMessage::SourceAlive { .. } => text!("errand.source_alive"),
-        SqlMessage::Agreement(agreement) => match agreement {
-            Agreement::AskVote { .. } => text!("errand.ask_vote"),
-            Agreement::Vote { .. } => text!("errand.vote"),
-            Agreement::Propose { .. } => text!("errand.propose"),
-            Agreement::Stored { .. } => text!("errand.stored"),
-            Agreement::Newer { .. } => text!("errand.newer"),
-        },
+        SqlMessage::Agreement(message) => of_raft(message, text!("errand.propose")),
+        SqlMessage::Raft(message) => of_raft(message, text!("errand.copy")),
+        SqlMessage::Leader { .. } => text!("errand.leader"),
         _ => return None,
     })
+}
+
+fn of_raft<S: StateMachine>(message: &RaftMessage<S>, with_entries: &'static str) -> &'static str {
+    match message {
+        RaftMessage::RequestVote { .. } => text!("errand.ask_vote"),
+        RaftMessage::Vote { .. } => text!("errand.vote"),
+        RaftMessage::AppendEntries(append) if append.entries.is_empty() => text!("errand.heartbeat"),
+        RaftMessage::AppendEntries(_) => with_entries,
+        RaftMessage::Appended { .. } => text!("errand.stored"),
+        RaftMessage::Rejected { .. } => text!("errand.rejected"),
+        RaftMessage::TimeoutNow { .. } => text!("errand.promote"),
+        RaftMessage::NewerTerm { .. } => text!("errand.newer"),
+    }
 }

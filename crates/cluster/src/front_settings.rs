@@ -205,7 +205,9 @@ pub(super) fn callee(plan: &Plan, wire: &Wire, stores: &[Option<Setup>]) -> Call
     let called = wire.to;
     let (is_pooled, told_by) = match (&plan.design.parts[called].content, &stores[called]) {
         (Content::Database(sql), Some(Setup::Database(settings))) => {
-            (sql.query_proxies == 0 && sql.shard_proxies == 0, settings.config.clone())
+            let servers = settings.first_map.shards.iter().flat_map(|shard| shard.nodes.iter().copied());
+            let told_by = if sql.has_raft() { servers.collect() } else { settings.config.clone() };
+            (sql.query_proxies == 0 && sql.shard_proxies == 0, told_by)
         }
         (_, Some(Setup::Ring(settings))) => (false, settings.nodes.clone()),
         _ => (false, Vec::<NodeId>::new()),

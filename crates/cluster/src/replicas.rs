@@ -44,8 +44,9 @@ impl ClusterRun {
         let (primary_node, primary) =
             primaries.filter(|(_, server)| server.is_primary()).max_by_key(|(_, server)| server.epoch())?;
         // Commits are stamped by the primary's wall clock: they are compared with the same.
-        let clock =
-            self.world.now().0 as i64 + LOCAL_EPOCH_NS + self.world.body(primary_node).clock_offset_ns();
+        let clock = self.world.now().0 as i64
+            + LOCAL_EPOCH_NS
+            + self.world.body(primary_node).wall_clock_error_ns(self.world.now());
         let behind = primary.logged(replica.executed().sequence + 1);
         let lag_ns = behind.map_or(0, |entry| clock.saturating_sub(entry.committed_at as i64).max(0));
         Some(lag_ns as f64 / 1e6)

@@ -26,6 +26,8 @@ pub struct Directory {
     parts: Vec<String>,
     /// Whether callers stamp the writes of a ring, so that the clocks of clients can matter.
     clients_have_clocks: bool,
+    /// The parts that are databases with Raft.
+    raft_parts: Vec<u8>,
     /// Zone of each node, as an index.
     pub zones_of: Vec<u8>,
     pub zone_names: Vec<String>,
@@ -40,6 +42,11 @@ impl Directory {
                 .parts
                 .iter()
                 .any(|part| matches!(&part.content, Content::Ring(ring) if ring.client_timestamps)),
+            raft_parts: design
+                .databases()
+                .filter(|(_, sql)| sql.has_raft())
+                .map(|(part, _)| part as u8)
+                .collect(),
             names: seats.iter().map(|seat| design.node_name(*seat)).collect(),
             parts: design.parts.iter().map(|part| part.key.clone()).collect(),
             zones_of: seats.iter().map(|seat| scenario.zone_of(design, *seat)).collect(),
@@ -87,6 +94,25 @@ impl Directory {
             .iter()
             .filter(|node| matches!(self.seats[node.index()].post, Post::Service(_) | Post::ThirdParty));
         NodeSet::new(self.seats.len(), answering)
+    }
+
+    /// Whether a node is a server of a Raft shard.
+    pub fn is_raft_server(&self, node: NodeId) -> bool {
+        let seat = self.seats[node.index()];
+        seat.role() == MYSQL && self.raft_parts.contains(&seat.part)
+    }
+
+    fn nodes_where(&self, is_meant: impl Fn(NodeId, Seat) -> bool) -> NodeSet {
+        let nodes = (0..).map(NodeId).zip(&self.seats).filter(|(node, seat)| is_meant(*node, **seat));
+        NodeSet::new(self.seats.len(), nodes.map(|(node, _)| node))
+    }
+
+    /// The named nodes that stand for election when a timer runs out.
+    fn candidates(&self, selector: &Selector) -> NodeSet {
+        let named = self.select(selector);
+        self.nodes_where(|node, seat| {
+            named.contains(node) && (self.is_raft_server(node) || [CONFIG, BROKER].contains(&seat.role()))
+        })
     }
 
     /// The named nodes whose clock can be wrong.
@@ -148,6 +174,14 @@ impl Directory {
         let Some(primary) = self.find(name) else { return nothing };
         let own = self.seats[primary.index()];
         let Post::Mysql { shard, .. } = own.post else { return nothing };
+        if self.is_raft_server(primary) {
+            let begin = Control::Admin(Admin::HandOver { shard: shard as u16 - 1, to: primary });
+            return FaultKind::Control {
+                nodes: self.nodes_where(|node, _| self.is_raft_server(node)),
+                begin,
+                lift: Control::Nothing,
+            };
+        }
         // A configuration service alone promotes.
         if self.seats.iter().any(|seat| seat.part == own.part && seat.role() == CONFIG) {
             return nothing;
@@ -199,6 +233,21 @@ impl Directory {
             FaultSpec::ClockSkew { nodes, offset_ms } => {
                 FaultKind::ClockSkew { nodes: self.clocks(nodes), offset_ns: (offset_ms * 1e6) as i64 }
             }
+            FaultSpec::ClockDrift { nodes, rate } => {
+                FaultKind::ClockDrift { nodes: self.machines(nodes), rate: *rate }
+            }
+            FaultSpec::ElectionTimeout { nodes } => FaultKind::Control {
+                nodes: self.candidates(nodes),
+                begin: Control::ElectionTimeout,
+                lift: Control::Nothing,
+            },
+            FaultSpec::RemoveVoter { node } => {
+                let server = self.find(node).filter(|server| self.is_raft_server(*server));
+                let nodes = self.nodes_where(|node, _| server.is_some() && self.is_raft_server(node));
+                let vote =
+                    |is_voter| server.map_or(Control::Nothing, |server| Control::Vote { server, is_voter });
+                FaultKind::Control { nodes, begin: vote(false), lift: vote(true) }
+            }
             FaultSpec::Errors { nodes, share } => FaultKind::Control {
                 nodes: self.answering(nodes),
                 begin: Control::Errors(*share),
@@ -224,7 +273,8 @@ impl Directory {
             }
             FaultSpec::Switchover { shard } => {
                 let begin = Admin::SwitchOver { shard: shard.saturating_sub(1) };
-                self.told(&[CONFIG], Control::Admin(begin), Control::Nothing)
+                let nodes = self.nodes_where(|node, seat| seat.role() == CONFIG || self.is_raft_server(node));
+                FaultKind::Control { nodes, begin: Control::Admin(begin), lift: Control::Nothing }
             }
             FaultSpec::Rebuild { shard } => {
                 let begin = Admin::Rebuild { shard: shard.saturating_sub(1) };
@@ -287,7 +337,9 @@ impl Directory {
             | FaultSpec::Restart { .. }
             | FaultSpec::Pause { .. }
             | FaultSpec::SlowMachine { .. }
+            | FaultSpec::ClockDrift { .. }
             | FaultSpec::SlowDisk { .. } => self.machines(selector),
+            FaultSpec::ElectionTimeout { .. } => self.candidates(selector),
             FaultSpec::ClockSkew { .. } => self.clocks(selector),
             FaultSpec::Errors { .. } => self.answering(selector),
             _ => self.select(selector),

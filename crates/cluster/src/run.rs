@@ -504,7 +504,7 @@ impl ClusterRun {
         let mut there = false;
         let leads = configs.any(|(node, config)| {
             there = true;
-            !self.world.body(node).is_down() && config.leads(self.world.now())
+            !self.world.body(node).is_down() && config.leads(self.world.body(node).clock(self.world.now()))
         });
         if there {
             self.watcher.incidents.led(leads, self.bucket);

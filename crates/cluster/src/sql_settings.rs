@@ -7,13 +7,13 @@ use faultline_call::row_cache::Room;
 use faultline_engine::{NodeId, SimDuration};
 use faultline_scenario::names::Post;
 use faultline_scenario::schema::{
-    AcrossShardsMode, DatabaseEngine, FencingMode, IsolationLevel, LogSyncPolicy, ReadFrom, ReplicationMode,
-    ShardRange, SqlSection,
+    AcrossShardsMode, DatabaseEngine, FencingMode, IsolationLevel, LogSyncPolicy, RaftSection, ReadFrom,
+    ReplicationMode, ShardRange, SqlSection,
 };
 use faultline_sql::settings::{
-    AcrossShards, Backups, BufferPool, Buffering, Cache, Connections, Engine, Failover, Fencing, Isolation,
-    LogSync, Pool, ReadRouting, Replication, Resharding, SchemaChange, Services, SqlSettings, Storage,
-    Transactions,
+    AcrossShards, Backups, BufferPool, Buffering, Cache, Connections, Consensus, Engine, Failover, Fencing,
+    Isolation, LogSync, Pool, ReadRouting, Replication, Resharding, SchemaChange, Services, SqlSettings,
+    Storage, Transactions,
 };
 use faultline_sql::shard_map::{KeyRange, ShardEntry, ShardMap, Sharding, name_point};
 use faultline_workload::keys::KeySpace;
@@ -49,7 +49,7 @@ pub(super) fn sql_settings(plan: &Plan, part: usize, sql: &SqlSection, keys: Key
             health_interval: ms(sql.health_check.interval_ms),
             health_timeout: ms(sql.health_check.timeout_ms),
             health_threshold: sql.health_check.threshold,
-            fencing: match sql.failover.fencing {
+            fencing: match sql.fencing_in_effect() {
                 FencingMode::None => Fencing::None,
                 FencingMode::SemiSync => Fencing::SemiSync,
                 FencingMode::LeaseMs(length) => Fencing::Lease(ms(length)),
@@ -103,6 +103,7 @@ pub(super) fn sql_settings(plan: &Plan, part: usize, sql: &SqlSection, keys: Key
                 Replication::SemiSynchronous { replicas, timeout: ms(timeout_ms) }
             }
             ReplicationMode::Synchronous => Replication::Synchronous,
+            ReplicationMode::Raft => Replication::Raft(consensus(&sql.raft)),
         },
         binlog_send: SimDuration::from_ms_f64(sql.binlog_send_ms),
         appliers: sql.appliers,
@@ -172,6 +173,18 @@ fn transactions(plan: &Plan, sql: &SqlSection) -> Option<Transactions> {
         idle_timeout: ms(section.idle_timeout_ms),
         resolve_after: ms(section.resolve_after_ms),
     })
+}
+
+fn consensus(raft: &RaftSection) -> Consensus {
+    let timeout = SimDuration::from_ms_f64(raft.election_timeout_ms);
+    Consensus {
+        election_timeout: (timeout, timeout.scaled(1.0 + raft.election_spread)),
+        heartbeat: SimDuration::from_ms_f64(raft.heartbeat_ms),
+        pre_vote: raft.pre_vote,
+        check_quorum: raft.check_quorum,
+        lease_reads: raft.lease_reads,
+        entries_kept: raft.entries_kept.into(),
+    }
 }
 
 fn log_sync(policy: LogSyncPolicy) -> LogSync {

@@ -320,6 +320,7 @@ fn replicated(message: &SqlMessage) -> Vec<OperationId> {
     match message {
         SqlMessage::Replicate { entry, .. } => written(std::slice::from_ref(entry)),
         SqlMessage::Batch { entries, .. } => written(entries),
+        SqlMessage::Raft(message) => written(message.entries()),
         _ => Vec::new(),
     }
 }
@@ -331,7 +332,7 @@ fn logged(message: &LogMessage) -> Vec<OperationId> {
         LogMessage::Fetched { outcome: Ok(fetched), .. } => {
             fetched.batches.iter().map(|stored| &*stored.batch).collect()
         }
-        LogMessage::Replica { message: ReplicaMessage::Append(append), .. } => {
+        LogMessage::Replica { message: ReplicaMessage::AppendEntries(append), .. } => {
             append.entries.iter().map(|entry| &*entry.stored.batch).collect()
         }
         _ => Vec::new(),

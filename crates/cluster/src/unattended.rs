@@ -11,6 +11,8 @@ use faultline_sql::mysql::MySql;
 
 /// So long it has to be so before it is told.
 const AFTER: SimDuration = SimDuration::from_ms(1_000);
+/// Shortest election time-outs after which a Raft shard that has no leader is told of.
+const ELECTIONS_AWAITED: f64 = 4.0;
 
 /// For how long it has been so.
 #[derive(Clone, Default)]
@@ -29,6 +31,20 @@ impl ClusterRun {
         let mut now = Vec::new();
         for (part, content) in blueprint.design.parts.iter().map(|part| &part.content).enumerate() {
             let Content::Database(database) = content else { continue };
+            if database.has_raft() {
+                let patience =
+                    SimDuration::from_ms_f64(ELECTIONS_AWAITED * database.raft.election_timeout_ms);
+                for server in self.leaders_of(part).into_iter().flatten() {
+                    let before = all.next().unwrap_or_default();
+                    let leads = self.world.process(server).as_mysql().is_some_and(MySql::is_primary);
+                    let since = if leads { SimDuration::ZERO } else { before + bucket };
+                    if before < patience && since >= patience {
+                        self.watcher.tell(self.world.now(), Notable::NoLeader { node: server });
+                    }
+                    now.push(since);
+                }
+                continue;
+            }
             let waits_for_copies =
                 database.replication_in_effect() != ReplicationMode::Asynchronous && database.replicas > 0;
             if database.config_nodes > 0 && !waits_for_copies {

@@ -113,6 +113,10 @@ pub enum Notable {
         node: NodeId,
         copies: usize,
     },
+    /// The Raft shard of this server has had no leader for several election time-outs.
+    NoLeader {
+        node: NodeId,
+    },
     /// A service is down, and a load balancer without health checks goes on passing requests to it.
     StillAsked {
         node: NodeId,

@@ -75,6 +75,8 @@ pub enum FaultKind<C> {
     Duplication { from: NodeSet, to: NodeSet, probability: f64 },
     /// Wall clocks are off by this much.
     ClockSkew { nodes: NodeSet, offset_ns: i64 },
+    /// Clocks count `rate` seconds for each true one. When that ends, wall clocks are set right again.
+    ClockDrift { nodes: NodeSet, rate: f64 },
     /// Processes are told something (a load spike), and its opposite when it is
     /// lifted. One that starts meanwhile is told after its start; one that is
     /// down when the fault is lifted need not be told.
@@ -101,6 +103,7 @@ impl<C> FaultKind<C> {
             | FaultKind::SlowMachine { nodes, .. }
             | FaultKind::SlowDisk { nodes, .. }
             | FaultKind::ClockSkew { nodes, .. }
+            | FaultKind::ClockDrift { nodes, .. }
             | FaultKind::Control { nodes, .. } => Reach::Nodes(nodes),
             FaultKind::Partition { group_of } => Reach::Groups(group_of),
             FaultKind::OneWayCut { from, to }

@@ -146,6 +146,7 @@ impl<P: Process> Kernel<P> {
                 | FaultKind::SlowMachine { .. }
                 | FaultKind::SlowDisk { .. }
                 | FaultKind::ClockSkew { .. }
+                | FaultKind::ClockDrift { .. }
                 | FaultKind::Control { .. } => unreachable!("it does not act on what passes"),
             }
         }

@@ -5,6 +5,7 @@
 //! [`event`], [`kernel`], [`world`] (the loop), [`trace`] (its fingerprint).
 //! [`encryption`] says what it costs. [`paged`], [`paged_log`], [`lru`] and [`pending`] are containers that processes build on.
 
+mod clock;
 pub mod disk;
 pub mod distribution;
 pub mod encryption;

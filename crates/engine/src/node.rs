@@ -1,5 +1,6 @@
 //! Nodes: their names, where they stand, and the state that is not the process's own.
 
+use super::clock::Clock;
 use super::disk::{Disk, DiskSpeed};
 use super::event::Event;
 use super::machine::Machine;
@@ -67,6 +68,7 @@ pub struct Body<P: Process> {
     pub(super) disk_slow_factor: f64,
     pub(super) base_clock_offset_ns: i64,
     pub(super) clock_offset_ns: i64,
+    pub(super) clock: Clock,
     /// Events that fell due while the process was paused, and when they did.
     pub(super) deferred: VecDeque<(SimTime, Event<P>)>,
 }
@@ -134,6 +136,22 @@ impl<P: Process> Body<P> {
     /// How wrong its clock is, in nanoseconds.
     pub fn clock_offset_ns(&self) -> i64 {
         self.clock_offset_ns
+    }
+
+    /// What [`Context::clock`](crate::Context::clock) shows at a true time.
+    pub fn clock(&self, now: SimTime) -> SimTime {
+        self.clock.read(now)
+    }
+
+    /// Its clock's seconds for each true one.
+    pub fn clock_rate(&self) -> f64 {
+        self.clock.rate()
+    }
+
+    /// How wrong its wall clock is at a true time, by its offset and its drift together.
+    #[inline]
+    pub fn wall_clock_error_ns(&self, now: SimTime) -> i64 {
+        self.clock_offset_ns.saturating_add(self.clock.gained_ns(now))
     }
 
     pub fn incarnation(&self) -> u32 {

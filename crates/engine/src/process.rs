@@ -128,10 +128,22 @@ impl<'a, P: Process> Context<'a, P> {
         self.waited
     }
 
-    /// The node's monotonic clock: for time-outs and intervals. Skew does not touch it.
+    /// A monotonic clock for time-outs and intervals. Neither skew nor drift touches it (simplified: only a lease, and what
+    /// protects one, depends on the speed of a clock; those read [`Context::clock`]).
     #[inline]
     pub fn monotonic(&self) -> SimTime {
         self.kernel.now
+    }
+
+    /// The machine's monotonic clock. It never jumps, and it can drift.
+    #[inline]
+    pub fn clock(&self) -> SimTime {
+        self.body.clock(self.kernel.now)
+    }
+
+    /// Sets a timer that fires when [`Context::clock`] shows so much more, at the speed that it has now.
+    pub fn set_clock_timer(&mut self, after: SimDuration, timer: impl Into<P::Timer>) {
+        self.set_timer(self.body.clock.takes(after), timer);
     }
 
     /// How often this node was started before.
@@ -139,10 +151,12 @@ impl<'a, P: Process> Context<'a, P> {
         self.body.incarnation
     }
 
-    /// The node's wall clock in nanoseconds, which may be wrong (skewed, never before zero).
+    /// The node's wall clock in nanoseconds, which may be wrong (skewed or drifting, never before zero).
     #[inline]
     pub fn local_time(&self) -> u64 {
-        (self.kernel.now.0 as i64 + LOCAL_EPOCH_NS).saturating_add(self.body.clock_offset_ns).max(0) as u64
+        (self.kernel.now.0 as i64 + LOCAL_EPOCH_NS)
+            .saturating_add(self.body.wall_clock_error_ns(self.kernel.now))
+            .max(0) as u64
     }
 
     /// The process's own random stream.

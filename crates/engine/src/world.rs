@@ -463,6 +463,7 @@ impl<P: Process> Node<P> {
                 paused_total_ns: 0,
                 slow_factor: 1.0,
                 disk_slow_factor: 1.0,
+                clock: crate::clock::Clock::TRUE,
                 base_clock_offset_ns: spec.clock_offset_ns,
                 clock_offset_ns: spec.clock_offset_ns,
                 deferred: VecDeque::new(),

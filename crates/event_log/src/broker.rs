@@ -10,7 +10,7 @@
 //! it. Answers, heartbeats, votes and the group's messages cost none.
 
 use super::controller::Controller;
-use super::entries::Entry;
+use super::entries::{Entry, Offsets};
 use super::group::{Assignment, Coordinator};
 use super::message::{LogHost, LogMessage, LogRefusal, LogTimer, LogToken};
 use super::metadata::{Heartbeat, Metadata};
@@ -305,8 +305,7 @@ impl Broker {
                 }
             }
             None => {
-                let now = ctx.monotonic();
-                let leader = self.replica(0).and_then(|replica| replica.leader(now));
+                let leader = self.replica(0).and_then(|replica| replica.leader(ctx.clock()));
                 let hint = leader.filter(|leader| *leader != ctx.id());
                 ctx.send(from, LogMessage::NotCoordinator { hint });
             }
@@ -330,18 +329,14 @@ impl Broker {
     }
 
     pub fn on_token<P: LogHost>(&mut self, token: LogToken, ctx: &mut Context<P>) {
-        match token {
-            LogToken::Synced { partition, index, cuts } => {
-                if let Some(replica) = self.replica_mut(partition) {
-                    replica.on_synced(index, cuts, ctx);
-                }
-            }
-            LogToken::Voted { partition, number } => {
-                if let Some(replica) = self.replica_mut(partition) {
-                    replica.on_ballot(number, ctx);
-                }
-            }
+        if let Some(replica) = self.replica_mut(token.partition) {
+            replica.on_synced(token.synced, ctx);
         }
+    }
+
+    /// Lets its election timers run out, in all partitions that it follows.
+    pub fn expire_election_timers<P: LogHost>(&mut self, ctx: &mut Context<P>) {
+        self.replicas.iter_mut().flatten().for_each(|replica| replica.expire_election_timer(ctx));
     }
 
     fn replica_mut(&mut self, partition: u16) -> Option<&mut Replica> {
@@ -355,10 +350,12 @@ impl Broker {
             LogMessage::Fetch { partition, offset, events_max, .. } => {
                 self.replica(*partition).map_or(0, |replica| replica.events_at_hand(*offset, *events_max))
             }
-            LogMessage::Replica { message, .. } => match message.events() {
-                0 => return SimDuration::ZERO,
-                events => events,
-            },
+            LogMessage::Replica { message, .. } => {
+                match message.entries().iter().map(|entry| entry.events()).sum() {
+                    0 => return SimDuration::ZERO,
+                    events => events,
+                }
+            }
             _ => return SimDuration::ZERO,
         };
         let log = &self.settings;

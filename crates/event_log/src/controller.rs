@@ -92,7 +92,7 @@ impl Controller {
 
     /// Tells what is committed, decides what is due, and appends that. One entry is under way at a time.
     pub fn on_tick<P: LogHost>(&mut self, replica: &mut Replica, ctx: &mut Context<P>) {
-        if replica.committed() < replica.entries().end() {
+        if replica.committed() < replica.entries().last_index() {
             return;
         }
         if self.published.number != self.appended.number {

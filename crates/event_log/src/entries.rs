@@ -3,14 +3,15 @@
 use super::producers::Producers;
 use super::replica::Stored;
 use crate::batch::Batch;
-use faultline_engine::{PagedLog, SimTime};
+use faultline_engine::SimTime;
+use faultline_raft::{Log, StateMachine};
 use std::rc::Rc;
 
 /// Each replica has an entry in memory and on disk. Sharing it saves a quarter of the memory of a run that counts views.
 pub type Entry = Rc<Appended>;
 
 /// One batch, or nothing.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Appended {
     /// Of the leader that appended it.
     pub term: u32,
@@ -39,89 +40,82 @@ impl Appended {
     }
 }
 
-/// A log of which the beginning may be dropped and the end cut off.
-#[derive(Clone)]
-pub struct Entries {
-    /// Number and offset of the first entry that is kept, and the term of the one before it.
-    first: u64,
-    first_offset: u64,
-    term_before: u32,
-    /// What those before it say of producers.
-    dropped: Rc<Producers>,
-    kept: PagedLog<Entry>,
-    bytes: u64,
-}
+impl faultline_raft::Entry for Appended {
+    fn term(&self) -> u32 {
+        self.term
+    }
 
-/// How many are kept is bounded by retention, and by how many a leader lets wait to be committed.
-const UNBOUNDED: usize = usize::MAX / 2;
-
-impl Default for Entries {
-    fn default() -> Self {
-        Entries::starting_at(0, 0, 0, Rc::default())
+    fn size(&self) -> u32 {
+        self.bytes()
     }
 }
 
-impl Entries {
-    /// An empty log that goes on after what is not kept.
-    pub fn starting_at(first: u64, term_before: u32, first_offset: u64, dropped: Rc<Producers>) -> Entries {
-        let kept = PagedLog::starting_at(first, UNBOUNDED);
-        Entries { first, first_offset, term_before, dropped, kept, bytes: 0 }
-    }
+/// What is left of the entries that retention has dropped. To Raft it is the state machine, and dropping is compaction.
+#[derive(Clone, Default, Debug)]
+pub struct Dropped {
+    /// Offset after their last event.
+    pub end: u64,
+    pub producers: Producers,
+}
 
-    pub fn first(&self) -> u64 {
-        self.first
+impl StateMachine for Dropped {
+    type Entry = Entry;
+    const IS_SMALL: bool = true;
+
+    fn apply(&mut self, index: u64, entry: &Entry) {
+        self.end = entry.end();
+        self.producers.note(index - 1, entry);
+    }
+}
+
+/// The log of one replica.
+pub type Entries = Log<Dropped>;
+
+/// A log by the numbers of its entries and the offsets of its events. An entry's number is one less than Raft's index of it.
+pub trait Offsets {
+    fn whole(&self) -> &Entries;
+
+    /// Number of the first entry that is kept.
+    fn first(&self) -> u64 {
+        self.whole().snapshot_index()
     }
 
     /// Number of the next entry.
-    pub fn end(&self) -> u64 {
-        self.kept.next()
+    fn end(&self) -> u64 {
+        self.whole().last_index()
     }
 
-    pub fn first_offset(&self) -> u64 {
-        self.first_offset
+    fn first_offset(&self) -> u64 {
+        self.whole().snapshot().state.end
     }
 
     /// Offset of the next event.
-    pub fn end_offset(&self) -> u64 {
+    fn end_offset(&self) -> u64 {
         self.offset_at(self.end())
     }
 
-    pub fn bytes(&self) -> u64 {
-        self.bytes
-    }
-
     /// What entries that are not kept any more say of producers.
-    pub fn dropped(&self) -> &Rc<Producers> {
-        &self.dropped
+    fn dropped(&self) -> &Producers {
+        &self.whole().snapshot().state.producers
     }
 
-    pub fn get(&self, number: u64) -> Option<&Entry> {
-        if number < self.first { None } else { self.kept.get(number) }
+    fn get(&self, number: u64) -> Option<&Entry> {
+        self.whole().entry(number + 1)
+    }
+
+    /// The entries of these numbers.
+    fn range(&self, from: u64, end: u64) -> impl Iterator<Item = &Entry> {
+        self.whole().between(from, end)
     }
 
     /// The offset at which an entry begins, or what comes after the last one.
-    pub fn offset_at(&self, number: u64) -> u64 {
-        match number.checked_sub(1).and_then(|before| self.get(before)) {
-            Some(before) => before.end(),
-            None => self.first_offset,
-        }
-    }
-
-    /// The term of the entry before this number, if that is known.
-    pub fn term_before(&self, number: u64) -> Option<u32> {
-        if number == self.first {
-            return Some(self.term_before);
-        }
-        self.get(number.checked_sub(1)?).map(|before| before.term)
-    }
-
-    pub fn last_term(&self) -> u32 {
-        self.term_before(self.end()).unwrap_or(self.term_before)
+    fn offset_at(&self, number: u64) -> u64 {
+        self.whole().entry(number).map_or(self.first_offset(), |before| before.end())
     }
 
     /// Number of the entry that has this offset, or of the one after the last.
-    pub fn number_of(&self, offset: u64) -> u64 {
-        let (mut low, mut high) = (self.first, self.end());
+    fn number_of(&self, offset: u64) -> u64 {
+        let (mut low, mut high) = (self.first(), self.end());
         while low < high {
             let middle = low + (high - low) / 2;
             if self.get(middle).is_some_and(|entry| entry.end() <= offset) {
@@ -132,42 +126,11 @@ impl Entries {
         }
         low
     }
+}
 
-    /// The entries of these numbers.
-    pub fn range(&self, from: u64, end: u64) -> impl Iterator<Item = &Entry> {
-        (from.max(self.first)..end).map_while(|number| self.get(number))
-    }
-
-    pub fn push(&mut self, entry: Entry) {
-        debug_assert_eq!(entry.stored.base, self.end_offset(), "offsets have no holes");
-        self.bytes += u64::from(entry.bytes());
-        self.kept.push(entry);
-    }
-
-    /// Cuts off the entries from this number on.
-    pub fn cut(&mut self, from: u64) {
-        debug_assert!(from >= self.first, "what is dropped is not cut off");
-        let cut: u64 = self.range(from, self.end()).map(|entry| u64::from(entry.bytes())).sum();
-        self.bytes -= cut;
-        self.kept.truncate(from);
-    }
-
-    /// Drops the entries before this number.
-    pub fn drop_before(&mut self, number: u64) {
-        let number = number.min(self.end());
-        if number <= self.first {
-            return;
-        }
-        for dropped in self.first..number {
-            if let Some(entry) = self.kept.get(dropped) {
-                self.bytes -= u64::from(entry.bytes());
-                Rc::make_mut(&mut self.dropped).note(dropped, entry);
-            }
-        }
-        self.first_offset = self.offset_at(number);
-        self.term_before = self.term_before(number).unwrap_or(self.term_before);
-        self.first = number;
-        self.kept.drop_before(number);
+impl Offsets for Entries {
+    fn whole(&self) -> &Entries {
+        self
     }
 }
 

@@ -1,8 +1,7 @@
 //! The event log: it is divided into partitions, and several nodes (brokers) have a copy of each partition.
 //!
 //! Models a log like Redpanda 24. The copies of each partition elect a leader and agree by majority, as a separate Raft
-//! group (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", USENIX ATC 2014; the code names the
-//! sections that it follows).
+//! group (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", USENIX ATC 2014).
 //!
 //! Writers (producers) and readers (consumers) use the log as in Apache Kafka 4.0. Producers send events in batches. A
 //! batch is confirmed by nobody, by the leader, or by a majority. Idempotent producers number their batches, so that a

@@ -7,6 +7,7 @@ use super::record::LogRecord;
 use super::replica::{ReplicaMessage, Stored};
 use super::settings::Acks;
 use faultline_engine::{DiskImage, NodeId, Process, Ticket, Transport};
+use faultline_raft::Synced;
 use faultline_workload::operation::HEADER_BYTES;
 use std::rc::Rc;
 
@@ -167,14 +168,11 @@ pub enum LogTimer {
     Tick,
 }
 
-/// What comes back when something is done.
+/// What comes back when a broker's fsync is done.
 #[derive(Clone, Copy, Debug)]
-pub enum LogToken {
-    /// Broker: what a partition had appended is on disk up to this index; valid if its end was not cut off
-    /// again since.
-    Synced { partition: u16, index: u64, cuts: u32 },
-    /// Broker: term and vote are on disk as they were written the `number`-th time.
-    Voted { partition: u16, number: u32 },
+pub struct LogToken {
+    pub partition: u16,
+    pub synced: Synced,
 }
 
 /// Something to tell whoever watches.

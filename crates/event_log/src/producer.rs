@@ -27,7 +27,6 @@ use super::batch::Batch;
 use super::message::{LogEvent, LogHost, LogMessage, LogRefusal, LogTimer};
 use super::replicas_of;
 use super::settings::{Acks, Log, Producing};
-use faultline_engine::random::mix;
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, SimTime, Ticket};
 use faultline_workload::operation::{Cause, Request};
 use std::collections::VecDeque;
@@ -154,7 +153,7 @@ impl Producer {
 
     /// The partition of all events about one thing.
     pub fn partition_of(&self, thing: u64) -> u16 {
-        (mix(thing) % u64::from(self.log.partitions)) as u16
+        self.log.partition_of(thing)
     }
 
     fn is_idempotent(&self) -> bool {

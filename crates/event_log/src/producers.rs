@@ -8,7 +8,7 @@
 //!
 //! Simplified: Kafka forgets a producer after a day, here it is forgotten when too many others came.
 
-use super::entries::{Entries, Entry};
+use super::entries::{Entries, Entry, Offsets};
 use faultline_engine::table::Table;
 
 /// Batches of a producer that are known; as many a producer has in flight at most

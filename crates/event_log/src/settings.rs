@@ -1,5 +1,6 @@
 //! What a log, and whoever writes to it, is set up with.
 
+use faultline_engine::random::mix;
 use faultline_engine::{Distribution, NodeId, SimDuration};
 use faultline_setting::Settings;
 use serde::{Deserialize, Serialize};
@@ -70,6 +71,11 @@ pub struct Log {
 }
 
 impl Log {
+    /// The partition that has all events of one key.
+    pub fn partition_of(&self, key: u64) -> u16 {
+        (mix(key) % u64::from(self.partitions)) as u16
+    }
+
     /// The group of a consumer. A real one names it in its messages.
     pub fn group_of(&self, member: NodeId) -> u8 {
         self.further_groups

@@ -42,6 +42,7 @@ pub fn describe(cause: Cause) -> &'static str {
         Cause::CompensationFailed => text!("said.cause.compensation_failed"),
         Cause::Aborted => text!("said.cause.aborted"),
         Cause::RequirementFailed => text!("said.cause.requirement_failed"),
+        Cause::StaleToken => text!("said.cause.stale_token"),
         Cause::RateLimited => text!("said.cause.rate_limited"),
         Cause::Throttled => text!("said.cause.throttled"),
         Cause::ServerError => text!("said.cause.server_error"),

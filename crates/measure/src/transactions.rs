@@ -8,6 +8,7 @@ use faultline_engine::{PagedVec, SimDuration};
 use faultline_workload::client_event::Completed;
 use faultline_workload::operation::{Cause, KeyId, Number, OperationId, OperationKind, Outcome, Versioned};
 use faultline_workload::transaction::{Access, TransactionEvent};
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 /// Transactions in one window of the history, and effects in one window of those.
@@ -228,6 +229,10 @@ impl TransactionLedger {
             .effects
             .iter()
             .filter(|effect| effect.position.is_none_or(|(shard, version)| !is_lost(shard, version)));
+        // A new Raft leader reports what it has inherited, which its predecessor may have reported too.
+        let mut places = BTreeSet::new();
+        let kept = kept
+            .filter(|effect| effect.position.is_none_or(|position| places.insert((effect.write, position))));
         let writes: Vec<u64> = kept.map(|effect| effect.write.0).collect();
         let order = places_by(writes.len(), |place| writes[place]);
         let repeats = order.windows(2).filter(|pair| writes[pair[0] as usize] == writes[pair[1] as usize]);

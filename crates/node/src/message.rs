@@ -252,6 +252,13 @@ pub enum Control {
     Errors(f64),
     /// Nothing: what was begun is not taken back.
     Nothing,
+    /// The election timers of a server of Raft groups run out.
+    ElectionTimeout,
+    /// An operator wants this server of a Raft shard to vote, or not to.
+    Vote {
+        server: NodeId,
+        is_voter: bool,
+    },
 }
 
 /// Any completion.
@@ -332,7 +339,12 @@ impl DiskImage for Image {
                 }
             }
             Record::Sql(SqlRecord::Config(record)) => {
-                *self = Image::Config(ConfigDisk { record: Some(record) });
+                if !matches!(self, Image::Config(_)) {
+                    *self = Image::Config(ConfigDisk::default());
+                }
+                if let Image::Config(disk) = self {
+                    disk.apply(record);
+                }
             }
             Record::Sql(SqlRecord::Backup(record)) => {
                 if !matches!(self, Image::Backup(_)) {

@@ -347,6 +347,10 @@ impl Process for Role {
             (Role::Reader(reader), Control::AddField { after }) => {
                 reader.on_control(ReaderControl::AddField { after }, ctx);
             }
+            (Role::MySql(server), Control::ElectionTimeout) => server.expire_election_timer(ctx),
+            (Role::MySql(own), Control::Vote { server, is_voter }) => own.want_voter(server, is_voter, ctx),
+            (Role::Config(config), Control::ElectionTimeout) => config.expire_election_timer(ctx),
+            (Role::Broker(broker), Control::ElectionTimeout) => broker.expire_election_timers(ctx),
             (Role::Broker(broker), Control::Rebalance) => broker.rebalance(),
             (role, Control::Arranged { primary, servers }) => role.arrange(primary, servers, ctx),
             _ => {}

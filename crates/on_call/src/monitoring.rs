@@ -178,7 +178,7 @@ fn read_machine(
         (Metric::Busy, (busy_ms / READING_MS as f64 / f64::from(body.machine().cores)).min(1.0)),
         (Metric::Uptime, (now_ms - counters.started_ms) as f64),
         (Metric::Unreached, unreached.len() as f64),
-        (Metric::ClockError, body.clock_offset_ns().unsigned_abs() as f64 / 1e6),
+        (Metric::ClockError, body.wall_clock_error_ns(run.world().now()).unsigned_abs() as f64 / 1e6),
     ];
     readings.extend(readings_of_role(run, node, &mut counters.retries));
     if let Some(server) =
@@ -241,6 +241,9 @@ fn readings_of_role(run: &ClusterRun, node: NodeId, retries: &mut u64) -> Vec<(M
 /// What a process believes, as it would write it to its log.
 fn note_of_role(run: &ClusterRun, node: NodeId) -> Option<String> {
     match run.world().process(node) {
+        Role::MySql(server) if let Some(raft) = server.raft() => {
+            Some(faultline_session::sql_words::raft_state(raft))
+        }
         Role::MySql(server) if server.is_primary() => {
             Some(text!("on_call.log.primary", is_alone = server.is_degraded()))
         }
@@ -249,7 +252,7 @@ fn note_of_role(run: &ClusterRun, node: NodeId) -> Option<String> {
             let dead = ring.gossip().believed_dead().map(|peer| ring.settings().nodes[usize::from(peer)]);
             listed(run, dead).map(|machines| text!("on_call.log.dead", machines))
         }
-        Role::Config(config) if config.leads(run.world().now()) => {
+        Role::Config(config) if config.leads(run.world().body(node).clock(run.world().now())) => {
             let silent = config.health().iter().filter(|health| health.missed > 0).map(|health| health.node);
             listed(run, silent).map(|machines| text!("on_call.log.unhealthy", machines))
         }

@@ -141,7 +141,7 @@ impl View {
             let per_key = owners.len() / keys.len().max(1);
             Owners::new(owners, per_key)
         });
-        Topology { number: self.number.into(), asked, owners, readers: None }
+        Topology { number: self.number.into(), asked, owners, ..Topology::default() }
     }
 
     /// What a node's place was then.

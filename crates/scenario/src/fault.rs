@@ -263,12 +263,12 @@ pub enum FaultSpec {
         by: String,
     },
     /// A person makes a server the primary of its shard, and points everybody to it: for a database without a configuration
-    /// service.
+    /// service. A Raft leader hands its role to that server.
     Promote {
         /// By name.
         node: String,
     },
-    /// The configuration service moves the role of the primary to a replica, without losing a write.
+    /// The configuration service, or a Raft leader, moves the role of the primary to a replica, without losing a write.
     Switchover {
         /// The shard's number, from 1.
         #[setting(range = SHARD)]
@@ -292,6 +292,19 @@ pub enum FaultSpec {
         #[setting(range = SHARE)]
         share: f64,
     },
+    /// Clocks count `rate` seconds for each true one. Leases, Raft's timers and wall clocks follow them.
+    ClockDrift {
+        nodes: Selector,
+        #[setting(range = 0.01..=100.0)]
+        rate: f64,
+    },
+    /// The election timers of Raft servers run out now, so they stand for election.
+    ElectionTimeout { nodes: Selector },
+    /// An operator takes a server of a Raft shard out of the voters; lifted, it is added again.
+    RemoveVoter {
+        /// By name.
+        node: String,
+    },
 }
 
 /// The selectors of a fault, to be read (`iter`) or changed (`iter_mut`).
@@ -305,6 +318,8 @@ macro_rules! selectors {
             | FaultSpec::SlowMachine { nodes, .. }
             | FaultSpec::SlowDisk { nodes, .. }
             | FaultSpec::Errors { nodes, .. }
+            | FaultSpec::ClockDrift { nodes, .. }
+            | FaultSpec::ElectionTimeout { nodes }
             | FaultSpec::ClockSkew { nodes, .. } => vec![nodes],
             FaultSpec::Partition { groups } => groups.$iter().collect(),
             FaultSpec::OneWayCut { from, to }
@@ -330,6 +345,7 @@ macro_rules! selectors {
             | FaultSpec::Join { .. }
             | FaultSpec::Leave { .. }
             | FaultSpec::Replace { .. }
+            | FaultSpec::RemoveVoter { .. }
             | FaultSpec::Promote { .. } => Vec::new(),
         }
     };
@@ -387,6 +403,13 @@ impl FaultSpec {
             FaultSpec::Errors { nodes, share } => {
                 text!("said.fault.errors", nodes = nodes.describe(), share = percent(*share))
             }
+            FaultSpec::ClockDrift { nodes, rate } => {
+                text!("said.fault.clock_drift", nodes = nodes.describe(), rate)
+            }
+            FaultSpec::ElectionTimeout { nodes } => {
+                text!("said.fault.election_timeout", nodes = nodes.describe())
+            }
+            FaultSpec::RemoveVoter { node } => text!("said.fault.remove_voter", node),
             FaultSpec::LoadSpike { factor } => text!("said.fault.load_spike", factor),
             FaultSpec::HotKey { share } => text!("said.fault.hot_key", share = percent(*share)),
             FaultSpec::Split { shard, at } => text!("said.fault.split", shard, at),
@@ -450,6 +473,9 @@ impl FaultSpec {
             FaultSpec::Replace { .. } => "replace",
             FaultSpec::Promote { .. } => "promote",
             FaultSpec::Errors { .. } => "errors",
+            FaultSpec::ClockDrift { .. } => "clock_drift",
+            FaultSpec::ElectionTimeout { .. } => "election_timeout",
+            FaultSpec::RemoveVoter { .. } => "remove_voter",
         }
     }
 
@@ -461,6 +487,7 @@ impl FaultSpec {
                 | FaultSpec::Recount {}
                 | FaultSpec::Rebalance {}
                 | FaultSpec::Rename { .. }
+                | FaultSpec::ElectionTimeout { .. }
                 | FaultSpec::Promote { .. }
                 | FaultSpec::Switchover { .. }
                 | FaultSpec::Rebuild { .. }
@@ -503,6 +530,9 @@ impl FaultSpec {
             | FaultSpec::Rebuild { .. }
             | FaultSpec::LongTransaction { .. }
             | FaultSpec::Errors { .. }
+            | FaultSpec::ClockDrift { .. }
+            | FaultSpec::ElectionTimeout { .. }
+            | FaultSpec::RemoveVoter { .. }
             | FaultSpec::Promote { .. } => None,
         }
     }

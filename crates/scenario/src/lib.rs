@@ -44,6 +44,7 @@ pub mod service_tables;
 pub mod settings;
 pub mod simplest;
 pub mod slip;
+mod sql_raft_schema;
 mod sql_schema;
 mod sql_transaction_schema;
 mod sql_upkeep_schema;

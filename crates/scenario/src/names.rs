@@ -227,7 +227,7 @@ pub fn seats(design: &Design, workload: &WorkloadSection) -> Vec<Seat> {
             Content::Ring(ring) => (1..=ring.nodes + ring.spares).map(Post::RingNode).for_each(add),
             Content::Database(sql) => {
                 (1..=sql.query_proxies).map(Post::QueryProxy).for_each(&mut add);
-                (1..=sql.config_nodes).map(Post::Config).for_each(&mut add);
+                (1..=sql.config_nodes_in_effect()).map(Post::Config).for_each(&mut add);
                 sql.backups.iter().map(|_| Post::BackupStore).for_each(&mut add);
                 for shard in 1..=sql.shard_count_in_all() {
                     let proxies =

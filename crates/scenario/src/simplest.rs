@@ -41,6 +41,10 @@ fn write_out(name: &str, part: &mut Value) {
 
 /// One MySQL server that answers reads and writes itself.
 fn database(fields: &mut Map<String, Value>) {
+    if fields.get("replication").is_some_and(|mode| mode == "raft") {
+        // The smallest group that survives the loss of a server.
+        left_out(fields, "replicas", json!(2));
+    }
     for field in ["replicas", "query_proxies", "shard_proxies", "config_nodes"] {
         left_out(fields, field, json!(0));
     }

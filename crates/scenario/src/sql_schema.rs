@@ -3,6 +3,7 @@
 use super::limits::*;
 use super::schema::{DiskSection, EncryptionSection, MachineSection, PlacementSection, lognormal};
 use super::service_schema::ServiceSection;
+pub use super::sql_raft_schema::*;
 pub use super::sql_transaction_schema::*;
 pub use super::sql_upkeep_schema::*;
 use faultline_engine::Distribution;
@@ -72,6 +73,9 @@ pub enum ReplicationMode {
     /// All replicas, however long it takes.
     #[setting(choice = "all replicas")]
     Synchronous,
+    /// A majority of the shard's servers, which also elect the primary themselves (Raft). No configuration service runs.
+    #[setting(choice = "a majority (Raft)")]
+    Raft,
 }
 
 /// How an old primary is kept from taking writes when another is promoted.
@@ -174,6 +178,9 @@ pub struct SqlSection {
     /// primary.
     #[setting(default = ReplicationMode::Asynchronous, label = "A commit waits for")]
     pub replication: ReplicationMode,
+    /// What holds if `replication` is raft.
+    #[setting(when = "replication.raft")]
+    pub raft: RaftSection,
     /// If a commit waits for no replica, the primary sends the write to the replicas this long after the commit. If its
     /// machine dies in between, the write is lost.
     #[setting(default = 0.5, range = PAUSE_MS, label = "Sent to replicas after")]
@@ -298,6 +305,20 @@ impl SqlSection {
 
     pub fn proxies_per_shard(&self) -> u32 {
         if self.has_tablets() { self.replicas + 1 } else { self.shard_proxies }
+    }
+
+    pub fn has_raft(&self) -> bool {
+        self.replication == ReplicationMode::Raft
+    }
+
+    /// Raft shards fail over by themselves, and have no configuration service.
+    pub fn config_nodes_in_effect(&self) -> u32 {
+        if self.has_raft() { 0 } else { self.config_nodes }
+    }
+
+    /// Raft fences an old leader by its term.
+    pub fn fencing_in_effect(&self) -> FencingMode {
+        if self.has_raft() { FencingMode::None } else { self.failover.fencing }
     }
 
     /// What commits wait for: fencing by semi-sync needs at least one replica to confirm them.

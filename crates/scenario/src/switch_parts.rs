@@ -19,6 +19,7 @@ pub const PARTS: &[(&str, &str, &[&str])] = &[
             "apply_service",
         ],
     ),
+    ("sharded_sql", "Raft", &["raft"]),
     ("sharded_sql", "Failover", &["config_nodes", "health_check", "failover"]),
     ("sharded_sql", "Shards", &["shards", "hash_shards", "spare_shards", "resharding"]),
     ("sharded_sql", "Transactions", &["isolation", "engine", "transactions"]),

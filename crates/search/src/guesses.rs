@@ -9,9 +9,9 @@
 
 use super::Schedule;
 use super::lineage::{Hop, Lineage, Support};
-use super::stage::{Stage, fault_between};
+use super::stage::{DRIFTS, Stage, fault_between};
 use faultline_engine::NodeId;
-use faultline_scenario::fault::ScheduledFault;
+use faultline_scenario::fault::{FaultSpec, ScheduledFault};
 use faultline_scenario::fault_model::Kind::{self, *};
 use faultline_scenario::names::Post;
 use faultline_scenario::promise::Promise;
@@ -31,10 +31,12 @@ pub fn guesses(stage: &Stage, lineage: &Lineage) -> Vec<Schedule> {
         | Promise::Available { .. }
         | Promise::P99Below { .. }
         | Promise::BackWithin { .. } => &[],
-        Promise::NoAcknowledgedWriteLost => &[misdate, take_all_copies, depose, interrupt_worker],
+        Promise::NoAcknowledgedWriteLost => {
+            &[misdate, take_all_copies, depose, interrupt_worker, outlast_term]
+        }
         Promise::EveryViewCountedOnce => &[interrupt_worker, take_all_copies],
         Promise::Linearizable | Promise::NeverOlderThan { .. } => {
-            &[leave_behind, misdate, depose, take_all_copies, tear]
+            &[outlast_term, leave_behind, misdate, depose, take_all_copies, tear]
         }
         Promise::OnePrimary => &[depose, tear],
         Promise::StoresAgree => &[tear, stop_messenger, leave_behind, take_all_copies],
@@ -208,6 +210,24 @@ fn depose(guesser: &Guesser, write: &Support) -> Vec<Schedule> {
         list.push(guesser.separate(kind, &way_there, &watchers, begun_ms(write)));
     }
     list
+}
+
+/// Cuts a Raft leader and one of its callers off from the followers, which elect another. With a slow clock, the old leader
+/// believes for longer that it leads.
+fn outlast_term(guesser: &Guesser, write: &Support) -> Vec<Schedule> {
+    let (stage, copies, at_ms) = (guesser.stage, guesser.record(write), begun_ms(write));
+    let Some((first, others)) =
+        copies.split_first().filter(|(first, _)| stage.directory.is_raft_server(first.to))
+    else {
+        return Vec::new();
+    };
+    let followers: Vec<NodeId> = others.iter().map(|hop| hop.to).collect();
+    let slow = FaultSpec::ClockDrift { nodes: stage.named(&[first.to]), rate: DRIFTS[0] };
+    let cuts =
+        [Cut, OneWayCut].map(|kind| guesser.separate(kind, &followers, &[first.to, first.from], at_ms));
+    let drifting =
+        cuts.iter().map(|cut| [&[stage.timed(slow.clone(), at_ms, f64::INFINITY)], &cut[..]].concat());
+    drifting.chain(cuts.clone()).collect()
 }
 
 /// Stops a node that has begun with a write, just before it sends the next message about it.

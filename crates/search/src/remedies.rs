@@ -72,7 +72,13 @@ pub fn remedies(stage: &Stage, faults: &Schedule) -> Vec<Remedy> {
         let of_kind: Vec<_> =
             parts.iter().filter_map(|(key, part)| Some((key, part.get(&choice.part)?))).collect();
         let fits = |part: &Value| {
-            choice.needs.as_ref().is_none_or(|field| part[field] != 0 && !part[field].is_null())
+            // Raft shards have no configuration service, whatever the file says.
+            let is_off = |field: &String| {
+                part[field] == 0
+                    || part[field].is_null()
+                    || field == "config_nodes" && part["replication"] == "raft"
+            };
+            !choice.needs.as_ref().is_some_and(is_off)
         };
         for (key, old) in of_kind
             .iter()

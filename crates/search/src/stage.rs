@@ -32,6 +32,8 @@ const AFTERMATH_MS: f64 = 6_000.0;
 const RECOVERY_MS: f64 = 2_500.0;
 /// The same for views, which are missing only when they are ten seconds late.
 const AFTERMATH_OF_VIEWS_MS: f64 = 16_000.0;
+/// How fast a drifting clock runs, the slowest first.
+pub(super) const DRIFTS: [f64; 4] = [0.05, 0.5, 2.0, 20.0];
 
 /// A design that is ready to be attacked.
 pub struct Stage {
@@ -159,6 +161,11 @@ impl Stage {
             [] => (self.named(&[node]), Selector::all()),
             _ => (self.named(&[node]), self.named(others)),
         };
+        // Every other strength is a drift where a lease can depend on it.
+        let band = (strength * 24.0) as usize;
+        if kind == Kind::Clock && band % 2 == 1 && self.directory.is_raft_server(node) {
+            return FaultSpec::ClockDrift { nodes: sides.0, rate: DRIFTS[band / 2 % DRIFTS.len()] };
+        }
         fault_between(kind, sides, strength)
     }
 

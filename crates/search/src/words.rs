@@ -59,6 +59,7 @@ fn step(stage: &Stage, scheduled: &ScheduledFault, is_first: bool) -> String {
                 time
             )
         }
+        FaultSpec::ClockDrift { nodes, rate } => text!("search.step.drift", who = who(nodes), rate, time),
         FaultSpec::LoadSpike { factor } => text!("search.step.spike", factor, time),
         other => other.describe(),
     }

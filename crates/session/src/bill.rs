@@ -124,7 +124,7 @@ pub fn effort(session: &Session, run: &ClusterRun) -> Effort {
                 if_it_lasts(Incident::MachineDown)
             }
             FaultSpec::SlowMachine { .. } | FaultSpec::SlowDisk { .. } => if_it_lasts(Incident::MachineSlow),
-            FaultSpec::ClockSkew { .. } => if_it_lasts(Incident::ClockWrong),
+            FaultSpec::ClockSkew { .. } | FaultSpec::ClockDrift { .. } => if_it_lasts(Incident::ClockWrong),
             FaultSpec::Restart { .. } => Some((Incident::Restarted, acts_on)),
             FaultSpec::Split { .. } | FaultSpec::Merge { .. } => Some((Incident::RangeMoved, once)),
             FaultSpec::SchemaChange { .. } => Some((Incident::SchemaChanged, once)),
@@ -148,6 +148,8 @@ pub fn effort(session: &Session, run: &ClusterRun) -> Effort {
             | FaultSpec::HotKey { .. }
             | FaultSpec::Poison { .. }
             | FaultSpec::Rename { .. }
+            | FaultSpec::ElectionTimeout { .. }
+            | FaultSpec::RemoveVoter { .. }
             | FaultSpec::Switchover { .. }
             | FaultSpec::Rebuild { .. }
             | FaultSpec::LongTransaction { .. }

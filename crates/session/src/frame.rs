@@ -86,6 +86,8 @@ pub struct NodeLayout {
     pub leads: bool,
     /// `client`, `query-proxy`, `shard-proxy`, `mysql`, `config`, `ring-node`.
     pub role: String,
+    /// Whether it is a database server whose shard replicates by Raft.
+    pub has_raft: bool,
     /// A few letters to write into it, at first; see [`ClusterFrame::labels`].
     pub label: String,
     pub zone: u8,

@@ -226,12 +226,13 @@ fn node_frame(run: &ClusterRun, node: NodeId, conditions: &Conditions) -> NodeFr
         recovers: server(run, node).is_some_and(|server| server.is_recovering() || server.is_restoring()),
         paused: body.is_paused(),
         slow: body.slow_factor() > 1.0 || body.disk_slow_factor() > 1.0,
-        clock_offset_ns: body.clock_offset_ns(),
+        clock_offset_ns: body.wall_clock_error_ns(world.now()),
         queue,
         queue_limit,
         load: if is_client { 0.0 } else { run.loads()[node.index()] },
         state: state_words(run, node),
-        primary: takes_writes(run, node) || config(run, node).is_some_and(|config| config.leads(world.now())),
+        primary: takes_writes(run, node)
+            || config(run, node).is_some_and(|config| config.leads(body.clock(world.now()))),
         conflict: is_in_conflict(run, node),
         arc: arc(run, node),
         believes_dead: process.as_ring().map_or_else(Vec::new, |ring| {
@@ -253,12 +254,14 @@ fn config(run: &ClusterRun, node: NodeId) -> Option<&ConfigService> {
 
 /// Whether it believes that it is primary and may write: a lease that ran out fences it.
 fn takes_writes(run: &ClusterRun, node: NodeId) -> bool {
-    server(run, node).is_some_and(|server| server.is_primary() && server.holds_lease(run.world().now()))
+    server(run, node).is_some_and(|server| {
+        server.is_primary() && server.holds_lease(run.world().body(node).clock(run.world().now()))
+    })
 }
 
-/// Whether it is one of several primaries of its shard.
+/// Whether it is one of several primaries of its shard. Of two Raft leaders, only one can commit.
 fn is_in_conflict(run: &ClusterRun, node: NodeId) -> bool {
-    let Some(server) = run.world().process(node).as_mysql() else {
+    let Some(server) = run.world().process(node).as_mysql().filter(|server| server.raft().is_none()) else {
         return false;
     };
     let others =
@@ -297,7 +300,7 @@ fn state_words(run: &ClusterRun, node: NodeId) -> String {
         }
         Role::Config(config) => {
             let version = config.map().version;
-            match (config.is_alone(), config.leads(run.world().now()), config.follows()) {
+            match (config.is_alone(), config.leads(body.clock(run.world().now())), config.follows()) {
                 (true, ..) => text!("said.state.map", version),
                 (_, true, _) => text!("said.state.leads_with_map", version),
                 (_, _, true) => text!("said.state.follows").to_string(),
@@ -333,7 +336,8 @@ pub(super) fn standing(ring: &RingNode) -> Option<(&'static str, Option<f64>)> {
 fn mysql_words(run: &ClusterRun, node: NodeId, server: &MySql) -> String {
     match server.standing() {
         _ if server.is_recovering() => text!("said.state.recovers").to_string(),
-        Standing::Primary if !server.holds_lease(run.world().now()) => {
+        _ if let Some(raft) = server.raft() => super::sql_words::raft_state(raft),
+        Standing::Primary if !server.holds_lease(run.world().body(node).clock(run.world().now())) => {
             text!("said.state.no_lease").to_string()
         }
         Standing::Primary if server.is_held() => text!("said.state.held").to_string(),

@@ -61,8 +61,8 @@ fn facts(run: &ClusterRun, node: NodeId) -> Vec<(String, String)> {
         fact(text!("inspector.load"), format!("{:.0} %", f64::from(run.loads()[node.index()]) * 100.0));
         fact(text!("inspector.turned_away"), machine.shed_count().to_string());
     }
-    if body.clock_offset_ns() != 0 {
-        let offset = format!("{:+.1}", body.clock_offset_ns() as f64 / 1e6);
+    if body.wall_clock_error_ns(run.world().now()) != 0 {
+        let offset = format!("{:+.1}", body.wall_clock_error_ns(run.world().now()) as f64 / 1e6);
         fact(text!("inspector.clock"), text!("inspector.clock.off", offset));
     }
     super::front_words::facts(run, node, &mut fact);
@@ -88,15 +88,19 @@ fn facts(run: &ClusterRun, node: NodeId) -> Vec<(String, String)> {
             }
         }
         Role::Config(config) => {
-            let standing = match (config.leads(run.world().now()), config.follows()) {
-                (true, _) => text!("inspector.role.leads"),
-                (_, true) => text!("inspector.role.follows"),
-                _ => text!("inspector.role.seeks_majority"),
-            };
+            let standing =
+                match (config.leads(run.world().body(node).clock(run.world().now())), config.follows()) {
+                    (true, _) => text!("inspector.role.leads"),
+                    (_, true) => text!("inspector.role.follows"),
+                    _ => text!("inspector.role.seeks_majority"),
+                };
             fact(text!("inspector.role"), filled(standing, "term", &[&config.term()]));
             fact(text!("inspector.map"), text!("inspector.map.version", version = config.map().version));
             // A follower asks nobody: what it knew is old.
-            let health = config.health().iter().filter(|_| config.leads(run.world().now()));
+            let health = config
+                .health()
+                .iter()
+                .filter(|_| config.leads(run.world().body(node).clock(run.world().now())));
             for health in health {
                 let name = run.world().body(health.node).name();
                 let health = match health.missed {
@@ -307,6 +311,11 @@ fn mysql_facts(run: &ClusterRun, node: NodeId, server: &MySql, fact: &mut impl F
             let transactions = server.recovered();
             fact(text!("inspector.role"), text!("inspector.role.recovers", transactions));
         }
+        _ if let Some(raft) = server.raft() => {
+            fact(text!("inspector.role"), super::sql_words::raft_state(raft));
+            let (entries, committed) = (raft.entries().last_index(), raft.commit_index());
+            fact(text!("inspector.raft_log"), text!("inspector.raft_log.entries", entries, committed));
+        }
         Standing::Primary => {
             fact(text!("inspector.role"), text!("said.state.primary", epoch = server.epoch()));
         }
@@ -319,7 +328,7 @@ fn mysql_facts(run: &ClusterRun, node: NodeId, server: &MySql, fact: &mut impl F
         }
     }
     if let Some(until) = server.lease_until() {
-        let left = match until.since(now).0 {
+        let left = match until.since(run.world().body(node).clock(now)).0 {
             0 => text!("inspector.lease.none").to_string(),
             left => text!("inspector.lease.left", ms = format!("{:.0}", left as f64 / 1e6)),
         };

@@ -118,6 +118,7 @@ fn node_layout(session: &Session, run: &ClusterRun, node: NodeId) -> NodeLayout 
     });
     let arcs = ring.map_or_else(Vec::new, |(ring, own)| arcs(ring, own));
     NodeLayout {
+        has_raft: blueprint.directory.is_raft_server(node),
         name: blueprint.directory.names[node.index()].clone(),
         title: blueprint.directory.names[node.index()].clone(),
         caption: String::new(),
@@ -232,9 +233,10 @@ fn summary(design: &Design) -> String {
                     ReplicationMode::Asynchronous => text!("layout.asynchronous"),
                     ReplicationMode::SemiSynchronous { .. } => text!("layout.semi_synchronous"),
                     ReplicationMode::Synchronous => text!("layout.synchronous"),
+                    ReplicationMode::Raft => text!("layout.raft"),
                 };
                 parts.push(mode.to_string());
-                match sql.failover.fencing {
+                match sql.fencing_in_effect() {
                     FencingMode::None => {}
                     FencingMode::SemiSync => parts.push(text!("layout.no_time_out").to_string()),
                     FencingMode::LeaseMs(_) => parts.push(text!("layout.lease").to_string()),

@@ -42,7 +42,7 @@ pub mod run;
 pub mod script;
 mod service_words;
 pub mod sharing;
-mod sql_words;
+pub mod sql_words;
 pub mod state;
 pub mod story;
 pub mod titles;

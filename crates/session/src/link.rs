@@ -14,6 +14,7 @@ pub use super::packed::{LINK_CHARS_MAX, UNPACKED_BYTES_MAX};
 use super::packed::{Unpacked, VERSION, pack_as_made, unpack};
 use faultline_engine::SimTime;
 use faultline_scenario::document;
+use faultline_scenario::schema::RaftSection;
 use faultline_scenario::validate::validate_command;
 use faultline_scenario::{self as scenario, Scenario, ScenarioError};
 use serde::{Deserialize, Serialize};
@@ -91,7 +92,9 @@ impl ShareLink {
 
     /// The same, of a run that was made with this behaviour of the simulator.
     pub fn encode_as_made(&self, behaviour: u16) -> Result<String, LinkError> {
-        pack_as_made(&serde_json::to_string(self).map_err(not_a_run)?, behaviour)
+        let mut tree = serde_json::to_value(self).map_err(not_a_run)?;
+        drop_unused_raft(&mut tree, &serde_json::to_value(RaftSection::default()).map_err(not_a_run)?);
+        pack_as_made(&tree.to_string(), behaviour)
     }
 
     /// Opens a link, with or without its `#`. What it gives can be run as it is.
@@ -164,6 +167,23 @@ impl ShareLink {
             }
         }
         Ok(())
+    }
+}
+
+/// A link holds every setting, so that it keeps its run if a default changes. Those of Raft would only make it longer in a database
+/// that has no Raft, unless somebody has set one.
+fn drop_unused_raft(tree: &mut Value, defaults: &Value) {
+    match tree {
+        Value::Object(fields) => {
+            if fields.get("raft") == Some(defaults)
+                && fields.get("replication").is_some_and(|mode| mode != "raft")
+            {
+                fields.remove("raft");
+            }
+            fields.values_mut().for_each(|field| drop_unused_raft(field, defaults));
+        }
+        Value::Array(items) => items.iter_mut().for_each(|item| drop_unused_raft(item, defaults)),
+        _ => {}
     }
 }
 

@@ -218,6 +218,13 @@ impl Narrator {
             Notable::Unattended { node, .. } => {
                 (Severity::Warning, text!("said.unattended", node = name(run, *node)))
             }
+            Notable::NoLeader { node } => {
+                let server = run.world().process(*node).as_mysql()?;
+                let (shard, servers) =
+                    (shard_name(run, &self.ranges, server.shard() as u8), server.servers().len());
+                let voters = server.raft().map_or(servers, |raft| raft.voters().count());
+                (Severity::Warning, text!("said.no_leader", shard, majority = voters / 2 + 1, voters))
+            }
             Notable::StillAsked { node, by } => {
                 (Severity::Warning, text!("said.still_asked", node = name(run, *node), by = name(run, *by)))
             }

@@ -85,6 +85,16 @@ pub fn advice(run: &ClusterRun, cause: &RootCause) -> String {
         (Trouble::CutOff { .. } | Trouble::BadLink { .. }, ..) if !holds_up_commits => {
             text!("ending.next.cut-off", node)
         }
+        (_, Post::Mysql { .. }, Content::Database(sql))
+            if sql.has_raft() && cause.trouble != Trouble::Slow =>
+        {
+            text!(
+                "ending.next.raft",
+                node,
+                majority = sql.replicas.div_ceil(2) + 1,
+                servers = sql.replicas + 1
+            )
+        }
         (_, Post::Mysql { .. }, _) if holds_up_commits => text!("ending.next.awaited-copy", node),
         (Trouble::Slow, ..) => text!("ending.next.slow", node),
         (_, Post::Mysql { .. }, Content::Database(sql)) if sql.replicas == 0 || sql.config_nodes == 0 => {

@@ -3,8 +3,10 @@
 use super::frame::Severity;
 use super::narrator::{name, range_name, shard_name};
 use faultline_cluster::run::ClusterRun;
+use faultline_raft::{Election, Raft, Role};
 use faultline_sql::event::SqlEvent;
 use faultline_sql::shard_map::KeyRange;
+use faultline_sql::tables::Tables;
 use faultline_texts::text;
 
 /// The sentence for an event; none if it is not worth one. Whether a primary was so before, the caller knows.
@@ -17,6 +19,7 @@ pub(super) fn tell(
     use Severity::{Good, Plain, Warning};
     let node_name = |node| name(run, node);
     let shard_name = |shard| shard_name(run, ranges, shard);
+    let has_raft = |node| run.blueprint().directory.is_raft_server(node);
     Some(match *event {
         // The picture shows each of them.
         SqlEvent::MissedHealthCheck { missed, threshold, .. } if missed < threshold => return None,
@@ -35,6 +38,19 @@ pub(super) fn tell(
         SqlEvent::Promoting { .. } => return None,
         SqlEvent::NobodyToPromote { shard } => {
             (Warning, text!("said.nobody_to_promote", shard = shard_name(shard)))
+        }
+        SqlEvent::Promoted { shard, node, epoch, .. } if has_raft(node) => {
+            (Good, text!("said.elected", node = node_name(node), shard = shard_name(shard), term = epoch))
+        }
+        SqlEvent::SteppedDown { node, .. } if has_raft(node) => {
+            (Plain, text!("said.resigned", node = node_name(node)))
+        }
+        SqlEvent::SnapshotEnds { node, .. } if has_raft(node) => {
+            (Plain, text!("said.has_snapshot", node = node_name(node)))
+        }
+        SqlEvent::Stands { node, term } => (Plain, text!("said.stands", node = node_name(node), term)),
+        SqlEvent::VotersChanged { node, is_voter, voters } => {
+            (Plain, text!("said.voters_changed", node = node_name(node), is_voter, voters))
         }
         SqlEvent::Promoted { shard, node, .. } if was_primary => {
             (Good, text!("said.serves_again", node = node_name(node), shard = shard_name(shard)))
@@ -148,4 +164,16 @@ pub(super) fn tell(
             (Plain, text!("said.lets_writes_go", node = node_name(node), shard = shard_name(shard), kept))
         }
     })
+}
+
+/// What a server of a Raft shard is now, in a few words.
+pub fn raft_state(raft: &Raft<Tables>) -> String {
+    let term = raft.term();
+    match raft.role() {
+        Role::Leader => text!("said.state.raft.leader", term),
+        Role::Candidate { election: Election::PreVote, .. } => text!("said.state.raft.seeks", term),
+        Role::Candidate { .. } => text!("said.state.raft.candidate", term),
+        Role::Follower if !raft.voters().contains(raft.id()) => text!("said.state.raft.learner", term),
+        Role::Follower => text!("said.state.raft.follower", term),
+    }
 }

@@ -24,9 +24,10 @@ pub fn warnings(session: &Session) -> Vec<String> {
     let scripted = steps
         .filter_map(|step| if let Action::Do { fault, .. } = &step.action { Some(&**fault) } else { None });
     for fault in session.script().faults().iter().map(|scheduled| &scheduled.fault).chain(scripted) {
+        let is_about_raft = matches!(fault, FaultSpec::ElectionTimeout { .. });
         let has_no_target = |directory: &Directory| match directory.resolve(fault) {
             FaultKind::Control { nodes, .. } => {
-                matches!(fault, FaultSpec::Errors { .. }) && nodes.iter().next().is_none()
+                (matches!(fault, FaultSpec::Errors { .. }) || is_about_raft) && nodes.iter().next().is_none()
             }
             FaultKind::Crash { nodes, .. }
             | FaultKind::Kill { nodes }
@@ -40,7 +41,10 @@ pub fn warnings(session: &Session) -> Vec<String> {
         };
         if directories().all(has_no_target) && directories().any(names_some) {
             let is_errors = matches!(fault, FaultSpec::Errors { .. });
-            warnings.push(text!("said.useless_fault", fault = fault.describe(), is_errors));
+            warnings.push(match is_about_raft {
+                true => text!("said.useless_fault.raft", fault = fault.describe()),
+                false => text!("said.useless_fault", fault = fault.describe(), is_errors),
+            });
         }
         let named = fault.selectors().into_iter().flat_map(|selector| &selector.nodes);
         for name in named.filter(|name| !known.contains(name)) {

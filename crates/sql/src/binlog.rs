@@ -4,9 +4,11 @@
 //! sequence number, as MySQL's GTIDs name a server and a number. Sequence
 //! numbers go on across epochs; each epoch records where it started. A node's
 //! history is a prefix of another's if its last transaction was written under
-//! an epoch that had not yet ended there.
+//! an epoch that had not yet ended there. With Raft, the epoch is the term and the
+//! sequence number is the index.
 
 use crate::two_phase::Decider;
+use faultline_raft::Members;
 use faultline_workload::operation::{Cell, KeyId, Versioned};
 use faultline_workload::transaction::TransactionId;
 use std::rc::Rc;
@@ -56,6 +58,10 @@ pub enum Change {
     Rename,
     /// Does what [`Entry::transaction`] says.
     Transaction,
+    /// The empty entry that a Raft leader begins its term with.
+    Nothing,
+    /// Changes who votes in a Raft shard, to the servers whose bits the cell's count has.
+    Voters,
 }
 
 impl Change {
@@ -161,6 +167,20 @@ impl Entry {
     pub fn bytes(&self) -> u32 {
         let rows = self.transaction.iter().flat_map(|logged| &logged.rows);
         rows.fold(40 + self.cell.bytes, |sum, (_, cell)| sum.saturating_add(28).saturating_add(cell.bytes))
+    }
+}
+
+impl faultline_raft::Entry for Entry {
+    fn term(&self) -> u32 {
+        self.position().epoch
+    }
+
+    fn size(&self) -> u32 {
+        self.bytes()
+    }
+
+    fn voters(&self) -> Option<Members> {
+        (self.change == Change::Voters).then_some(Members(self.cell.count))
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! A driver such as Connector/J holds a list of addresses. It asks the proxy of a key's shard or, where there is none,
 //! the shard's primary; reads go to replicas if the database is set up so. Drivers hear of a new primary from the
-//! configuration service, or from the person who promoted it.
+//! configuration service, from the person who promoted it, or from the servers that elected it.
 
 use super::settings::{ReadRouting, SqlSettings};
 use super::shard_map::{ShardEntry, ShardMap};
@@ -39,10 +39,9 @@ pub fn topology(settings: &SqlSettings, map: &ShardMap, silent: &[NodeId]) -> To
     let has_replicas = map.shards.iter().all(|shard| shard.proxies.is_empty() && shard.nodes.len() > 1);
     let reads_apart = has_replicas && settings.reads != ReadRouting::Primary;
     Topology {
-        number: 0,
-        asked: Vec::new(),
         owners: Some(owners(settings, map, writers)),
         readers: reads_apart.then(|| owners(settings, map, replicas)),
+        ..Topology::default()
     }
 }
 

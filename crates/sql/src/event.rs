@@ -4,6 +4,7 @@ use super::message::SqlMessage;
 use super::record::SqlRecord;
 use super::shard_map::KeyRange;
 use faultline_engine::{DiskImage, NodeId, Process, SimDuration, SimTime, Ticket};
+use faultline_raft::Synced;
 use faultline_workload::operation::{KeyId, Number, Request, Response, Selected};
 use faultline_workload::route::Topology;
 use faultline_workload::steps::Stepped;
@@ -265,6 +266,17 @@ pub enum SqlEvent {
     CommittedInPart {
         node: NodeId,
     },
+    /// A server of a Raft shard stands for election in a term.
+    Stands {
+        node: NodeId,
+        term: u32,
+    },
+    /// The leader of a Raft shard has committed that a server votes from now on, or no longer does.
+    VotersChanged {
+        node: NodeId,
+        is_voter: bool,
+        voters: u8,
+    },
 }
 
 /// What an operator can ask of a SQL cluster.
@@ -290,6 +302,8 @@ pub enum Admin {
     Rebuild { shard: u16 },
     /// Of servers: a long transaction opens at the primary, or ends.
     LongTransaction { shard: u16, is_open: bool },
+    /// Of the servers of a Raft shard: the leader hands its role to this one.
+    HandOver { shard: u16, to: NodeId },
 }
 
 impl Admin {
@@ -303,6 +317,7 @@ impl Admin {
             | Admin::Restore { shard, .. }
             | Admin::SwitchOver { shard }
             | Admin::Rebuild { shard }
+            | Admin::HandOver { shard, .. }
             | Admin::LongTransaction { shard, .. }
             | Admin::GiveUpRestore { shard } => shard,
             Admin::GiveUpMove => 0,
@@ -378,6 +393,8 @@ impl SqlEvent {
             SqlEvent::InDoubt { node } => word(48, 0, node, 0),
             SqlEvent::Resolved { node, commits, after } => word(49, commits.into(), node, after.0),
             SqlEvent::CommittedInPart { node } => word(50, 0, node, 0),
+            SqlEvent::Stands { node, term } => word(51, 0, node, term.into()),
+            SqlEvent::VotersChanged { node, is_voter, voters } => word(52, voters, node, is_voter.into()),
         }
     }
 }
@@ -410,8 +427,8 @@ pub enum SqlTimer {
     HealthCheck {
         round: u32,
     },
-    /// The nodes of the configuration service: confirm the leader, or stand for it.
-    Agreement,
+    /// A server of a Raft group sends heartbeats, or stands for election.
+    Raft,
     /// A failover may go on.
     Failover,
     /// The next step of what an operator asked for.
@@ -502,8 +519,8 @@ pub enum SqlToken {
     EpochStored { epoch: u32 },
     /// The snapshot is on disk.
     SnapshotStored,
-    /// What the configuration service knows is on disk, as of its number.
-    StateStored { number: u64 },
+    /// What a server of a Raft group has written is on disk.
+    Raft(Synced),
 }
 
 /// A process that can contain the parts of a SQL cluster.

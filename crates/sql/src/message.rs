@@ -1,9 +1,9 @@
 //! What the parts of a sharded SQL cluster say to each other.
 
 use super::binlog::{Entry, EpochStart, Position};
-use super::config_service::agreement::Agreement;
+use super::config_service::member::Agreement;
 use super::shard_map::{KeyRange, ShardEntry, ShardMap};
-use super::tables::Outline;
+use super::tables::{Outline, Tables};
 use faultline_engine::{NodeId, SimDuration, SimTime, Ticket, Transport};
 use faultline_workload::operation::{Cell, HEADER_BYTES, KeyId, Number, Request, Response};
 use faultline_workload::transaction::TransactionId;
@@ -359,6 +359,13 @@ pub enum SqlMessage {
     Map(Rc<ShardMap>),
     /// Among the nodes of the configuration service.
     Agreement(Agreement),
+    /// Among the servers of a Raft shard.
+    Raft(faultline_raft::Message<Tables>),
+    /// A server of a Raft shard to a proxy: this one leads it in this term.
+    Leader {
+        leader: NodeId,
+        term: u32,
+    },
 }
 
 /// Message classes of the SQL cluster, from [`FIRST_CLASS`].
@@ -400,6 +407,7 @@ impl SqlMessage {
             | SqlMessage::BackupEntries { .. }
             | SqlMessage::Fetch { .. }
             | SqlMessage::BackupLog { .. }
+            | SqlMessage::Raft(_)
             | SqlMessage::NoBackup => CLASS_REPLICATION,
             _ => CLASS_CONTROL,
         }
@@ -423,6 +431,7 @@ impl SqlMessage {
                 SqlMessage::SnapshotPage { rows, .. } => total(rows.iter().map(|row| 24 + row.bytes)),
                 SqlMessage::Map(map) => 20 * map.shards.len() as u32,
                 SqlMessage::Agreement(agreement) => agreement.bytes(),
+                SqlMessage::Raft(message) => message.bytes().min(u32::MAX - HEADER_BYTES),
                 _ => 20,
             }
     }

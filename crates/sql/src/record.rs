@@ -7,9 +7,10 @@
 
 use super::backup_archive::{Archive, Snapshot};
 use super::binlog::{BINLOG_ENTRIES_MAX, Entry, EpochStart, Position, start_epoch};
-use super::config_service::agreement::ConfigState;
+use super::config_service::state::Applied;
 use super::tables::Tables;
 use faultline_engine::PagedLog;
+use faultline_raft::{Durable, Record};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
@@ -17,7 +18,7 @@ use std::rc::Rc;
 #[derive(Clone)]
 pub enum SqlRecord {
     MySql(MySqlRecord),
-    Config(Rc<ConfigRecord>),
+    Config(ConfigRecord),
     Backup(BackupRecord),
 }
 
@@ -37,6 +38,8 @@ pub enum MySqlRecord {
     Epoch(EpochStart),
     /// Everything anew.
     Snapshot(Rc<MySqlDisk>),
+    /// Of a server that replicates by Raft. What is committed follows as a relay log.
+    Raft(Box<Record<Tables>>),
 }
 
 /// What a MySQL server finds on its disk when it starts.
@@ -53,6 +56,7 @@ pub struct MySqlDisk {
     pub epoch: u32,
     /// Transactions since the last checkpoint.
     pub to_recover: u64,
+    pub raft: Option<Box<Durable<Tables>>>,
 }
 
 impl MySqlDisk {
@@ -66,6 +70,7 @@ impl MySqlDisk {
             epochs,
             epoch,
             to_recover: 0,
+            raft: None,
         }
     }
 
@@ -107,7 +112,10 @@ impl MySqlDisk {
                     start_epoch(&mut self.epochs, start);
                 }
             }
-            MySqlRecord::Snapshot(snapshot) => *self = MySqlDisk::clone(&snapshot),
+            MySqlRecord::Snapshot(snapshot) => {
+                *self = MySqlDisk { raft: self.raft.take(), ..MySqlDisk::clone(&snapshot) }
+            }
+            MySqlRecord::Raft(record) => self.raft.get_or_insert_default().apply(*record),
         }
     }
 
@@ -166,16 +174,5 @@ impl BackupDisk {
 }
 
 /// What a node of the configuration service finds on its disk.
-#[derive(Clone, Default)]
-pub struct ConfigDisk {
-    pub record: Option<Rc<ConfigRecord>>,
-}
-
-/// All that a node of the configuration service has to remember.
-#[derive(Clone)]
-pub struct ConfigRecord {
-    pub term: u32,
-    /// Place of the node that it voted for in this term.
-    pub voted_for: Option<u16>,
-    pub state: Rc<ConfigState>,
-}
+pub type ConfigDisk = Durable<Applied>;
+pub type ConfigRecord = Record<Applied>;

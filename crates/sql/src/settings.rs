@@ -49,6 +49,22 @@ pub enum Replication {
     },
     /// All replicas, however long it takes.
     Synchronous,
+    /// A majority of the shard's servers, which also elect their primary.
+    Raft(Consensus),
+}
+
+/// How the servers of a shard run Raft.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Consensus {
+    /// The shortest and the longest time that a follower waits for its leader.
+    pub election_timeout: (SimDuration, SimDuration),
+    pub heartbeat: SimDuration,
+    pub pre_vote: bool,
+    pub check_quorum: bool,
+    /// Whether a leader with a lease answers reads without asking a majority.
+    pub lease_reads: bool,
+    /// Applied entries that a server keeps at least. A follower that lacks older ones gets a snapshot.
+    pub entries_kept: u64,
 }
 
 /// How an old primary is kept from taking writes when another is promoted.
@@ -273,7 +289,17 @@ impl SqlSettings {
             Replication::Asynchronous => 0,
             Replication::SemiSynchronous { replicas, .. } => replicas as usize,
             Replication::Synchronous => self.first_map.shards[0].nodes.len() - 1,
+            Replication::Raft(_) => self.first_map.shards[0].nodes.len() / 2,
         }
+    }
+
+    pub fn consensus(&self) -> Option<Consensus> {
+        if let Replication::Raft(consensus) = self.replication { Some(consensus) } else { None }
+    }
+
+    /// Whether every read is answered by a Raft leader, and so by no follower and no cache.
+    pub fn reads_through_leader(&self) -> bool {
+        self.consensus().is_some() && self.reads == ReadRouting::Primary
     }
 
     /// What queries for a primary say of its epoch: zero where no configuration service gives epochs out.

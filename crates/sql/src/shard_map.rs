@@ -160,6 +160,13 @@ impl ShardMap {
         Some(self.next(|shards| shards[shard].primary = primary))
     }
 
+    /// The next version, in which a server leads its Raft shard; none unless the term is news.
+    pub fn with_leader(&self, leader: NodeId, term: u32) -> Option<ShardMap> {
+        let shard =
+            self.shards.iter().position(|shard| shard.nodes.contains(&leader) && shard.epoch < term)?;
+        Some(self.next(|shards| (shards[shard].primary, shards[shard].epoch) = (leader, term)))
+    }
+
     fn index(&mut self) {
         let ranges: Vec<(u32, u16)> = self
             .shards

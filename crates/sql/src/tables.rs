@@ -5,8 +5,10 @@ use super::binlog::{Change, Entry, Logged, Stage};
 use super::two_phase::Records;
 use faultline_engine::Sparse;
 use faultline_engine::paged::PAGE_ENTRIES;
+use faultline_raft::StateMachine;
 use faultline_workload::operation::{Cell, KeyId};
 use faultline_workload::transaction::TransactionId;
+use std::fmt;
 use std::rc::Rc;
 
 /// The table, and its ghost while there is one.
@@ -32,6 +34,25 @@ pub struct Outline {
     rows: usize,
     has_ghost: bool,
     schema: u64,
+}
+
+impl fmt::Debug for Tables {
+    fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
+        write!(out, "tables for {} keys", self.keys)
+    }
+}
+
+impl StateMachine for Tables {
+    type Entry = Entry;
+    const IS_SMALL: bool = false;
+
+    fn apply(&mut self, _: u64, entry: &Entry) {
+        self.execute(entry);
+    }
+
+    fn size(&self) -> u32 {
+        self.bytes().try_into().unwrap_or(u32::MAX)
+    }
 }
 
 impl Tables {
@@ -96,6 +117,7 @@ impl Tables {
             }
             Change::Rebuild => self.schema = entry.schema_change(),
             Change::Transaction => self.execute_transaction(entry),
+            Change::Nothing | Change::Voters => {}
         }
     }
 

@@ -31,7 +31,7 @@ impl Manager {
                 match request.precondition {
                     Precondition::RowExists => drop(self.lock_row(id, key, Mode::Exclusive)?),
                     Precondition::RowIsAbsent => self.lock_for_insert(id, key, Mode::Shared)?,
-                    Precondition::None | Precondition::KeyIsNew => {
+                    Precondition::None | Precondition::KeyIsNew | Precondition::Fenced => {
                         self.lock_for_insert(id, key, Mode::Exclusive)?
                     }
                 }

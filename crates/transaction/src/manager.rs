@@ -275,7 +275,7 @@ impl Manager {
         let Cell { content, count, .. } = before.cell;
         let seen = if before.exists() { content.value } else { 0 };
         let has_changed = request.kind == OperationKind::Replace && seen != request.after;
-        match request.rejection(content.number).or(has_changed.then_some(Cause::ConditionFailed)) {
+        match request.rejection_at(&before.cell).or(has_changed.then_some(Cause::ConditionFailed)) {
             Some(cause @ (Cause::NoSuchRow | Cause::ConditionFailed)) => {
                 return Ok(Reply::Unmatched(cause, content));
             }

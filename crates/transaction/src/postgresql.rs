@@ -30,7 +30,9 @@ impl Manager {
                 self.update(id, request)
             }
             (_, Precondition::RowIsAbsent) => self.insert(id, request, snapshot),
-            (_, Precondition::None | Precondition::KeyIsNew) => self.upsert(id, request, snapshot),
+            (_, Precondition::None | Precondition::KeyIsNew | Precondition::Fenced) => {
+                self.upsert(id, request, snapshot)
+            }
         }
     }
 

@@ -234,6 +234,8 @@ pub enum Precondition {
     RowIsAbsent,
     /// The insert of an idempotency key, which is the value that it sets. Another value in the row is a key that has expired.
     KeyIsNew,
+    /// The row has seen no later fencing token than the write's.
+    Fenced,
 }
 
 /// What a client sends.
@@ -253,6 +255,7 @@ pub struct Request {
     /// Of a write to a ring with compare-and-set, or of a replacement: the value that it replaces; zero if nothing was there.
     /// Of a write to a ring whose callers stamp writes: the time stamp, in microseconds.
     /// Of a select of the highest counts: rows of a group, and how many of them are added up ([`Request::top`]).
+    /// Of a fenced write: its token.
     /// Of a prepare: the shard that decides, and its epoch.
     pub after: u64,
     /// The identity of a write, which is a client's own number; or the tally that a counting service writes or adds.
@@ -331,6 +334,13 @@ impl Request {
         }
     }
 
+    /// Why it cannot be done to a row of a database. A fenced row keeps the highest token in place of its count of writes.
+    #[inline]
+    pub fn rejection_at(&self, row: &Cell) -> Option<Cause> {
+        let is_fenced_off = self.precondition == Precondition::Fenced && self.after < row.count.into();
+        is_fenced_off.then_some(Cause::StaleToken).or_else(|| self.rejection(row.content.number))
+    }
+
     /// What it makes of a row with this value, as a version.
     #[inline]
     pub fn written(&self, before: Option<Number>, version: u64) -> Versioned {
@@ -342,6 +352,7 @@ impl Request {
     pub fn count_after(&self, count: u32) -> u32 {
         match (self.kind, self.precondition) {
             (OperationKind::Delete, _) => 0,
+            (_, Precondition::Fenced) => self.after as u32,
             (OperationKind::Decrement, Precondition::None) => count.saturating_sub(1),
             _ => count.saturating_add(1),
         }

@@ -84,10 +84,12 @@ pub enum Cause {
     Throttled,
     /// A service or a provider answered with an error.
     ServerError,
+    /// The row has seen a later fencing token: the lock of this write has passed to another request.
+    StaleToken,
 }
 
 impl Cause {
-    pub const ALL: [Cause; 39] = [
+    pub const ALL: [Cause; 40] = [
         Cause::TimedOut,
         Cause::Overloaded,
         Cause::ClientBusy,
@@ -127,6 +129,7 @@ impl Cause {
         Cause::RateLimited,
         Cause::Throttled,
         Cause::ServerError,
+        Cause::StaleToken,
     ];
 
     /// Whether the system says no on purpose. That is an answer; shedding load is a failure.
@@ -140,6 +143,7 @@ impl Cause {
                 | Cause::Aborted
                 | Cause::RequirementFailed
                 | Cause::RateLimited
+                | Cause::StaleToken
         )
     }
 

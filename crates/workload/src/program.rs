@@ -23,6 +23,8 @@ pub enum Choice {
     Partner,
     /// One that no recent request has had, such as a payment or an idempotency key.
     New,
+    /// The lock of a drawn row of another kind. Where there are fewer locks than rows, rows share them.
+    LockOf { data: usize, drawn: u8 },
 }
 
 /// A number plus or minus the values of rows. A row without a value counts as zero.
@@ -55,6 +57,14 @@ pub enum Verb {
     Delete,
     /// The request is rejected unless its sum compares with zero in this way, or, if the flag is false, in another way.
     Require(Ordering, bool),
+    /// Its row is a lock, which the request has until it gives it back or the lease is over.
+    Lock {
+        lease_ms: u32,
+    },
+    Unlock,
+    Wait {
+        ms: u32,
+    },
 }
 
 impl Verb {
@@ -71,6 +81,8 @@ pub struct Instruction {
     pub value: Option<Sum>,
     /// It runs only to take back the instruction before it, when a later one of the saga has failed.
     pub is_compensation: bool,
+    /// The instruction whose lock gives it a fencing token.
+    pub token_of: Option<usize>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -174,6 +186,11 @@ impl Program {
             Choice::Partner => {
                 (self.place(Row { choice: Choice::Drawn(0), ..row }, chosen, draw, rows) ^ 1, keys.len())
             }
+            // Every request must find the same lock, whichever others it has.
+            Choice::LockOf { data, drawn } => {
+                return self.place(Row { data, choice: Choice::Drawn(drawn) }, chosen, draw, rows)
+                    % keys.len();
+            }
             Choice::New => ((draw.serial % keys.len() as u64) as usize, keys.len()),
         };
         let is_free =
@@ -191,7 +208,8 @@ impl Instruction {
         let of = |kind, bytes| Request::point(id, kind, key, bytes);
         let is_new = self.row.is_some_and(|row| row.choice == Choice::New);
         match self.verb {
-            Verb::Begin | Verb::Require(..) => of(OperationKind::Begin, 0),
+            Verb::Lock { .. } | Verb::Unlock => of(OperationKind::Replace, 0),
+            Verb::Begin | Verb::Require(..) | Verb::Wait { .. } => of(OperationKind::Begin, 0),
             Verb::Commit => of(OperationKind::Commit, 0),
             Verb::Read => of(OperationKind::Read, 0),
             Verb::ReadForUpdate => of(OperationKind::ReadForUpdate, 0),

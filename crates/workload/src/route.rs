@@ -12,6 +12,7 @@ use super::nearest::{Nearest, Position};
 use super::operation::{KeyId, Request};
 use super::steps::Steps;
 use faultline_engine::{Context, NodeId, Process, Purpose, SimDuration, SimTime, Stream};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// How long an endpoint that did not answer is avoided.
@@ -49,6 +50,17 @@ pub struct Topology {
     pub owners: Option<Owners>,
     /// Where each key is read, if that is elsewhere.
     pub readers: Option<Owners>,
+    /// If it is set, it says only this, and all else stays as it is.
+    pub elected: Option<Elected>,
+}
+
+/// The servers of one shard have elected a leader.
+#[derive(Clone, Copy, Debug)]
+pub struct Elected {
+    pub term: u32,
+    pub leader: NodeId,
+    /// The first and the last server of the shard.
+    pub servers: (NodeId, NodeId),
 }
 
 impl Topology {
@@ -99,6 +111,8 @@ pub struct Route {
     stream: Stream,
     /// The time stamp of the caller's last write.
     stamp_us: u64,
+    /// The latest term that it has heard of, by the first server of a shard.
+    terms: BTreeMap<NodeId, u32>,
 }
 
 impl Route {
@@ -112,6 +126,7 @@ impl Route {
             down: DownNodes::default(),
             stream: Stream::named(seed, Purpose::Endpoint, name),
             stamp_us: 0,
+            terms: BTreeMap::new(),
             way,
         }
     }
@@ -178,7 +193,12 @@ impl Route {
 
     /// The cluster has changed.
     pub fn learn(&mut self, topology: Rc<Topology>) {
-        if topology.number > self.topology.number {
+        if let Some(Elected { term, leader, servers }) = topology.elected {
+            if self.terms.get(&servers.0).is_none_or(|known| *known < term) {
+                self.terms.insert(servers.0, term);
+                self.arrange(leader, servers);
+            }
+        } else if topology.number > self.topology.number {
             self.topology = topology;
         }
     }

@@ -30,6 +30,7 @@ pub fn all() -> Vec<(&'static str, Value)> {
                 json!({"database": {"hash_shards": 3, "replicas": 1, "query_proxies": 2, "shard_proxies": 1}}),
             ),
         ),
+        ("raft", store(json!({"database": {"replication": "raft"}}))),
         ("ring", ring(json!({}))),
         ("siblings", ring(json!({"versions": "siblings"}))),
         ("compare and set", ring(json!({"versions": "compare_and_set"}))),

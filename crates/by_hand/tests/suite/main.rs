@@ -3,5 +3,6 @@
 mod designs;
 mod following;
 mod pressing;
+mod raft;
 mod scripts;
 mod transactions;

@@ -1,12 +1,14 @@
 //! What a message says about a watched row.
 
 use super::Focus;
+use super::consensus::{self, Says, Shown};
 use super::holdings::{Value, waiting_events};
 use crate::blueprint::Blueprint;
 use crate::message::Message;
 use crate::role::Role;
 use faultline_engine::{NodeId, Ticket, World};
 use faultline_event_log::batch::Batch;
+use faultline_event_log::entries::Dropped;
 use faultline_event_log::message::LogMessage;
 use faultline_event_log::replica::ReplicaMessage;
 use faultline_front::feed::FeedMessage;
@@ -15,6 +17,7 @@ use faultline_ring::message::RingMessage;
 use faultline_ring::row::Row;
 use faultline_sql::binlog::Entry;
 use faultline_sql::message::SqlMessage;
+use faultline_sql::tables::Tables;
 use faultline_workload::operation::{Cell, KeyId, OperationId, OperationKind, Outcome, Request, Response};
 use faultline_workload::steps::Steps;
 use faultline_workload::transaction::TransactionId;
@@ -76,6 +79,7 @@ pub enum Purpose {
     /// A worker tells the log that it is done with an event.
     CommitOffset,
     ConnectionRefused,
+    Raft(Says),
 }
 
 /// The numbering that a ticket belongs to.
@@ -297,6 +301,7 @@ impl CargoReader {
                 self.in_doubt(route, route.to, *transaction, Purpose::Verdict { commits: *commits })
             }
             SqlMessage::Replicate { entry, .. } => self.entries(route, Purpose::Replicate, [entry]),
+            SqlMessage::Raft(message) => self.raft_of_shard(route, message),
             SqlMessage::Batch { entries, .. } => self.entries(route, Purpose::Replicate, entries.iter()),
             SqlMessage::Replay { entries: Some(entries), .. } => {
                 self.entries(route, Purpose::Sync, entries.iter())
@@ -313,6 +318,39 @@ impl CargoReader {
             }
             _ => None,
         }
+    }
+
+    fn raft_of_shard(&self, route: Route, message: &faultline_raft::Message<Tables>) -> Option<Cargo> {
+        let server = |node: NodeId| route.world.process(node).as_mysql();
+        let (sender, receiver) = (server(route.from)?, server(route.to)?);
+        let values = self.entries(route, Purpose::Replicate, message.entries());
+        values.or_else(|| {
+            let key = consensus::key_at(sender, route.blueprint, route.from, &self.focus)?;
+            let mut reads = sender.unconfirmed().chain(receiver.unconfirmed());
+            let read = reads
+                .find(|(_, read)| self.focus.has_key(read.key) && self.focus.has_operation(read.id.trunk()));
+            let place = sender.servers().iter().position(|node| *node == route.from)?;
+            let content = |entry: &Entry| Tables::content(entry, &self.focus, false);
+            let says =
+                consensus::says(message, (receiver.raft(), place), read.map(|(since, _)| since), content)?;
+            let read = read.filter(|_| matches!(says, Says::Confirm | Says::Confirmed)).map(|(_, read)| read);
+            let (key, operation) = (read.map_or(key, |read| read.key), read.map(|read| read.id));
+            Some(Cargo { purpose: Purpose::Raft(says), key, operation, values: Vec::new() })
+        })
+    }
+
+    fn raft_of_log(&self, route: Route, partition: u16, message: &ReplicaMessage) -> Option<Cargo> {
+        let (_, receiver) =
+            consensus::replica_at(route.world, route.to, &self.focus).filter(|(own, _)| *own == partition)?;
+        let place = receiver.nodes().iter().position(|node| *node == route.from)?;
+        let content = |entry: &_| Dropped::content(entry, &self.focus, route.counts_views());
+        let says = consensus::says(message, (Some(receiver.raft()), place), None, content)?;
+        Some(Cargo {
+            purpose: Purpose::Raft(says),
+            key: *self.focus.keys.first()?,
+            operation: None,
+            values: Vec::new(),
+        })
     }
 
     /// The writes to the first watched row among some transactions. Rows that were there at the start travel unseen.
@@ -505,8 +543,10 @@ impl CargoReader {
                     .map(|stored| (&*stored.batch, fetched.from.saturating_sub(stored.base)));
                 events(Purpose::Fetched, &mut batches)
             }
-            LogMessage::Replica { message: ReplicaMessage::Append(append), .. } => {
-                events(Purpose::Replicate, &mut append.entries.iter().map(|entry| (&*entry.stored.batch, 0)))
+            LogMessage::Replica { partition, message } => {
+                let mut batches = message.entries().iter().map(|entry| (&*entry.stored.batch, 0));
+                events(Purpose::Replicate, &mut batches)
+                    .or_else(|| self.raft_of_log(route, *partition, message))
             }
             _ => None,
         }

@@ -7,6 +7,7 @@ use crate::role::Role;
 use faultline_engine::process::LOCAL_EPOCH_NS;
 use faultline_engine::{NodeId, World};
 use faultline_event_log::broker::Broker;
+use faultline_event_log::entries::Offsets;
 use faultline_ring::ring_node::RingNode;
 use faultline_ring::row::Row;
 use faultline_ring::settings::Versions;
@@ -303,9 +304,14 @@ impl Found {
         let durable =
             if let Image::MySql(disk) = disk { disk.tables.row(row).content } else { Versioned::default() };
         let shown = if is_up { server.row(row).content } else { durable };
+        // A Raft server applies only what its log has, and a majority has that on disk.
         self.content(
             &shown,
-            if durable.version >= shown.version { Keeping::Durable } else { Keeping::InMemory },
+            if durable.version >= shown.version || server.raft().is_some() {
+                Keeping::Durable
+            } else {
+                Keeping::InMemory
+            },
         );
         let manager = server.manager().filter(|_| is_up);
         for (id, cell) in manager.map(|manager| manager.snapshot_versions(row)).unwrap_or_default() {
@@ -317,8 +323,20 @@ impl Found {
         };
         let prepared =
             prepared.iter().flat_map(|part| part.rows.iter().copied()).map(|row| (row, Keeping::Prepared));
-        let pending = if server.is_primary() { Keeping::Uncommitted } else { Keeping::Unapplied };
-        let pending = server.pending().flat_map(Entry::rows).map(|row| (row, pending));
+        let is_committed = |entry: &Entry| match server.raft() {
+            Some(raft) => entry.sequence() <= raft.commit_index(),
+            None => is_up && !server.is_primary(),
+        };
+        let unapplied_on_disk = match disk {
+            Image::MySql(disk) if !is_up => {
+                disk.raft.as_ref().map(|raft| raft.log.between(disk.position().sequence, u64::MAX))
+            }
+            _ => None,
+        };
+        let pending = server.pending().chain(unapplied_on_disk.into_iter().flatten()).flat_map(|entry| {
+            let keeping = if is_committed(entry) { Keeping::Unapplied } else { Keeping::Uncommitted };
+            entry.rows().map(move |row| (row, keeping))
+        });
         let open = manager
             .and_then(|manager| manager.uncommitted(row))
             .map(|(_, cell)| ((row, cell), Keeping::Uncommitted));

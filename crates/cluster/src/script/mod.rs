@@ -7,6 +7,7 @@
 
 pub mod cargo;
 mod cast;
+pub mod consensus;
 mod final_rows;
 mod gate;
 pub mod holdings;
@@ -33,6 +34,8 @@ pub struct Focus {
     pub keys: Vec<KeyId>,
     /// Only these operations on them, and the values that they wrote; all if there is no list.
     pub operations: Option<Vec<OperationId>>,
+    /// Whether the Raft of an event log is watched too.
+    pub shows_raft: bool,
 }
 
 impl Focus {

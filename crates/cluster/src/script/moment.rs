@@ -1,6 +1,7 @@
 //! One moment of the watched rows: what has just happened, what every node holds, and what travels.
 
 use super::cargo::Cargo;
+use super::consensus::{Server, Timer, Turn};
 use super::holdings::Holding;
 use crate::message::Control;
 use faultline_engine::{FaultKind, NodeId, SimTime};
@@ -16,6 +17,8 @@ pub struct Moment {
     pub nodes: Vec<Rc<NodeState>>,
     /// Held messages first, then those that a cut has stopped, then the others in the order of their receivers.
     pub under_way: Vec<UnderWay>,
+    /// Of the servers of watched Raft groups.
+    pub timers: Vec<Timer>,
     /// The faults that act on links.
     pub link_faults: Vec<FaultKind<Control>>,
     /// The steps whose faults last, and whether another fault does.
@@ -35,6 +38,7 @@ pub struct NodeState {
     pub is_primary: Option<bool>,
     pub holdings: Vec<Holding>,
     pub locks: Vec<Lock>,
+    pub raft: Option<Server>,
 }
 
 /// A lock on a watched row.
@@ -130,6 +134,10 @@ pub enum Happening {
     },
     Promoted {
         node: NodeId,
+    },
+    Raft {
+        node: NodeId,
+        turn: Turn,
     },
     /// A primary no longer waits for its replicas.
     Degraded {

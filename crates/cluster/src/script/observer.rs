@@ -5,6 +5,7 @@
 
 use super::Focus;
 use super::cargo::{CargoReader, Purpose};
+use super::consensus::{self, Says};
 use super::gate::{Gate, Read};
 use super::holdings::{self, Holding, Keeping};
 use super::moment::{Answer, Happening, Moment, NodeState, Passage, Standing, UnderWay};
@@ -13,7 +14,7 @@ use crate::message::{Control, Message, Output};
 use crate::role::Role;
 use crate::run::ClusterRun;
 use crate::watcher::Watcher;
-use faultline_engine::{NodeId, SimTime, World};
+use faultline_engine::{NodeId, SimDuration, SimTime, World};
 use faultline_front::message::FrontEvent;
 use faultline_sql::event::SqlEvent;
 use faultline_workload::client_event::ClientEvent;
@@ -33,6 +34,10 @@ pub(super) struct Observer {
     /// Messages that were stopped or held at the last moment. One that is sent again behind itself is no news.
     stuck: Vec<UnderWay>,
     heard: Vec<UnderWay>,
+    /// Messages between the servers of a Raft group that were told. Those repeat what is not answered.
+    told: Vec<UnderWay>,
+    /// The longest election time-out of a watched group.
+    election_time: SimDuration,
     /// Values that a client has reported, and whose operation ends next.
     returned: Vec<(KeyId, Option<Number>)>,
     /// Acknowledged writes that were known to be lost when it last looked.
@@ -50,6 +55,8 @@ impl Observer {
             nodes: Vec::new(),
             stuck: Vec::new(),
             heard: Vec::new(),
+            told: Vec::new(),
+            election_time: SimDuration::ZERO,
             returned: Vec::new(),
             lost: 0,
             is_concluding: false,
@@ -82,6 +89,30 @@ impl Observer {
 
     pub fn nodes(&self) -> &[Rc<NodeState>] {
         &self.nodes
+    }
+
+    /// How much longer it can be quiet before a server stands for election.
+    pub fn election_time(&self) -> SimDuration {
+        self.election_time
+    }
+
+    /// Whether a server of a Raft group has sent the same before, with as little effect as it has now.
+    fn is_repeated(&mut self, world: &World<Role>, message: &UnderWay) -> bool {
+        let is_in_vain = world.body(message.to).is_down()
+            || world.body(message.to).is_paused()
+            || is_cut(world, message.from, message.to)
+            || is_cut(world, message.to, message.from)
+            || matches!(message.cargo.purpose, Purpose::Raft(Says::RequestVote { is_pre_vote: true, .. }));
+        if !is_in_vain || [message.from, message.to].iter().any(|end| self.nodes[end.index()].raft.is_none())
+        {
+            return false;
+        }
+        let is_repeated = self.told.iter().any(|told| is_same(told, message));
+        if !is_repeated {
+            self.told.drain(..self.told.len().saturating_sub(HEARD_MAX));
+            self.told.push(message.clone());
+        }
+        is_repeated
     }
 
     /// Processes the next event.
@@ -123,7 +154,10 @@ impl Observer {
             return;
         }
         if world.body(way.to).is_down() {
-            self.happenings.push(Happening::Undelivered(message));
+            // The picture shows that a server of a group is down, and its peers go on sending.
+            let is_between_peers =
+                [way.from, way.to].iter().all(|end| self.nodes[end.index()].raft.is_some());
+            self.happenings.extend((!is_between_peers).then_some(Happening::Undelivered(message)));
         } else if matches!(message.cargo.purpose, Purpose::Request(_)) {
             // Replies that came too late for the read of an operation say nothing of its write.
             self.heard.retain(|heard| (heard.to, heard.cargo.operation) != (way.to, message.cargo.operation));
@@ -151,6 +185,11 @@ impl Observer {
         };
         if matches!(message.passage, Passage::Cut | Passage::Queued)
             && self.stuck.iter().any(|stuck| is_same(stuck, &message))
+        {
+            return;
+        }
+        if matches!(message.passage, Passage::Travels | Passage::Cut)
+            && self.is_repeated(&run.world, &message)
         {
             return;
         }
@@ -232,7 +271,8 @@ impl Observer {
         let holdings = holdings::of_node(&run.world, run.blueprint(), node, &self.reader.focus.keys);
         let locks =
             server.map(|server| holdings::locks_of(server, &self.reader.focus.keys)).unwrap_or_default();
-        NodeState { standing, is_primary: server.map(|server| server.is_primary()), holdings, locks }
+        let raft = consensus::server(&run.world, run.blueprint(), node, &self.reader.focus);
+        NodeState { standing, is_primary: server.map(|server| server.is_primary()), holdings, locks, raft }
     }
 
     /// Notes what has changed at a node.
@@ -245,6 +285,9 @@ impl Observer {
         if now.standing != before.standing {
             self.happenings.push(Happening::Became { node, standing: now.standing });
         }
+        let turn =
+            now.raft.as_ref().zip(before.raft.as_ref()).and_then(|(now, before)| now.turn_since(before));
+        self.happenings.extend(turn.map(|turn| Happening::Raft { node, turn }));
         let focus = &self.reader.focus;
         let is_watched = |holding: &&Holding| {
             holding.keeping != Keeping::Absent && focus.has_operation(holding.value.write)
@@ -262,8 +305,10 @@ impl Observer {
             let is_still_there = now.holdings.iter().any(|other| {
                 (other.key, other.value) == (holding.key, holding.value) && other.keeping != Keeping::Absent
             });
-            let is_replaced =
-                new.iter().any(|other| other.key == holding.key && other.keeping != Keeping::Absent);
+            // That Raft drops an entry is news even if another takes its place.
+            let is_entry = now.raft.is_some() && holding.keeping == Keeping::Uncommitted;
+            let is_replaced = !is_entry
+                && new.iter().any(|other| other.key == holding.key && other.keeping != Keeping::Absent);
             let is_handed_over =
                 matches!(holding.keeping, Keeping::HintFor(_)) && !is_in(holding, &now) && is_running(&now);
             if (!is_still_there || is_handed_over)
@@ -319,7 +364,12 @@ impl Observer {
         self.stuck =
             under_way.iter().filter(|message| message.passage != Passage::Travels).cloned().collect();
         let faults = run.world.active_faults().iter().map(|fault| &fault.kind);
+        let servers = run.world.node_ids().filter(|node| self.nodes[node.index()].raft.is_some());
+        let timers: Vec<_> =
+            servers.filter_map(|node| consensus::timer(&run.world, node, &self.reader.focus)).collect();
+        self.election_time = timers.iter().map(|timer| timer.longest).max().unwrap_or_default();
         Moment {
+            timers,
             at: run.world.now(),
             happenings: std::mem::take(&mut self.happenings),
             nodes: self.nodes.clone(),

@@ -110,7 +110,11 @@ pub struct Runner {
 impl Runner {
     pub(crate) fn of_script(scenario: &Scenario, script: &Script, blueprint: &Blueprint) -> Runner {
         let cast = Cast::new(scenario, script, blueprint);
-        let focus = Focus { keys: cast.keys.iter().map(|(_, key)| *key).collect(), operations: None };
+        let focus = Focus {
+            keys: cast.keys.iter().map(|(_, key)| *key).collect(),
+            operations: None,
+            shows_raft: script.shows_raft,
+        };
         let results = vec![StepResult::default(); script.steps.len()];
         Runner { script: Rc::new(script.clone()), cast: Rc::new(cast), results, ..Runner::new(focus) }
     }
@@ -265,7 +269,7 @@ impl Runner {
         Some(if is_unfinished {
             over + SETTLING_MAX
         } else {
-            (self.last_moment.max(over) + QUIET).min(over + SETTLING_MAX)
+            (self.last_moment.max(over) + QUIET + self.observer.election_time()).min(over + SETTLING_MAX)
         })
     }
 

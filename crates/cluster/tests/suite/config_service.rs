@@ -183,13 +183,13 @@ impl Output for Said {
 
 #[derive(Clone, Default)]
 struct Kept {
-    config: Option<Rc<ConfigRecord>>,
+    config: ConfigDisk,
     server: Option<(u32, Position)>,
 }
 
 #[derive(Clone)]
 enum Write {
-    Config(Rc<ConfigRecord>),
+    Config(ConfigRecord),
     Server(u32, Position),
 }
 
@@ -207,7 +207,7 @@ impl DiskImage for Kept {
 
     fn apply(&mut self, record: Write) {
         match record {
-            Write::Config(record) => self.config = Some(record),
+            Write::Config(record) => self.config.apply(record),
             Write::Server(epoch, position) => self.server = Some((epoch, position)),
         }
     }
@@ -223,9 +223,9 @@ impl Process for Part {
 
     fn on_start(&mut self, disk: &Kept, ctx: &mut Context<Self>) {
         match self {
-            Part::Config(config) => config.on_start(&ConfigDisk { record: disk.config.clone() }, ctx),
+            Part::Config(config) => config.on_start(&disk.config, ctx),
             Part::Member(member) => {
-                member.on_start(disk.config.as_deref(), ctx);
+                member.on_start(&disk.config, ctx);
                 ctx.set_timer(SERVER_TICK, Wake::Tick);
             }
             Part::Server(server) => server.on_start(disk.server, ctx),
@@ -251,7 +251,7 @@ impl Process for Part {
     fn on_timer(&mut self, timer: Wake, ctx: &mut Context<Self>) {
         match (self, timer) {
             (Part::Config(config), Wake::Sql(timer)) => config.on_timer(timer, ctx),
-            (Part::Member(member), Wake::Sql(SqlTimer::Agreement)) => member.on_tick(ctx),
+            (Part::Member(member), Wake::Sql(SqlTimer::Raft)) => member.on_tick(ctx),
             (Part::Member(member), Wake::Tick) => {
                 // Whether it leads or not: it must be refused or do no harm.
                 for _ in 0..ctx.random().below(3) {
@@ -273,7 +273,7 @@ impl Process for Part {
     fn on_done(&mut self, token: Done, ctx: &mut Context<Self>) {
         match (self, token) {
             (Part::Config(config), Done::Sql(token)) => config.on_token(token, ctx),
-            (Part::Member(member), Done::Sql(SqlToken::StateStored { number })) => member.stored(number, ctx),
+            (Part::Member(member), Done::Sql(SqlToken::Raft(synced))) => member.on_synced(synced, ctx),
             (Part::Server(server), Done::Epoch(epoch)) => server.epoch_stored(epoch, ctx),
             _ => {}
         }

@@ -8,6 +8,9 @@ use crate::process::Process;
 use crate::time::{SimDuration, SimTime};
 use crate::trace::TraceKind;
 
+/// A clock runs at most so many times too fast or too slowly, however many faults act on it.
+const DRIFT_MAX: f64 = 100.0;
+
 impl<P: Process> World<P> {
     /// Lets a fault act from now on.
     ///
@@ -53,9 +56,10 @@ impl<P: Process> World<P> {
                 self.kernel.fault_mut(id).touched.delayed += held_up;
             }
             FaultKind::Control { begin, .. } => self.tell(node, begin.clone()),
-            FaultKind::SlowMachine { .. } | FaultKind::SlowDisk { .. } | FaultKind::ClockSkew { .. } => {
-                self.refresh_node(node)
-            }
+            FaultKind::SlowMachine { .. }
+            | FaultKind::SlowDisk { .. }
+            | FaultKind::ClockSkew { .. }
+            | FaultKind::ClockDrift { .. } => self.refresh_node(node),
             FaultKind::Partition { .. }
             | FaultKind::OneWayCut { .. }
             | FaultKind::Loss { .. }
@@ -94,9 +98,10 @@ impl<P: Process> World<P> {
             }
             FaultKind::Pause { .. } => self.resume(node),
             FaultKind::Control { lift, .. } => self.tell(node, lift.clone()),
-            FaultKind::SlowMachine { .. } | FaultKind::SlowDisk { .. } | FaultKind::ClockSkew { .. } => {
-                self.refresh_node(node)
-            }
+            FaultKind::SlowMachine { .. }
+            | FaultKind::SlowDisk { .. }
+            | FaultKind::ClockSkew { .. }
+            | FaultKind::ClockDrift { .. } => self.refresh_node(node),
             FaultKind::Partition { .. }
             | FaultKind::OneWayCut { .. }
             | FaultKind::Loss { .. }
@@ -198,6 +203,7 @@ impl<P: Process> World<P> {
         body.slow_factor = 1.0;
         body.disk_slow_factor = 1.0;
         body.clock_offset_ns = body.base_clock_offset_ns;
+        let mut clock_rate = 1.0;
         for fault in &self.kernel.faults {
             match &fault.kind {
                 FaultKind::SlowMachine { nodes, factor } if nodes.contains(node) => {
@@ -209,10 +215,12 @@ impl<P: Process> World<P> {
                 FaultKind::ClockSkew { nodes, offset_ns } if nodes.contains(node) => {
                     body.clock_offset_ns = body.clock_offset_ns.saturating_add(*offset_ns)
                 }
+                FaultKind::ClockDrift { nodes, rate } if nodes.contains(node) => clock_rate *= rate,
                 // Of other nodes, or nothing that a node is slow or wrong by.
                 FaultKind::SlowMachine { .. }
                 | FaultKind::SlowDisk { .. }
                 | FaultKind::ClockSkew { .. }
+                | FaultKind::ClockDrift { .. }
                 | FaultKind::Crash { .. }
                 | FaultKind::Kill { .. }
                 | FaultKind::Pause { .. }
@@ -224,5 +232,6 @@ impl<P: Process> World<P> {
                 | FaultKind::Duplication { .. } => {}
             }
         }
+        body.clock.set_rate(f64::clamp(clock_rate, 1.0 / DRIFT_MAX, DRIFT_MAX), self.kernel.now);
     }
 }

@@ -783,6 +783,30 @@ fn faults_on_links_do_not_touch_what_a_node_sends_to_itself() {
 // Clocks and control
 
 #[test]
+fn a_drifting_clock_stretches_its_timers_and_falls_behind_until_it_is_set_right() {
+    let mut lab = Laboratory::new(three_machines());
+    lab.run_until_ms(100);
+    let nodes = lab.set(&[B]);
+    let slow = lab.begin(FaultKind::ClockDrift { nodes, rate: 0.25 });
+    lab.tell(B, Say::ClockTimer { after: ms(10), number: 1 });
+    lab.tell(B, Say::Timer { after: ms(10), number: 2 });
+    lab.run_until_ms(500);
+    let fired: Vec<f64> = lab.seen_by(B).iter().map(|(at, _)| at.round()).collect();
+    assert_eq!(fired, [110.0, 140.0]);
+    let wall_ms = |lab: &mut Laboratory| {
+        lab.tell(B, Say::ReportClocks);
+        let Some((_, Seen::Clocks { wall_ns, .. })) = lab.seen_by(B).pop() else {
+            panic!("it reports its clocks")
+        };
+        (wall_ns as i64 - LOCAL_EPOCH_NS) / 1_000_000
+    };
+    assert_eq!(wall_ms(&mut lab), 200);
+    lab.lift(slow);
+    lab.run_until_ms(600);
+    assert_eq!(wall_ms(&mut lab), 600);
+}
+
+#[test]
 fn clock_skew_moves_the_wall_clock_only_and_skews_add_up() {
     let mut machines = three_machines();
     machines[1].clock_offset_ns = 5_000_000;

@@ -38,6 +38,10 @@ pub enum Say {
         after: SimDuration,
         number: u32,
     },
+    ClockTimer {
+        after: SimDuration,
+        number: u32,
+    },
     Work {
         duration: SimDuration,
         number: u32,
@@ -161,6 +165,7 @@ impl Process for Probe {
             Say::Nothing => {}
             Say::Send { to, note } => ctx.send(to, note),
             Say::Timer { after, number } => ctx.set_timer(after, number),
+            Say::ClockTimer { after, number } => ctx.set_clock_timer(after, number),
             Say::Work { duration, number } => ctx.submit_work(duration, number),
             Say::Append(number) => ctx.disk_append(number),
             Say::AppendTo(file, number) => ctx.disk_append_to(file, number),

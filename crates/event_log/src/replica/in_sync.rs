@@ -11,6 +11,7 @@ use crate::message::LogHost;
 use crate::metadata::{Leadership, OfReplica};
 use crate::settings::InSync;
 use faultline_engine::{Context, SimTime};
+use faultline_raft::{Members, Quorum};
 
 /// What a replica knows of its set.
 #[derive(Clone)]
@@ -31,23 +32,24 @@ impl Set {
         self.told.in_sync.count_ones() < self.rules.least
     }
 
-    /// Whether a commit waits for a replica.
-    pub fn counts(&self, place: usize) -> bool {
-        (self.told.in_sync | self.wish.unwrap_or(0)) & 1 << place != 0
+    /// Whom a commit waits for.
+    pub fn quorum(&self) -> Quorum {
+        let counted = Members((self.told.in_sync | self.wish.unwrap_or(0)).into());
+        if self.is_too_small() { Quorum::Unreachable } else { Quorum::All(counted) }
     }
 }
 
 impl Replica {
     /// The number of replicas in sync, as it was last told; none where a majority decides.
     pub fn in_sync(&self) -> Option<u32> {
-        self.set.as_ref().map(|set| set.told.in_sync.count_ones())
+        self.duties.set.as_ref().map(|set| set.told.in_sync.count_ones())
     }
 
     pub fn for_heartbeat(&self) -> Option<OfReplica> {
-        let set = self.set.as_ref()?;
+        let set = self.duties.set.as_ref()?;
         Some(OfReplica {
-            partition: self.partition,
-            epoch: self.term,
+            partition: self.duties.partition,
+            epoch: self.term(),
             version: set.told.version,
             wish: set.wish,
         })
@@ -55,41 +57,44 @@ impl Replica {
 
     /// Does what the controller has decided.
     pub fn obey<P: LogHost>(&mut self, told: Leadership, ctx: &mut Context<P>) {
-        let Some(set) = self.set.as_mut().filter(|set| set.told != told && told.epoch >= self.term) else {
+        let Replica { raft, duties, .. } = self;
+        let Some(set) = duties.set.as_mut().filter(|set| set.told != told && told.epoch >= raft.term())
+        else {
             return;
         };
         (set.told, set.wish) = (told, None);
-        if told.epoch > self.term {
+        if told.epoch > raft.term() {
             set.marks.clear();
-            self.enter(told.epoch, None, ctx);
         }
-        if told.leader != Some(self.place as u8) {
-            self.follow(told.leader.map(u16::from), ctx);
-        } else if self.leads() {
+        let (outside, host) =
+            (Members::all(duties.nodes.len()).0 & !u32::from(told.in_sync), &mut duties.host(ctx));
+        raft.see_term(told.epoch, host);
+        if told.leader != Some(raft.id() as u8) {
+            raft.become_follower(told.leader.map(usize::from), host);
+        } else if raft.is_leader() {
             // A follower outside the set may have lost what it had confirmed.
-            self.others()
-                .filter(|place| told.in_sync & 1 << place == 0)
-                .for_each(|place| self.peers[place].matched = 0);
-            self.commit(ctx);
+            Members(outside).iter().for_each(|place| raft.distrust(place));
+            raft.advance_commit_index(host);
         } else {
-            self.begin_to_lead(ctx);
+            raft.become_leader(host);
         }
     }
 
     /// As leader: finds out who lags and who has caught up.
     pub(super) fn watch_followers(&mut self, now: SimTime) {
-        let (others, end) = (self.others(), self.entries.end());
-        let Some(set) = &mut self.set else { return };
-        set.marks.resize(self.nodes.len(), (end, now));
+        let (raft, count) = (&self.raft, self.duties.nodes.len());
+        let Some(set) = &mut self.duties.set else { return };
+        let end = raft.entries().last_index();
+        set.marks.resize(count, (end, now));
         let mut wish = set.told.in_sync;
-        for place in others {
-            let (matched, mark) = (self.peers[place].matched, &mut set.marks[place]);
+        for place in (0..count).filter(|place| *place != raft.id()) {
+            let (matched, mark) = (raft.match_index(place), &mut set.marks[place]);
             if matched >= mark.0.min(end) {
                 *mark = (end, now);
             }
             if now.since(mark.1) > set.rules.lag_max {
                 wish &= !(1 << place);
-            } else if matched >= self.committed && matched > self.began {
+            } else if matched >= raft.commit_index().max(raft.term_start()) {
                 wish |= 1 << place;
             }
         }

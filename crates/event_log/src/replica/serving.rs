@@ -9,11 +9,12 @@
 
 use super::{Replica, Stored};
 use crate::batch::Batch;
-use crate::entries::Entries;
+use crate::entries::{Appended, Dropped, Entries, Entry, Offsets};
 use crate::message::{Fetched, LogHost, LogMessage, LogRefusal, WHERE_THE_GROUP_IS};
 use crate::producers::{Novelty, Producers};
 use crate::settings::Acks;
 use faultline_engine::{Context, NodeId, SimTime, Ticket};
+use faultline_raft::Raft;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
@@ -43,6 +44,20 @@ struct Fetch {
     until: SimTime,
 }
 
+impl Fetch {
+    fn serve<P: LogHost>(&self, raft: &Raft<Dropped>, ctx: &mut Context<P>) {
+        let entries = raft.entries();
+        let wanted = self.offset.saturating_add(self.events_max.max(1).into());
+        let found = entries
+            .range(entries.number_of(self.offset), raft.commit_index())
+            .filter(|entry| !entry.is_empty());
+        let batches: Rc<[Stored]> =
+            found.take_while(|entry| entry.stored.base < wanted).map(|entry| entry.stored.clone()).collect();
+        let (first, committed) = (entries.first_offset(), entries.offset_at(raft.commit_index()));
+        fetched(self.node, self.ticket, Ok(Fetched { batches, committed, first, from: self.offset }), ctx);
+    }
+}
+
 /// What a leader remembers of those whom it serves.
 #[derive(Clone, Default)]
 pub struct Serving {
@@ -56,6 +71,40 @@ impl Serving {
     /// For a leader that begins with these entries.
     pub(super) fn of(entries: &Entries) -> Serving {
         Serving { producers: Producers::of(entries), ..Serving::default() }
+    }
+
+    /// Makes the leader's next entry of a batch.
+    pub(super) fn next_entry(&mut self, raft: &Raft<Dropped>, batch: Rc<Batch>, at: SimTime) -> Entry {
+        let stored = Stored { base: raft.entries().end_offset(), batch };
+        let entry = Entry::new(Appended { term: raft.term(), at, stored });
+        self.producers.note(raft.entries().end(), &entry);
+        entry
+    }
+
+    pub(super) fn answer_synced<P: LogHost>(&mut self, raft: &Raft<Dropped>, ctx: &mut Context<P>) {
+        answer_until(&mut self.wait_for_disk, raft.stable_index(), ctx);
+    }
+
+    pub(super) fn answer_committed<P: LogHost>(&mut self, raft: &Raft<Dropped>, ctx: &mut Context<P>) {
+        answer_until(&mut self.wait_for_commit, raft.commit_index(), ctx);
+        let offset = raft.entries().offset_at(raft.commit_index());
+        self.fetches.extract_if(.., |fetch| fetch.offset < offset).for_each(|fetch| fetch.serve(raft, ctx));
+    }
+
+    /// Fetches that have waited long enough get nothing.
+    pub(super) fn expire_fetches<P: LogHost>(&mut self, raft: &Raft<Dropped>, ctx: &mut Context<P>) {
+        let now = ctx.monotonic();
+        self.fetches.extract_if(.., |fetch| fetch.until <= now).for_each(|fetch| fetch.serve(raft, ctx));
+    }
+
+    /// It leads no more: who waits has to go elsewhere.
+    pub(super) fn refuse_all<P: LogHost>(self, refusal: LogRefusal, ctx: &mut Context<P>) {
+        for producer in self.wait_for_disk.iter().chain(&self.wait_for_commit) {
+            refuse_batch(producer.node, producer.ticket, refusal, ctx);
+        }
+        for fetch in &self.fetches {
+            fetched(fetch.node, fetch.ticket, Err(refusal), ctx);
+        }
     }
 }
 
@@ -81,18 +130,18 @@ impl Replica {
         }
         if batch.is_question() {
             // It asks whether this is the leader.
-            return answer(node, ticket, Ok(self.entries.end_offset()), ctx);
+            return answer(node, ticket, Ok(self.entries().end_offset()), ctx);
         }
-        let (base, end) = match self.serving.producers.novelty(batch.producer, batch.sequence) {
+        let (base, end) = match self.duties.serving.producers.novelty(batch.producer, batch.sequence) {
             Novelty::Known(known) => (known.base, known.end),
             Novelty::OutOfSequence => return refuse_batch(node, ticket, LogRefusal::OutOfSequence, ctx),
-            Novelty::New => (self.entries.end_offset(), self.lead_on(batch, ctx)),
+            Novelty::New => (self.entries().end_offset(), self.lead_on(batch, ctx)),
         };
         let producer = Producer { node, ticket, base, end };
         let (is_done, waiting) = match acks {
             Acks::None => return,
-            Acks::Leader => (end <= self.synced, &mut self.serving.wait_for_disk),
-            Acks::All => (end <= self.committed, &mut self.serving.wait_for_commit),
+            Acks::Leader => (end <= self.raft.stable_index(), &mut self.duties.serving.wait_for_disk),
+            Acks::All => (end <= self.committed(), &mut self.duties.serving.wait_for_commit),
         };
         if is_done {
             answer(node, ticket, Ok(base), ctx);
@@ -102,47 +151,17 @@ impl Replica {
     }
 
     fn may_append<P: LogHost>(&self, acks: Acks, ctx: &Context<P>) -> Result<(), LogRefusal> {
-        if !self.leads() || self.hands_over_until.is_some() {
-            return Err(self.not_leader(ctx.monotonic()));
+        if !self.leads() || self.raft.transferee().is_some() {
+            return Err(self.not_leader(ctx.clock()));
         }
-        if acks == Acks::All && self.set.as_ref().is_some_and(|set| set.is_too_small()) {
+        if acks == Acks::All && self.duties.set.as_ref().is_some_and(|set| set.is_too_small()) {
             return Err(LogRefusal::TooFewInSync);
         }
-        let waiting = self.serving.wait_for_disk.len().max(self.serving.wait_for_commit.len());
-        let is_overloaded = self.entries.end() - self.committed >= UNCOMMITTED_MAX
+        let waiting = self.duties.serving.wait_for_disk.len().max(self.duties.serving.wait_for_commit.len());
+        let is_overloaded = self.entries().end() - self.committed() >= UNCOMMITTED_MAX
             || waiting >= PRODUCES_WAITING_MAX
             || ctx.disk_falls_behind();
         if is_overloaded { Err(LogRefusal::Overloaded) } else { Ok(()) }
-    }
-
-    pub(super) fn answer_synced<P: LogHost>(&mut self, ctx: &mut Context<P>) {
-        answer_until(&mut self.serving.wait_for_disk, self.synced, ctx);
-    }
-
-    pub(super) fn answer_committed<P: LogHost>(&mut self, ctx: &mut Context<P>) {
-        answer_until(&mut self.serving.wait_for_commit, self.committed, ctx);
-        let offset = self.committed_offset();
-        let mut fetches = std::mem::take(&mut self.serving.fetches);
-        fetches.retain(|fetch| {
-            let waits = fetch.offset >= offset;
-            if !waits {
-                self.serve_fetch(fetch, ctx);
-            }
-            waits
-        });
-        self.serving.fetches = fetches;
-    }
-
-    /// It leads no more: who waits has to go elsewhere.
-    pub(super) fn refuse_all<P: LogHost>(&mut self, ctx: &mut Context<P>) {
-        let serving = std::mem::take(&mut self.serving);
-        let refusal = self.not_leader(ctx.monotonic());
-        for producer in serving.wait_for_disk.iter().chain(&serving.wait_for_commit) {
-            refuse_batch(producer.node, producer.ticket, refusal, ctx);
-        }
-        for fetch in &serving.fetches {
-            fetched(fetch.node, fetch.ticket, Err(refusal), ctx);
-        }
     }
 
     // Consumers.
@@ -157,11 +176,11 @@ impl Replica {
     ) {
         let now = ctx.monotonic();
         if !self.leads() {
-            return fetched(node, ticket, Err(self.not_leader(now)), ctx);
+            return fetched(node, ticket, Err(self.not_leader(ctx.clock())), ctx);
         }
-        let (first, committed) = (self.entries.first_offset(), self.committed_offset());
+        let (first, committed) = (self.entries().first_offset(), self.committed_offset());
         let offset = match offset {
-            WHERE_THE_GROUP_IS => self.serving.producers.done(self.settings.group_of(node)).max(first),
+            WHERE_THE_GROUP_IS => self.duties.serving.producers.done(self.settings.group_of(node)).max(first),
             offset => offset,
         };
         let refusal = if offset < first {
@@ -176,9 +195,9 @@ impl Replica {
         }
         let fetch = Fetch { node, ticket, offset, events_max, until: now + self.settings.fetch_wait };
         if offset < committed {
-            self.serve_fetch(&fetch, ctx);
-        } else if self.serving.fetches.len() < FETCHES_WAITING_MAX {
-            self.serving.fetches.push(fetch);
+            fetch.serve(&self.raft, ctx);
+        } else if self.duties.serving.fetches.len() < FETCHES_WAITING_MAX {
+            self.duties.serving.fetches.push(fetch);
         } else {
             fetched(node, ticket, Err(LogRefusal::Overloaded), ctx);
         }
@@ -187,31 +206,6 @@ impl Replica {
     /// Events that a fetch gets now.
     pub fn events_at_hand(&self, offset: u64, events_max: u32) -> u64 {
         self.committed_offset().saturating_sub(offset).min(events_max.into())
-    }
-
-    fn serve_fetch<P: LogHost>(&self, fetch: &Fetch, ctx: &mut Context<P>) {
-        let from = self.entries.number_of(fetch.offset);
-        let wanted = fetch.offset.saturating_add(fetch.events_max.max(1).into());
-        let found = self.entries.range(from, self.committed).filter(|entry| !entry.is_empty());
-        let batches: Rc<[Stored]> =
-            found.take_while(|entry| entry.stored.base < wanted).map(|entry| entry.stored.clone()).collect();
-        let (first, committed) = (self.entries.first_offset(), self.committed_offset());
-        fetched(fetch.node, fetch.ticket, Ok(Fetched { batches, committed, first, from: fetch.offset }), ctx);
-    }
-
-    /// Fetches that have waited long enough get nothing.
-    pub(super) fn expire_fetches<P: LogHost>(&mut self, ctx: &mut Context<P>) {
-        let now = ctx.monotonic();
-        if self.serving.fetches.iter().all(|fetch| fetch.until > now) {
-            return;
-        }
-        let fetches = std::mem::take(&mut self.serving.fetches);
-        let (expired, waiting): (Vec<Fetch>, Vec<Fetch>) =
-            fetches.into_iter().partition(|fetch| fetch.until <= now);
-        self.serving.fetches = waiting;
-        for fetch in &expired {
-            self.serve_fetch(fetch, ctx);
-        }
     }
 }
 

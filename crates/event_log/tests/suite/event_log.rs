@@ -10,7 +10,7 @@ use faultline_engine::{
     SimDuration, SimTime, Stream, Ticket, Transport, World,
 };
 use faultline_event_log::broker::{Broker, BrokerRole};
-use faultline_event_log::entries::Entry;
+use faultline_event_log::entries::{Entry, Offsets};
 use faultline_event_log::group::Assignment;
 use faultline_event_log::message::{Fetched, LogEvent, LogMessage, LogRefusal, LogTimer, LogToken};
 use faultline_event_log::producer::{Fate, Producer};

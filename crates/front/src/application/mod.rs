@@ -37,6 +37,7 @@
 mod admission;
 mod caching;
 mod connection;
+mod lease;
 mod pins;
 mod program;
 mod publishing;

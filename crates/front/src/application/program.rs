@@ -4,6 +4,7 @@
 //! conflict. For a ring it keeps the writes, and sends them as one logged batch. Where a store cannot add or insert by itself,
 //! the service reads the row first. Outside of a transaction, what was done before a failure stays done.
 
+use super::lease::Leases;
 use super::saga::Saga;
 use super::sides::{Reply, confirmed};
 use super::{Application, Step};
@@ -50,6 +51,7 @@ pub struct Execution {
     /// Whether some write has taken effect, or may have.
     pub(super) has_effect: bool,
     pub(super) saga: Saga,
+    pub(super) leases: Leases,
 }
 
 impl Execution {
@@ -94,6 +96,9 @@ impl Execution {
             request.operand =
                 if instruction.verb == Verb::Add { Operand::Add(number) } else { Operand::Set(number) };
         }
+        if let Some(lock) = instruction.token_of {
+            (request.precondition, request.after) = (Precondition::Fenced, self.leases.token_of(lock));
+        }
         let seen = self.seen(request.key);
         let identity = seen.filter(|row| row.number.is_some()).map_or(0, |row| row.value);
         match (instruction.verb, semantics) {
@@ -131,7 +136,9 @@ impl Execution {
                 let written =
                     if response.outcome.is_ok() { response.result } else { request.written_blindly(0) };
                 self.accesses.push(Access::Write { key, written, overwrote: None });
-                self.has_effect = true;
+                // A read with a token changes no value.
+                self.has_effect |=
+                    (request.precondition, request.operand) != (Precondition::Fenced, Operand::Add(0));
                 written
             }
             None => {
@@ -206,6 +213,7 @@ impl Application {
             aborts_for: None,
             has_effect: false,
             saga: Saga::default(),
+            leases: Leases::default(),
         };
         self.executions.insert(id, execution);
         self.advance(id, ctx);
@@ -240,6 +248,12 @@ impl Application {
                     let execution = self.execution(id);
                     execution.open = Some(Open::new(TransactionId(operation.id.0)));
                     execution.begun = (execution.next, execution.seen.len(), execution.answers.len());
+                }
+                Verb::Lock { .. } => return self.look_at_lock(id, ctx),
+                Verb::Unlock => return self.unlock(id, ctx),
+                Verb::Wait { ms } => {
+                    self.execution(id).next += 1;
+                    return self.pause(id, SimDuration::from_ms(ms.into()), ctx);
                 }
                 Verb::Commit => return self.commit(id, operation.id, OperationKind::Commit, ctx),
                 _ if self.access(id, ctx) => return,
@@ -312,6 +326,9 @@ impl Application {
         ctx: &mut Context<P>,
     ) {
         let (response, execution) = (answers[answers.len() - 1], self.execution(id));
+        if execution.instruction().is_some_and(|own| matches!(own.verb, Verb::Lock { .. } | Verb::Unlock)) {
+            return self.lock_call_ended(id, request, response, ctx);
+        }
         match (request.kind, response.outcome) {
             (OperationKind::Commit, _) => self.transaction_ended(id, answers, ctx),
             (OperationKind::Decide | OperationKind::Status, _) => {

@@ -184,6 +184,7 @@ fn on_sql_message(role: &mut Role, from: NodeId, message: SqlMessage, ctx: &mut 
             proxy.on_rows(ticket, response, &rows, ctx);
         }
         (Role::QueryProxy(proxy), SqlMessage::Map(map)) => proxy.on_map(map, ctx),
+        (Role::QueryProxy(proxy), SqlMessage::Leader { leader, term }) => proxy.on_leader(leader, term, ctx),
         (Role::ShardProxy(proxy), SqlMessage::Query { ticket, request, stamp, remaining }) => {
             proxy.on_query(from, ticket, request, stamp, remaining, ctx);
         }
@@ -195,6 +196,7 @@ fn on_sql_message(role: &mut Role, from: NodeId, message: SqlMessage, ctx: &mut 
         }
         (Role::ShardProxy(proxy), SqlMessage::Lag { executed, lag }) => proxy.on_lag(from, executed, lag),
         (Role::ShardProxy(proxy), SqlMessage::Map(map)) => proxy.on_map(map),
+        (Role::ShardProxy(proxy), SqlMessage::Leader { leader, term }) => proxy.on_leader(leader, term),
         (Role::BackupStore(store), SqlMessage::BackupEntries { entries, end }) => {
             store.on_entries(from, entries, end, ctx);
         }
@@ -316,6 +318,8 @@ fn on_mysql_message(server: &mut MySql, from: NodeId, message: SqlMessage, ctx: 
         SqlMessage::Replay { id, after, entries, upto, end } => {
             server.on_replay(from, id, Replayed { after, entries: entries.as_deref(), upto, end }, ctx);
         }
+        SqlMessage::Raft(message) => server.on_raft(from, message, ctx),
+        SqlMessage::MapRequest { .. } => server.name_leader(from, ctx),
         // For proxies and drivers.
         SqlMessage::Query { .. }
         | SqlMessage::QueryReply { .. }
@@ -323,12 +327,12 @@ fn on_mysql_message(server: &mut MySql, from: NodeId, message: SqlMessage, ctx: 
         | SqlMessage::Rows { .. }
         | SqlMessage::Greeting { .. }
         | SqlMessage::Map(_)
+        | SqlMessage::Leader { .. }
         // For the backup store.
         | SqlMessage::BackupEntries { .. }
         | SqlMessage::Fetch { .. }
         // For the configuration service.
         | SqlMessage::Agreement(_)
-        | SqlMessage::MapRequest { .. }
         | SqlMessage::Pong(_)
         | SqlMessage::Held { .. }
         | SqlMessage::Promoted { .. }

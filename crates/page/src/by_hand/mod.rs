@@ -4,6 +4,7 @@
 //! [`view`] puts it together from the [`picture`] and the [`panel`]; [`tools`] are those of the page.
 
 mod anomalies;
+mod logs;
 mod panel;
 mod picture;
 mod tools;

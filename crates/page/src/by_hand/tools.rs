@@ -25,6 +25,12 @@ impl ByHand {
             })
         };
         let entry = |words: &'static str, change| html! { <button onclick={changed(change).reform(Event::from)}>{ words }</button> };
+        let has_log = open
+            .playback
+            .designs
+            .iter()
+            .flat_map(|design| &design.nodes)
+            .any(|node| node.kind == "event_log");
         let saved = scenario.clone();
         let save = move |_: MouseEvent| {
             // Where the browser refuses, it says so itself.
@@ -51,7 +57,9 @@ impl ByHand {
                             { entry(text!("hand.beside-copy"), |scenario| edit::with_second(scenario, Second::Copy)) }
                             { entry(text!("hand.beside-database"), |scenario| edit::with_second(scenario, Second::Database)) }
                             { entry(text!("hand.beside-ring"), |scenario| edit::with_second(scenario, Second::Ring)) }
+                            { entry(text!("hand.beside-raft"), |scenario| edit::with_second(scenario, Second::Raft)) }
                         }
+                        if has_log { { entry(if script.shows_raft { text!("hand.hide-raft") } else { text!("hand.show-raft") }, edit::with_other_raft_view) } }
                         if script.all_clients().len() < edit::CLIENTS.len() { { entry(text!("hand.add-client"), edit::with_another_client) } }
                         if script.all_keys().len() < edit::ROWS.len() { { entry(text!("hand.add-row"), edit::with_another_row) } }
                     </div>

@@ -1,9 +1,11 @@
 //! The whole of it: the pictures beside the panel, and below them *Back*, *Next* and the sentence of the scene.
 
+use super::logs::logs;
 use super::picture::{hue, picture};
 use super::{Act, ByHand, Open, Source, steps_of};
 use crate::icon::icon;
 use faultline_by_hand::playback::{Place, Played};
+use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_scenario::script::{Action, Step};
 use faultline_texts::text;
 use yew::prelude::*;
@@ -49,11 +51,18 @@ impl ByHand {
     fn pictures(&self, open: &Open, can_aim: bool) -> Html {
         let designs = &open.playback.designs;
         let aim = can_aim.then(|| self.send.reform(Act::Aim));
+        let expire = can_aim.then(|| {
+            self.send.reform(|name: String| {
+                let fault = Box::new(FaultSpec::ElectionTimeout { nodes: Selector::node(&name) });
+                Act::Do(Action::Do { fault, for_ms: None })
+            })
+        });
         let one = |(index, design): (usize, &Played)| {
             html! {
                 <div class="hand-design">
                     if designs.len() > 1 { <p class="name">{ design.name.clone() }</p> }
                     { picture(design, &open.geometries[index], design.scene_at(open.place), aim.as_ref(), &self.target) }
+                    { logs(&design.scenes[design.scene_at(open.place)].groups, expire.as_ref()) }
                 </div>
             }
         };

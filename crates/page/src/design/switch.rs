@@ -66,7 +66,9 @@ impl<'a> Switch<'a> {
             return false;
         }
         let when = self.scope.path_of(self.text("when")).unwrap_or_default();
-        when.is_empty() || is_something(self.at(scenario, when))
+        // A choice without fields is written as its name alone.
+        let is_chosen = when.rsplit_once('.').is_some_and(|(choice, name)| self.at(scenario, choice) == name);
+        when.is_empty() || is_chosen || is_something(self.at(scenario, when))
     }
 
     pub fn is_on(&self, value: &Value) -> bool {

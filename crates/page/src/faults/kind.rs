@@ -77,6 +77,7 @@ kinds! {
     Restart: Nodes, Breaks, "restart", "restart_node", text!("faults.restart");
     SlowDisk: Nodes, Breaks, "slow_disk", "slow_disk", text!("faults.slow-disk");
     Errors: Nodes, Breaks, "errors", "warning", text!("faults.errors");
+    ClockDrift: Nodes, Breaks, "clock_drift", "clock_skew", text!("faults.clock-drift");
     OneWayCut: Traffic, Breaks, "one_way_cut", "one_way_cut", text!("faults.one-way-cut");
     Delay: Traffic, Breaks, "delay", "delay", text!("faults.delay");
     Duplication: Traffic, Breaks, "duplication", "duplication", text!("faults.duplication");
@@ -89,6 +90,8 @@ kinds! {
     Replace: Operators, Changes, "replace", "restore", text!("faults.replace");
     Promote: Operators, Changes, "promote", "restore", text!("faults.promote");
     Switchover: Operators, Changes, "switchover", "restart_node", text!("faults.switchover");
+    ElectionTimeout: Operators, Changes, "election_timeout", "clock_skew", text!("faults.election-timeout");
+    RemoveVoter: Operators, Changes, "remove_voter", "merge", text!("faults.remove-voter");
     Rebuild: Operators, Changes, "rebuild", "restore", text!("faults.rebuild");
     LongTransaction: Operators, Changes, "long_transaction", "pause_node", text!("faults.long-transaction");
     KillWorker: Service, Breaks, "kill", "kill", text!("faults.kill-worker");
@@ -214,6 +217,21 @@ impl Kind {
                 "+",
                 " ms",
             )),
+            Kind::ClockDrift => ask(text!("faults.clock-drift-about"), Whom::Nodes, |draft, layout| {
+                Ok(FaultSpec::ClockDrift { nodes: draft.nodes(layout)?, rate: draft.amount })
+            })
+            .with(amounts(text!("faults.how-fast"), &[0.1, 0.5, 2.0, 10.0], 0.1, "×", "")),
+            Kind::ElectionTimeout => {
+                ask(text!("faults.election-timeout-about"), Whom::Nodes, |draft, layout| {
+                    Ok(FaultSpec::ElectionTimeout { nodes: draft.nodes(layout)? })
+                })
+                .lasting(Lasts::NotAtAll)
+            }
+            Kind::RemoveVoter => ask(text!("faults.remove-voter-about"), Whom::Nodes, |draft, layout| {
+                let node =
+                    draft.nodes(layout)?.nodes.into_iter().next().ok_or(text!("faults.choose-server"))?;
+                Ok(FaultSpec::RemoveVoter { node })
+            }),
             Kind::LoadSpike => ask(text!("faults.load-spike-about"), Whom::Given, |draft, _| {
                 Ok(FaultSpec::LoadSpike { factor: draft.amount })
             })

@@ -60,6 +60,8 @@ impl View for InspectorPanel {
             "consumer"
         } else if is_store {
             "memory-store"
+        } else if node.has_raft {
+            "raft"
         } else {
             &node.role
         };

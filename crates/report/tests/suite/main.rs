@@ -18,6 +18,7 @@ mod killed;
 mod lanes;
 mod pbs;
 mod quorums;
+mod raft;
 mod resharding;
 mod ring_mechanisms;
 mod ring_scenarios;

@@ -52,7 +52,24 @@ fn real(twin: &Twin) -> Side {
         .unwrap()
 }
 
+/// An outage depends on a random timer, so it is the median of as many runs as the real side has kills.
 fn simulated(twin: &Twin, seed: u64) -> Side {
+    let mut side = one_run(twin, seed);
+    if let Some(kills) = real(twin).facts["kills"].as_u64() {
+        let killed_ms = twin.faults[0]["at_ms"].as_f64().unwrap();
+        let outage_ms = |kill| {
+            let requests = one_run(twin, seed * 1_000 + kill).requests.into_iter();
+            let later = requests.filter(|(begun_ms, _, _, outcome)| *begun_ms > killed_ms && outcome == "ok");
+            later.map(|(begun_ms, took_ms, ..)| begun_ms + took_ms - killed_ms).fold(f64::INFINITY, f64::min)
+        };
+        let mut outages_ms: Vec<f64> = (0..kills).map(outage_ms).collect();
+        outages_ms.sort_by(f64::total_cmp);
+        side.facts["outage_ms"] = outages_ms[outages_ms.len() / 2].into();
+    }
+    side
+}
+
+fn one_run(twin: &Twin, seed: u64) -> Side {
     let session = run(scenario(&json!({
         "version": 1, "name": "twin", "title": "Twin", "seed": seed, "duration_ms": twin.duration_ms, "workload": twin.workload,
         "clusters": [{"design": {"parts": twin.parts, "wires": twin.wires}}], "faults": twin.faults,
@@ -104,7 +121,7 @@ impl Figure {
                 times.get(times.len() / 2).copied().unwrap_or(f64::NAN)
             }
             "lost_writes" => side.facts["acknowledged_lost"].as_f64().unwrap(),
-            "origin_requests" => side.facts["origin_requests"].as_f64().unwrap(),
+            fact @ ("origin_requests" | "outage_ms") => side.facts[fact].as_f64().unwrap(),
             other => panic!("there is no figure {other}"),
         }
     }
@@ -124,6 +141,7 @@ impl Figure {
             "share" => (of.to_string(), " %", 1),
             "last_s" => (format!("last of the {of}"), " s", 1),
             "median_ms" => (format!("median time of {of}"), " ms", 0),
+            "outage_ms" => ("median time until a write succeeds".to_string(), " ms", 0),
             "origin_requests" => ("requests that reach the origin".to_string(), "", 0),
             _ => ("acknowledged writes lost".to_string(), "", 0),
         };

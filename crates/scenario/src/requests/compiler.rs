@@ -1,6 +1,6 @@
 //! Makes a program of the steps of a request, and refuses those that make no sense in their order.
 
-use super::statement::{Expression, RowName, Statement, Term};
+use super::statement::{Expression, LOCK_LABEL, RowName, Statement, Term};
 use super::{kind_of, step_path};
 use crate::ScenarioError;
 use crate::schema::WorkloadSection;
@@ -26,7 +26,7 @@ pub(super) fn compile(
     for row in statements
         .iter()
         .flat_map(Statement::rows)
-        .filter(|row| !["new", "partner"].contains(&row.label.as_str()))
+        .filter(|row| !["new", "partner", LOCK_LABEL].contains(&row.label.as_str()))
     {
         // The row without a label is the request's own.
         if !drawn.contains(&row) {
@@ -60,7 +60,29 @@ fn misplaced(statement: &Statement, before: &[Statement]) -> Option<&'static str
         [Statement::Begin, Statement::Commit, Statement::Saga].map(|step| before.contains(&step));
     let follows_write =
         before.last().is_some_and(|last| last.is_write() && !matches!(last, Statement::Compensate(_)));
+    let holds = |row: &RowName| {
+        let last = before
+            .iter()
+            .rfind(|step| matches!(step, Statement::Lock(own, ..) | Statement::Unlock(own) if own == row));
+        matches!(last, Some(Statement::Lock(..)))
+    };
     Some(match statement {
+        Statement::Lock(..) | Statement::Unlock(_) if is_saga || has_begun && !has_committed => {
+            "stands in a saga or a transaction, where the database's own locks hold; put it before \"begin\" or after \"commit\""
+        }
+        Statement::Lock(row, ..) if ["new", "partner"].contains(&row.label.as_str()) => {
+            "locks a row that only this request has, or a partner; lock the request's own row"
+        }
+        Statement::Lock(row, lock, _) if row.data == lock.data => {
+            "keeps the locks among the rows that they protect; name another kind of data for them"
+        }
+        Statement::Lock(row, ..) if holds(row) => "takes a lock that the request has already",
+        Statement::Unlock(row) if !holds(row) => {
+            "gives back a lock that the request does not have; a step such as \"lock totals in locks for 500 ms\" must come first"
+        }
+        Statement::Fenced(step) if !step.row().is_some_and(holds) => {
+            "needs the token of its row's lock; a step such as \"lock totals in locks for 500 ms\" must come first"
+        }
         Statement::Saga if !before.is_empty() => "is \"saga\", which must be the first step",
         Statement::Begin if is_saga => {
             "begins a transaction in a saga, where each write commits by itself; leave one of the two out"
@@ -91,6 +113,18 @@ impl Compiler<'_> {
                 return Ok(());
             }
             Statement::Compensate(step) => return self.add(step, true),
+            Statement::Lock(guarded, lock, ms) => {
+                let Row { data, choice } = self.row(guarded)?;
+                let drawn = if let Choice::Drawn(number) = choice { number } else { 0 };
+                row = Some(Row { choice: Choice::LockOf { data, drawn }, ..self.row(lock)? });
+                (Verb::Lock { lease_ms: *ms }, None)
+            }
+            Statement::Unlock(guarded) => {
+                row = self.program.instructions[self.lock_of(guarded)?].row;
+                (Verb::Unlock, None)
+            }
+            Statement::Fenced(step) => return self.add_fenced(step),
+            Statement::Wait(ms) => (Verb::Wait { ms: *ms }, None),
             Statement::Begin => (Verb::Begin, None),
             Statement::Commit => (Verb::Commit, None),
             Statement::Access(Act::Read, ..) => (Verb::Read, None),
@@ -117,8 +151,29 @@ impl Compiler<'_> {
                 (Verb::Require(*ordering, *is_wanted), Some(self.sum(&[(1, left), (-1, right)])?))
             }
         };
-        self.program.instructions.push(Instruction { verb, row, value, is_compensation });
+        self.program.instructions.push(Instruction { verb, row, value, is_compensation, token_of: None });
         Ok(())
+    }
+
+    /// A read with a token is a write that changes nothing but the row's token.
+    fn add_fenced(&mut self, step: &Statement) -> Result<(), ScenarioError> {
+        let row = step.row().cloned().unwrap_or_default();
+        let lock = self.lock_of(&row)?;
+        let nothing = Statement::Add(row, 1, Expression(vec![(1, Term::Number(0))]));
+        self.add(if step.is_write() { step } else { &nothing }, false)?;
+        self.program.instructions.last_mut().into_iter().for_each(|last| last.token_of = Some(lock));
+        Ok(())
+    }
+
+    /// The last instruction that has taken the lock of a row.
+    fn lock_of(&self, guarded: &RowName) -> Result<usize, ScenarioError> {
+        let Row { data, choice } = self.row(guarded)?;
+        let is_it = |one: &Instruction| {
+            let guards = |row: Row| matches!(row.choice, Choice::LockOf { data: own, drawn } if (own, Choice::Drawn(drawn)) == (data, choice));
+            one.verb != Verb::Unlock && one.row.is_some_and(guards)
+        };
+        let found = self.program.instructions.iter().rposition(is_it);
+        found.ok_or_else(|| ScenarioError::wrong(&self.path, "needs a lock that no step before it takes"))
     }
 
     fn row(&self, name: &RowName) -> Result<Row, ScenarioError> {

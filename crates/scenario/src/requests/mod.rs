@@ -46,6 +46,7 @@ pub fn steps(
     for (index, statement) in statements(path, request)?.iter().enumerate() {
         let act = match statement {
             Statement::Access(act, ..) => *act,
+            Statement::Lock(..) | Statement::Fenced(_) => Act::Write,
             _ if statement.is_write() => Act::Write,
             _ => Act::Read,
         };

@@ -7,7 +7,7 @@ use std::cmp::Ordering;
 use std::fmt;
 
 /// The first word of each step, with an example.
-pub const FORMS: [(&str, &str); 14] = [
+pub const FORMS: [(&str, &str); 17] = [
     ("read", "read seats for update"),
     ("write", "write stock = stock - 1"),
     ("write_if_unchanged", "write_if_unchanged seats"),
@@ -22,6 +22,9 @@ pub const FORMS: [(&str, &str); 14] = [
     ("commit", "commit"),
     ("saga", "saga"),
     ("compensate", "compensate add 10 to accounts[from]"),
+    ("lock", "lock totals in locks for 500 ms"),
+    ("unlock", "unlock totals"),
+    ("wait", "wait 50 ms"),
 ];
 
 /// Each sign holds if the left side compares with the right in this way, or, with false, in any other way.
@@ -34,6 +37,10 @@ const COMPARISONS: [(&str, Ordering, bool); 6] = [
     ("<", Ordering::Less, true),
 ];
 const TERMS_MAX: usize = 8;
+/// The longest lease or wait: an hour.
+const MS_MAX: u32 = 3_600_000;
+/// The label of the row that is a lock. No step can write it, because it has a space.
+pub const LOCK_LABEL: &str = "the lock";
 
 /// `accounts[from]`: a kind of data, and a label that tells two of its rows apart. Either can be empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -67,6 +74,13 @@ pub enum Statement {
     Delete(RowName),
     Require(Expression, (&'static str, Ordering, bool), Expression),
     Compensate(Box<Statement>),
+    /// Takes the lock of the first row, which is the second row, with a lease of so many ms.
+    Lock(RowName, RowName, u32),
+    Unlock(RowName),
+    /// A read or a write that carries the fencing token of the last lock.
+    Fenced(Box<Statement>),
+    /// In ms.
+    Wait(u32),
 }
 
 impl Statement {
@@ -96,7 +110,28 @@ impl Statement {
                 rest.split_once(&format!("{word} ")).or(rest.strip_suffix(word).zip(Some("")))?;
             Some(Statement::Add(RowName::parse(row)?, sign, Expression::parse(amount)?))
         };
+        let ms = |words: &str| {
+            words.strip_suffix("ms")?.trim().parse().ok().filter(|ms| (1..=MS_MAX).contains(ms))
+        };
         Some(match (verb, rest) {
+            ("read" | "write" | "add" | "subtract", _)
+                if let Some(plain) = rest.strip_suffix("with token") =>
+            {
+                let is_single = |step: &Statement| matches!(step, Statement::Access(..) | Statement::Add(..));
+                Statement::Fenced(Box::new(Statement::of(verb, plain.trim()).filter(is_single)?))
+            }
+            ("lock", _) => {
+                let (rows, lease) = rest.rsplit_once(" for ")?;
+                let (row, locks) = rows.split_once(" in ")?;
+                let locks = RowName::parse(locks).filter(|locks| locks.label.is_empty())?;
+                Statement::Lock(
+                    RowName::parse(row)?,
+                    RowName { label: LOCK_LABEL.to_string(), ..locks },
+                    ms(lease)?,
+                )
+            }
+            ("unlock", _) => Statement::Unlock(RowName::parse(rest)?),
+            ("wait", _) => Statement::Wait(ms(rest)?),
             ("begin", "") => Statement::Begin,
             ("commit", "") => Statement::Commit,
             ("saga", "") => Statement::Saga,
@@ -145,6 +180,7 @@ impl Statement {
             Statement::Add(..) | Statement::Insert(..) | Statement::Delete(_) | Statement::Compensate(_) => {
                 true
             }
+            Statement::Fenced(step) => step.is_write(),
             _ => false,
         }
     }
@@ -156,18 +192,24 @@ impl Statement {
             | Statement::ReadForUpdate(row, _)
             | Statement::Add(row, ..)
             | Statement::Insert(row, _)
-            | Statement::Delete(row) => Some(row),
-            Statement::Compensate(step) => step.row(),
-            Statement::Begin | Statement::Commit | Statement::Saga | Statement::Require(..) => None,
+            | Statement::Delete(row)
+            | Statement::Lock(row, ..)
+            | Statement::Unlock(row) => Some(row),
+            Statement::Compensate(step) | Statement::Fenced(step) => step.row(),
+            Statement::Begin
+            | Statement::Commit
+            | Statement::Saga
+            | Statement::Require(..)
+            | Statement::Wait(_) => None,
         }
     }
 
-    /// That row, and the second one of a read of two.
+    /// That row, and its lock or the second one of a read of two.
     pub fn rows(&self) -> impl Iterator<Item = &RowName> {
-        self.row().into_iter().chain(if let Statement::ReadForUpdate(_, second) = self {
-            second.as_ref()
-        } else {
-            None
+        self.row().into_iter().chain(match self {
+            Statement::ReadForUpdate(_, second) => second.as_ref(),
+            Statement::Lock(_, lock, _) => Some(lock),
+            _ => None,
         })
     }
 
@@ -210,6 +252,23 @@ impl Statement {
                 format!("-- the service goes on only if {left} {sign} {right}")
             }
             Statement::Compensate(step) => format!("-- after a failure: {}", step.sql()),
+            Statement::Lock(_, lock, ms) => {
+                let locks = lock.data.replace('-', "_");
+                format!(
+                    "SELECT v FROM {locks} WHERE id = {id} -- again, until that time has passed\n\
+                     UPDATE {locks} SET v = :now + {ms} WHERE id = {id} AND version = :read -- its version is the token"
+                )
+            }
+            Statement::Unlock(_) => {
+                "-- the lock's row is set to 0, unless another request has taken it".to_string()
+            }
+            Statement::Fenced(step) if step.is_write() => {
+                format!("{} AND token <= :token", step.sql().replace(" WHERE", ", token = :token WHERE"))
+            }
+            Statement::Fenced(_) => {
+                format!("UPDATE {table} SET token = :token WHERE id = {id} AND token <= :token RETURNING v")
+            }
+            Statement::Wait(ms) => format!("-- the service waits for {ms} ms"),
         }
     }
 }

@@ -45,6 +45,10 @@ pub struct Script {
     /// Whether its steps only move amounts between its rows, so that the promise total-unchanged adds them up.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub keeps_total: bool,
+    /// Whether an event log shows its Raft: the logs of a partition, and its elections and confirmations as moments. A database
+    /// with Raft always does.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub shows_raft: bool,
     #[serde(default)]
     pub steps: Vec<Step>,
 }

@@ -10,7 +10,7 @@ use crate::error::ScenarioError;
 use crate::fault::{FaultSpec, Selector};
 use crate::limits::{DURATION_MS_MAX, KEY_REPLICAS_MAX};
 use crate::names::{self, Post, Seat};
-use crate::schema::{PartitioningMode, RegionSection, Scenario, VersionsMode};
+use crate::schema::{PartitioningMode, RegionSection, Scenario, SqlSection, VersionsMode};
 use faultline_setting::{Check, above_zero, between};
 use faultline_sql::shard_map::hash_point;
 
@@ -57,6 +57,8 @@ fn fault(known: &Known, path: &str, fault: &FaultSpec) -> Checked {
         | FaultSpec::SlowMachine { nodes, .. }
         | FaultSpec::SlowDisk { nodes, .. }
         | FaultSpec::Errors { nodes, .. }
+        | FaultSpec::ClockDrift { nodes, .. }
+        | FaultSpec::ElectionTimeout { nodes }
         | FaultSpec::ClockSkew { nodes, .. } => known.check(&at("nodes"), nodes),
         FaultSpec::Partition { groups } => known.check_groups(&at("groups"), groups),
         FaultSpec::OneWayCut { from, to }
@@ -98,7 +100,14 @@ fn fault(known: &Known, path: &str, fault: &FaultSpec) -> Checked {
             }
             Ok(())
         }
-        FaultSpec::Promote { node } => known.check_server(&at("node"), node),
+        FaultSpec::Promote { node } => known.check_server(&at("node"), node, |sql| {
+            let problem =
+                "has a configuration service: that alone promotes there; with `config_nodes` 0 a person does";
+            (sql.config_nodes_in_effect() > 0).then_some(problem)
+        }),
+        FaultSpec::RemoveVoter { node } => known.check_server(&at("node"), node, |sql| {
+            (!sql.has_raft()).then_some("has no voters; give it \"replication\": \"raft\"")
+        }),
         FaultSpec::Merge { shard, into } => {
             if shard == into {
                 let problem = format!("is {into}, the shard itself; it must be a neighbour");
@@ -231,8 +240,13 @@ impl Known<'_> {
         Err(ScenarioError::wrong(path, problem))
     }
 
-    /// A server of a database that has no configuration service.
-    fn check_server(&self, path: &str, node: &str) -> Checked {
+    /// A server of a database, of which nothing is to be objected.
+    fn check_server(
+        &self,
+        path: &str,
+        node: &str,
+        objection: fn(&SqlSection) -> Option<&'static str>,
+    ) -> Checked {
         let is_server = |seat: &Seat| matches!(seat.post, Post::Mysql { .. });
         let clusters = || self.designs.iter().zip(&self.clusters);
         let mut named = clusters().filter_map(|(design, cluster)| {
@@ -247,12 +261,8 @@ impl Known<'_> {
                 possible.dedup();
                 Err(ScenarioError::unknown(path, "MySQL server", node, possible))
             }
-            Some(Content::Database(sql)) if sql.config_nodes > 0 => {
-                let problem = format!(
-                    "is {node}, whose database has a configuration service: that alone promotes there; with \
-                     `config_nodes` 0 a person does"
-                );
-                Err(ScenarioError::wrong(path, problem))
+            Some(Content::Database(sql)) if let Some(problem) = objection(sql) => {
+                Err(ScenarioError::wrong(path, format!("is {node}, whose database {problem}")))
             }
             Some(_) => Ok(()),
         }

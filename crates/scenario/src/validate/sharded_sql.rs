@@ -15,6 +15,17 @@ pub(super) fn check(path: &str, sql: &SqlSection, prices: &PriceSheet) -> Checke
         shards(&at("shards"), &sql.shards)?;
     }
     replication(&at("replication"), sql)?;
+    let (heartbeat, timeout) = (sql.raft.heartbeat_ms, sql.raft.election_timeout_ms);
+    if sql.has_raft() && heartbeat >= timeout {
+        let right = format!("it must be less than `election_timeout_ms`, which is {timeout}");
+        let problem =
+            format!("is {heartbeat}, so followers would stand for election between two heartbeats; {right}");
+        return Err(ScenarioError::wrong(at("raft.heartbeat_ms"), problem));
+    }
+    if sql.has_raft() && sql.spare_shards > 0 {
+        let problem = "needs a configuration service that moves keys there, and Raft shards have none; give `spare_shards` 0";
+        return Err(ScenarioError::wrong(at("spare_shards"), problem));
+    }
     if sql.has_tablets() && sql.query_proxies == 0 {
         let problem = "needs a query proxy to choose the server; give `query_proxies` at least 1";
         return Err(ScenarioError::wrong(at("tablets"), problem.to_string()));
@@ -38,10 +49,14 @@ fn replication(field: &str, sql: &SqlSection) -> Checked {
     match sql.replication {
         ReplicationMode::SemiSynchronous { .. } if sql.replicas == 0 => without_replicas("semi_synchronous"),
         ReplicationMode::Synchronous if sql.replicas == 0 => without_replicas("synchronous"),
+        ReplicationMode::Raft if sql.replicas == 0 => {
+            let problem = "is raft, and there are no replicas to vote; give `replicas` 2 or more, or choose asynchronous";
+            Err(ScenarioError::wrong(field, problem))
+        }
         ReplicationMode::SemiSynchronous { replicas, .. } => {
             up_to_another(&format!("{field}.semi_synchronous.replicas"), replicas, "replicas", sql.replicas)
         }
-        ReplicationMode::Asynchronous | ReplicationMode::Synchronous => Ok(()),
+        ReplicationMode::Asynchronous | ReplicationMode::Synchronous | ReplicationMode::Raft => Ok(()),
     }
 }
 

@@ -4,6 +4,7 @@ use super::{Checked, part_path};
 use crate::ScenarioError;
 use crate::design::{Content, Design};
 use crate::promise::Promise;
+use crate::requests::statement::Statement;
 use crate::requests::{program, rows_by_kind};
 use crate::schema::{Scenario, VersionsMode};
 use crate::script::{Action, Label, Script, Verb as Scripted};
@@ -51,6 +52,29 @@ pub(super) fn check(scenario: &Scenario) -> Checked {
                 .run(&program, &names)?;
         }
     }
+    check_tokens(scenario)
+}
+
+/// A write without a token would pass a fence that all others respect.
+fn check_tokens(scenario: &Scenario) -> Checked {
+    let steps = || {
+        let requests = scenario.workload.requests.iter();
+        requests.flat_map(|(name, request)| {
+            let parsed = request.steps.iter().enumerate();
+            parsed.filter_map(move |(index, words)| Some((name, index, Statement::parse(words).ok()?)))
+        })
+    };
+    let is_fenced = |step: &Statement| matches!(step, Statement::Fenced(_));
+    let data_of = |step: &Statement| step.row().map(|row| row.data.clone());
+    let fenced: Vec<String> =
+        steps().filter(|(.., step)| is_fenced(step)).filter_map(|(.., step)| data_of(&step)).collect();
+    for (name, index, step) in steps().filter(|(.., step)| step.is_write() && !is_fenced(step)) {
+        if let Some(data) = data_of(&step).filter(|data| fenced.contains(data)) {
+            let problem =
+                format!("writes {data} without the token that other steps pass; end it with \"with token\"");
+            return Err(ScenarioError::wrong(format!("workload.requests.{name}.steps[{index}]"), problem));
+        }
+    }
     Ok(())
 }
 
@@ -93,10 +117,16 @@ impl Stores<'_> {
 
     fn run(&self, program: &Program, names: &[&str]) -> Checked {
         let (design, subject) = (self.design, &self.subject);
-        for (verb, data) in
-            program.instructions.iter().filter_map(|one| Some((one.verb, names[one.row?.data])))
-        {
-            let Some(store) = design.record_of(data) else { continue };
+        for (one, data) in program.instructions.iter().filter_map(|one| Some((one, names[one.row?.data]))) {
+            let (verb, Some(store)) = (one.verb, design.record_of(data)) else { continue };
+            let is_conditional = one.token_of.is_some() || matches!(verb, Verb::Lock { .. });
+            let is_database = matches!(design.parts[store].content, Content::Database(_));
+            if is_conditional && (!is_database || design.is_written_later(data)) {
+                let problem = format!(
+                    "cannot check a lock or a token as it writes, which {subject} needs; keep {data} in a database that the service writes to"
+                );
+                return self.wrong(store, problem);
+            }
             let versions = design.rings().find(|(part, _)| *part == store).map(|(_, ring)| ring.versions);
             let is_counter = matches!(versions, Some(VersionsMode::GCounter | VersionsMode::PnCounter));
             if is_counter && verb.is_write() && verb != Verb::Add {

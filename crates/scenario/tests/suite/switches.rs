@@ -193,6 +193,10 @@ fn fits(wanted: &Value, found: &Value) -> bool {
 
 fn is_shown(switch: &Value, scenario: &Value) -> bool {
     let Some(when) = switch["when"].as_str() else { return true };
+    // A choice without fields is written as its name alone.
+    if when.rsplit_once('.').is_some_and(|(choice, name)| value(switch, choice, scenario) == name) {
+        return true;
+    }
     let value = value(switch, when, scenario);
     !(value.is_null() || *value == json!(false) || value.as_f64() == Some(0.0))
 }
@@ -247,7 +251,9 @@ fn alternatives<'a>(root: &'a Value, schema: &'a Value) -> Vec<&'a Value> {
 
 fn field<'a>(root: &'a Value, schemas: &[&'a Value], name: &str) -> Vec<&'a Value> {
     let fields = schemas.iter().filter_map(|schema| schema["properties"].get(name));
-    fields.flat_map(|field| alternatives(root, field)).collect()
+    let is_choice = |schema: &&Value| schema["const"] == name;
+    let choices = schemas.iter().copied().filter(is_choice);
+    fields.flat_map(|field| alternatives(root, field)).chain(choices).collect()
 }
 
 /// Paths of all values in a section: objects are taken apart, kinds of a value are not.

@@ -4,6 +4,7 @@ mod board;
 mod caught;
 mod conditions;
 mod drawn_designs;
+mod drawn_raft;
 mod drawn_sql;
 mod failure_detection;
 mod gossip;

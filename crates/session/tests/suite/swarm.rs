@@ -7,6 +7,7 @@
 //! and every key can be read. (The idea and its name are from Groce et al.,
 //! "Swarm Testing", ISSTA 2012; the two phases from TigerBeetle's simulator.)
 
+use crate::drawn_raft::Groups;
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::distribution::{Distribution, Lognormal};
 use faultline_engine::{Purpose, SimTime, Stream};
@@ -450,16 +451,29 @@ fn draw_traffic(seed: u64, keys: u32) -> Recording {
 
 /// Runs a seed and says what did not heal.
 fn run_seed(seed: u64) -> Result<u64, String> {
-    run_scenario(seed, draw_scenario(seed))
+    run_scenario(seed, draw_scenario(seed), &mut Groups::new())
 }
 
-fn run_scenario(seed: u64, scenario: Scenario) -> Result<u64, String> {
+/// Runs the SQL cluster of a seed as Raft shards, and says how often their leaders changed.
+fn run_seed_with_raft(seed: u64) -> Result<usize, String> {
+    let mut scenario = draw_scenario(seed);
+    crate::drawn_raft::draw(seed, SAFETY_MS, &mut scenario);
+    let mut groups = Groups::new();
+    run_scenario(seed, scenario, &mut groups).map_err(|why| format!("with Raft: {why}"))?;
+    Ok(groups.later_leaders())
+}
+
+fn run_scenario(seed: u64, scenario: Scenario, groups: &mut Groups) -> Result<u64, String> {
     let keys = scenario.workload.keys;
     let recording = Rc::new(draw_traffic(seed, keys));
     let mut session =
         Session::open(scenario, None, Vec::new(), Some(recording)).map_err(|error| error.to_string())?;
     session.without_checkpoints();
     session.keep_history();
+    for ms in 1..=SAFETY_MS as u64 + 4_000 {
+        session.run_until(SimTime::from_ms(ms));
+        groups.look_at(&session.clusters()[0]).map_err(|why| format!("{why}, at {ms} ms"))?;
+    }
     let end = session.end();
     session.run_until(end + faultline_engine::SimDuration::from_ms(5_000));
     for run in session.clusters() {
@@ -467,7 +481,13 @@ fn run_scenario(seed: u64, scenario: Scenario) -> Result<u64, String> {
         every_operation_ended(run)?;
         reads_return_what_was_written_to_their_key(run)?;
         match run.kind() {
-            "sharded_sql" => replicas_hold_what_the_primary_holds(run, keys)?,
+            "sharded_sql" => {
+                replicas_hold_what_the_primary_holds(run, keys)?;
+                let lost = run.lost_acknowledged_writes();
+                if lost > 0 && run.blueprint().design.sql().is_some_and(SqlSection::has_raft) {
+                    return Err(format!("{lost} acknowledged writes are lost"));
+                }
+            }
             _ => {
                 ring_replicas_agree(run, keys)?;
                 nothing_that_is_promised_is_lost(run)?;
@@ -535,7 +555,7 @@ fn replicas_hold_what_the_primary_holds(run: &ClusterRun, keys: u32) -> Result<(
             // A crash can leave the binlog ahead of a redo log that commits do not wait for: the
             // transaction counts as executed, and its row is missing. Nothing in MySQL mends that.
             let Some(sql) = run.blueprint().design.sql() else { continue };
-            if sql.redo_log_sync != LogSyncPolicy::EveryWrite {
+            if sql.redo_log_sync != LogSyncPolicy::EveryWrite && !sql.has_raft() {
                 continue;
             }
             if let Some(key) = (0..keys).find(|key| server.row(*key) != primary.row(*key)) {
@@ -618,6 +638,13 @@ fn drawn_runs_heal_once_all_faults_are_lifted() {
     check(1, 16);
 }
 
+#[test]
+fn drawn_raft_shards_are_safe_and_heal() {
+    let run = |seed| run_seed_with_raft(seed).unwrap_or_else(|why| panic!("swarm seed {seed}: {why}"));
+    let later_leaders: usize = (1..=12).map(run).sum();
+    assert!(later_leaders >= 12, "the faults changed only {later_leaders} leaders");
+}
+
 /// The liveness phase can fail: without read repair nothing brings ring replicas together.
 #[test]
 fn without_read_repair_some_drawn_run_does_not_heal() {
@@ -630,7 +657,7 @@ fn without_read_repair_some_drawn_run_does_not_heal() {
                 ring.hinted_handoff = None;
             }
         }
-        run_scenario(seed, scenario).is_ok()
+        run_scenario(seed, scenario, &mut Groups::new()).is_ok()
     });
     assert!(!healed, "twenty runs healed although nothing repairs");
 }
@@ -649,5 +676,8 @@ fn swarm_many() {
     let seeds = seeds_asked_for();
     let (first, last) = (seeds.start, seeds.end - 1);
     check(first, seeds.end - first);
+    for seed in (first..=last).step_by(2) {
+        run_seed_with_raft(seed).unwrap_or_else(|why| panic!("swarm seed {seed}: {why}"));
+    }
     println!("{} drawn runs healed, seeds {first} to {last}", seeds.end - first);
 }

@@ -8,8 +8,8 @@
 //! A planned switchover, and fencing by semi-sync, ask the servers to hold still in place of `fencing`: see `holding`.
 
 use super::ConfigService;
-use super::agreement::Moving;
 use super::resharding::moved;
+use super::state::Moving;
 use crate::binlog::Position;
 use crate::event::{SqlEvent, SqlHost, SqlTimer};
 use crate::message::SqlMessage;

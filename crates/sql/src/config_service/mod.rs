@@ -25,19 +25,26 @@
 //!
 //! Simplified: the service reaches the power switches in a tenth of a second, over a management network that never fails. A
 //! new leader does not know when the old leader's last failover was. Leases assume that all clocks run equally fast; the
-//! clocks may show different times. A node of the service that loses its disk may vote twice. The real Orchestrator does
-//! not count misses: it asks the replicas whether they have lost the primary too. It chooses a replica by rules. By
-//! default, it does not wait until that replica has executed the transactions that it has received. Neither Orchestrator
-//! nor Vitess gives primaries a lease.
+//! clocks may show different times. A node of the service that loses its disk does not vote until it has caught up. The
+//! real Orchestrator does not count misses: it asks the replicas whether they have lost the primary too. It chooses a
+//! replica by rules. By default, it does not wait until that replica has executed the transactions that it has received.
+//! Neither Orchestrator nor Vitess gives primaries a lease.
 //!
 //! Left out: witnesses (nodes that only vote).
 
-pub mod agreement;
 mod failover;
 mod holding;
+pub mod member;
 mod resharding;
 mod restoring;
 mod schema_change;
+pub mod state;
+
+/// The path under which earlier releases have these types.
+pub mod agreement {
+    pub use super::member::{Agreement, Member};
+    pub use super::state::{ConfigState, Moving};
+}
 
 use super::driver;
 use super::event::{Admin, SqlEvent, SqlHost, SqlTimer, SqlToken};
@@ -45,10 +52,10 @@ use super::message::{Pong, SqlMessage};
 use super::record::ConfigDisk;
 use super::settings::{Fencing, SqlSettings};
 use super::shard_map::{ShardEntry, ShardMap};
-use agreement::Member;
 use failover::{Failover, Phase};
 use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 use faultline_workload::route::Topology;
+use member::Member;
 use resharding::Resharding;
 use std::rc::Rc;
 
@@ -126,6 +133,10 @@ impl ConfigService {
         &self.member.agreed().map
     }
 
+    pub fn member(&self) -> &Member {
+        &self.member
+    }
+
     pub fn health(&self) -> &[Health] {
         &self.health
     }
@@ -134,7 +145,7 @@ impl ConfigService {
         self.settings.failover.health_threshold
     }
 
-    /// Whether it leads the service.
+    /// Whether it leads the service, at this time of its clock.
     pub fn leads(&self, now: SimTime) -> bool {
         self.member.leads(now)
     }
@@ -154,13 +165,13 @@ impl ConfigService {
     }
 
     pub fn on_start<P: SqlHost>(&mut self, disk: &ConfigDisk, ctx: &mut Context<P>) {
-        self.member.on_start(disk.record.as_deref(), ctx);
+        self.member.on_start(disk, ctx);
         ctx.set_timer(self.settings.failover.health_interval, SqlTimer::HealthRound);
     }
 
     pub fn on_timer<P: SqlHost>(&mut self, timer: SqlTimer, ctx: &mut Context<P>) {
         match timer {
-            SqlTimer::Agreement => self.member.on_tick(ctx),
+            SqlTimer::Raft => self.member.on_tick(ctx),
             SqlTimer::HealthRound => {
                 if self.acts(ctx) {
                     self.round += 1;
@@ -181,8 +192,8 @@ impl ConfigService {
     }
 
     pub fn on_token<P: SqlHost>(&mut self, token: SqlToken, ctx: &mut Context<P>) {
-        if let SqlToken::StateStored { number } = token {
-            self.member.stored(number, ctx);
+        if let SqlToken::Raft(synced) = token {
+            self.member.on_synced(synced, ctx);
             self.look_at_agreement(ctx);
         }
     }
@@ -223,6 +234,10 @@ impl ConfigService {
         self.look_at_agreement(ctx);
     }
 
+    pub fn expire_election_timer<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+        self.member.expire_election_timer(ctx);
+    }
+
     /// An operator asks for something, or takes it back.
     pub fn on_admin<P: SqlHost>(&mut self, admin: Admin, ctx: &mut Context<P>) {
         match admin {
@@ -233,7 +248,7 @@ impl ConfigService {
             Admin::Restore { shard, back } => self.want_restore(shard, back, ctx),
             Admin::GiveUpRestore { shard } => self.give_up_restore(shard),
             Admin::SwitchOver { shard } => self.switch_over(usize::from(shard), ctx),
-            Admin::Rebuild { .. } | Admin::LongTransaction { .. } => {}
+            Admin::Rebuild { .. } | Admin::LongTransaction { .. } | Admin::HandOver { .. } => {}
         }
         self.set_operation_timer(ctx);
     }
@@ -262,12 +277,12 @@ impl ConfigService {
     }
 
     fn acts<P: SqlHost>(&self, ctx: &Context<P>) -> bool {
-        self.member.leads(ctx.monotonic()) && self.acts_in == self.member.term()
+        self.member.leads(ctx.clock()) && self.acts_in == self.member.term()
     }
 
     /// Something may have been agreed on.
     fn look_at_agreement<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
-        if !self.member.leads(ctx.monotonic()) {
+        if !self.member.leads(ctx.clock()) {
             return;
         }
         if self.acts_in != self.member.term() {

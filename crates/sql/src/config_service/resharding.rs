@@ -19,8 +19,8 @@
 //! and replicates backwards afterwards, so that the switch can be undone.
 
 use super::ConfigService;
-use super::agreement::Moving;
 use super::failover::Phase;
+use super::state::Moving;
 use crate::event::{Admin, SqlEvent, SqlHost};
 use crate::message::{ImportProgress, SqlMessage};
 use crate::shard_map::{KeyRange, ShardEntry, Sharding};
@@ -173,6 +173,7 @@ impl ConfigService {
             | Admin::Restore { .. }
             | Admin::SwitchOver { .. }
             | Admin::Rebuild { .. }
+            | Admin::HandOver { .. }
             | Admin::LongTransaction { .. }
             | Admin::GiveUpRestore { .. } => None,
         }

@@ -16,7 +16,7 @@ impl MySql {
             .epochs
             .iter()
             .find(|start| start.epoch > after.epoch)
-            .filter(|_| !is_prefix(after, &self.epochs, end));
+            .filter(|_| self.group.is_none() && !is_prefix(after, &self.epochs, end));
         let read = parted.map_or(after.sequence, |start| start.base.min(after.sequence));
         ((read + 1).max(self.log.first())..=end).filter_map(|sequence| self.log.get(sequence))
     }

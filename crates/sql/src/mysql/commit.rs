@@ -104,7 +104,7 @@ impl MySql {
     /// Begins a write, as soon as it has its row.
     pub(super) fn lock_and_write<P: SqlHost>(&mut self, asked: Asked, ctx: &mut Context<P>) {
         // It may have waited for a page.
-        if let Some(cause) = self.objection(&asked, ctx.monotonic()) {
+        if let Some(cause) = self.objection(&asked, ctx.clock()) {
             self.refuse(&asked, cause, ctx);
             return;
         }
@@ -149,7 +149,7 @@ impl MySql {
                 (self.value_before(request.key) != request.after).then_some(Cause::ConditionFailed)
             }
             (_, Precondition::None) => None,
-            _ => request.rejection(self.row(request.key).content.number),
+            _ => request.rejection_at(&self.row(request.key)),
         }
     }
 
@@ -216,7 +216,7 @@ impl MySql {
         self.enter(Entry::new(self.next_position(), key, change, cell, ctx.local_time()), asked, None, ctx);
     }
 
-    /// Puts the entry with the next position into the redo log.
+    /// Puts the entry with the next position into the redo log, or into Raft's.
     pub(super) fn enter<P: SqlHost>(
         &mut self,
         entry: Entry,
@@ -226,8 +226,16 @@ impl MySql {
     ) {
         let position = entry.position();
         self.pipeline.assigned = position.sequence;
-        ctx.disk_append_to(REDO, SqlRecord::MySql(MySqlRecord::Redo(entry.clone())));
-        self.pipeline.transactions.push_back(Transaction { entry, asked, session, sent: None });
+        self.pipeline.transactions.push_back(Transaction {
+            entry: entry.clone(),
+            asked,
+            session,
+            sent: None,
+        });
+        if self.group.is_some() {
+            return self.propose(entry, ctx);
+        }
+        ctx.disk_append_to(REDO, SqlRecord::MySql(MySqlRecord::Redo(entry)));
         match self.settings.storage.redo_log_sync {
             LogSync::EveryCommit => {
                 ctx.disk_sync_file(REDO, SqlToken::RedoSynced { sequence: position.sequence });
@@ -302,12 +310,21 @@ impl MySql {
         }
     }
 
-    fn append_to_binlog<P: SqlHost>(&mut self, entry: Entry, ctx: &mut Context<P>) {
-        if self.transactions.is_some() {
-            for (key, Cell { content: Versioned { value, version, number }, .. }) in entry.writes() {
-                ctx.output(SqlEvent::Logged { shard: self.shard as u8, key, write: value, version, number });
-            }
+    /// Tells the checkers of transactions which writes have taken effect. Under Raft, each leader does so for what it commits.
+    pub(super) fn report_logged<P: SqlHost>(&self, entry: &Entry, ctx: &mut Context<P>) {
+        let is_reporter = match self.raft() {
+            Some(raft) => self.settings.transactions.is_some() && (raft.is_leader() || self.is_primary()),
+            None => self.transactions.is_some(),
+        };
+        for (key, Cell { content: Versioned { value, version, number }, .. }) in
+            entry.writes().filter(|_| is_reporter)
+        {
+            ctx.output(SqlEvent::Logged { shard: self.shard as u8, key, write: value, version, number });
         }
+    }
+
+    fn append_to_binlog<P: SqlHost>(&mut self, entry: Entry, ctx: &mut Context<P>) {
+        self.report_logged(&entry, ctx);
         self.log.push(entry.clone());
         ctx.disk_append_to(BINLOG, SqlRecord::MySql(MySqlRecord::Binlog(entry)));
     }
@@ -339,14 +356,17 @@ impl MySql {
     /// Commits what has been through everything.
     pub(super) fn commit<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let shippable = self.pipeline.shippable(self.settings.storage.binlog_sync, self.logged_to());
-        let upto = shippable.min(self.acknowledged());
+        self.commit_upto(shippable.min(self.acknowledged()), ctx);
+    }
+
+    pub(super) fn commit_upto<P: SqlHost>(&mut self, upto: u64, ctx: &mut Context<P>) {
         while self.pipeline.transactions.front().is_some_and(|first| first.entry.sequence() <= upto) {
             let Transaction { entry, asked, session, .. } =
                 self.pipeline.transactions.pop_front().expect("the front was just seen");
             self.execute(&entry);
             self.pipeline.stalled = false;
             if let Some(asked) = &asked {
-                let response = if self.holds_lease(ctx.monotonic()) {
+                let response = if self.holds_lease(ctx.clock()) {
                     Response {
                         served_by: ServedBy::Primary,
                         ..Response::ok(asked.request.id, entry.cell.content, 0)
@@ -355,7 +375,7 @@ impl MySql {
                     // Another may be primary by now, and not have it.
                     Response::unknown(asked.request.id, Cause::LeaseLost)
                 };
-                self.reply(asked, response, ctx);
+                self.send_reply(asked, response, ctx);
             }
             match (session, asked, &mut self.transactions) {
                 (Some(session), ..) => self.transaction_logged(session, &entry, ctx),
@@ -377,7 +397,7 @@ impl MySql {
             let Some(asked) = next.and_then(|waiter| self.lock_waiters.remove(waiter)) else {
                 return;
             };
-            match self.objection(&asked, ctx.monotonic()).or_else(|| self.rejection(&asked.request)) {
+            match self.objection(&asked, ctx.clock()).or_else(|| self.rejection(&asked.request)) {
                 Some(cause) => self.refuse(&asked, cause, ctx),
                 None => return self.write(asked, ctx),
             }
@@ -391,7 +411,7 @@ impl MySql {
         match self.settings.replication {
             _ if self.settings.failover.fencing == Fencing::SemiSync => Some(STALLED_AFTER),
             Replication::SemiSynchronous { timeout, .. } => Some(timeout),
-            Replication::Asynchronous | Replication::Synchronous => None,
+            Replication::Asynchronous | Replication::Synchronous | Replication::Raft(_) => None,
         }
     }
 
@@ -444,15 +464,26 @@ impl MySql {
 
     /// Everything that was begun is put into the log and executed, and nobody is told how it ended.
     pub(super) fn give_up_transactions<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
-        while let Some(transaction) = self.pipeline.transactions.pop_front() {
-            let entry = transaction.entry;
+        while let Some(Transaction { entry, asked, .. }) = self.pipeline.transactions.pop_front() {
             if entry.sequence() > self.logged_to() {
                 self.append_to_binlog(entry.clone(), ctx);
             }
             self.execute(&entry);
-            if let Some(asked) = transaction.asked {
-                self.reply(&asked, Response::unknown(asked.request.id, Cause::NotPrimary), ctx);
-            }
+            self.leave_unknown(asked, ctx);
+        }
+        self.abandon_transactions(ctx);
+    }
+
+    fn leave_unknown<P: SqlHost>(&mut self, asked: Option<Asked>, ctx: &mut Context<P>) {
+        if let Some(asked) = asked {
+            self.reply(&asked, Response::unknown(asked.request.id, Cause::NotPrimary), ctx);
+        }
+    }
+
+    /// Forgets what was begun, and all locks.
+    pub(super) fn abandon_transactions<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+        while let Some(transaction) = self.pipeline.transactions.pop_front() {
+            self.leave_unknown(transaction.asked, ctx);
         }
         self.locks.clear();
         self.forget_transactions(ctx);

@@ -9,6 +9,7 @@
 //! that answers. The deciding shard rolls a transaction back if it is asked before it has decided.
 
 use super::MySql;
+use super::consensus::Answer;
 use super::query::Asked;
 use super::statements::{Session, State};
 use crate::binlog::{Change, Entry, Logged, Stage};
@@ -109,7 +110,7 @@ impl MySql {
         ctx: &mut Context<P>,
     ) -> Option<Vec<(KeyId, Cell)>> {
         let written = self.manager().map_or(&[][..], |manager| manager.written(id));
-        let objection = match self.objection(asked, ctx.monotonic()) {
+        let objection = match self.objection(asked, ctx.clock()) {
             None if written.iter().any(|key| !self.owns(*key) || self.is_frozen(*key)) => {
                 Some(Cause::StaleMap)
             }
@@ -229,9 +230,9 @@ impl MySql {
         ctx: &mut Context<P>,
     ) {
         let knows =
-            self.is_primary() && self.epoch >= epoch && !self.is_held() && self.holds_lease(ctx.monotonic());
+            self.is_primary() && self.epoch >= epoch && !self.is_held() && self.holds_lease(ctx.clock());
         if knows && let Some(commits) = self.status(id, ctx) {
-            ctx.send(from, SqlMessage::Verdict { transaction: id, commits });
+            self.send_when_confirmed(Answer::Verdict { to: from, transaction: id, commits }, ctx);
         }
     }
 

@@ -13,7 +13,7 @@
 //! at each isolation level: by row versions, locks on rows and gaps, and by rolling one of them back. Everything else,
 //! replication included, is MySQL's with either engine. A transaction is one entry of the binlog.
 //!
-//! Replication has three modes:
+//! The servers of a shard can replicate by Raft, which has a card of its own. Otherwise replication has three modes:
 //! - Asynchronous: a thread (the dump thread) sends the binlog a moment after the commit. So confirmed writes can be lost
 //!   when the machine dies.
 //! - Semi-synchronous (MySQL's AFTER_SYNC): the binlog is sent before the commit is visible, and a set number of replicas
@@ -54,6 +54,7 @@ mod capture;
 mod commit;
 mod conclusion;
 mod connections;
+pub mod consensus;
 mod errant;
 mod locks;
 mod moving;
@@ -76,6 +77,7 @@ use crate::tables::Tables;
 use buffer_pool::BufferPool;
 use commit::Pipeline;
 use connections::Connections;
+use consensus::Group;
 use errant::Divergence;
 use faultline_engine::disk::File;
 use faultline_engine::{Context, Heaviest, NodeId, PagedLog, PendingTable, SimDuration, SimTime, Stream};
@@ -151,6 +153,8 @@ pub struct MySql {
     connections: Connections,
     /// Callers that open a connection, and what they will ask.
     logins: PendingTable<(NodeId, Request)>,
+    /// None unless its shard replicates by Raft.
+    group: Option<Box<Group>>,
     // As primary.
     pipeline: Pipeline,
     locks: Locks,
@@ -214,6 +218,7 @@ impl MySql {
             suspended: PendingTable::new(SimDuration::from_ms(60_000), SUSPENDED_MAX),
             connections: Connections::default(),
             logins: PendingTable::new(LOGIN_TIMEOUT, SUSPENDED_MAX),
+            group: None,
             pipeline: Pipeline::default(),
             locks: Locks::default(),
             transactions: None,
@@ -385,7 +390,7 @@ impl MySql {
         self.locks.contended()
     }
 
-    /// Whether it has a lease, where that is what fences; when it runs out.
+    /// Whether it has a lease, where that is what fences; when it runs out, by its clock.
     pub fn lease_until(&self) -> Option<SimTime> {
         (self.is_primary() && matches!(self.settings.failover.fencing, Fencing::Lease(_)))
             .then_some(self.lease_until)
@@ -402,6 +407,7 @@ impl MySql {
 
     pub fn on_start<P: SqlHost>(&mut self, disk: &MySqlDisk, ctx: &mut Context<P>) {
         self.source_heard = ctx.monotonic();
+        self.group = Group::new(&self.settings, self.shard, ctx.id());
         if ctx.is_first_start() {
             let primary = self.settings.first_map.shards[self.shard].primary;
             self.range = self.settings.first_map.shards[self.shard].range;
@@ -417,17 +423,23 @@ impl MySql {
             if primary == ctx.id() {
                 self.standing = Standing::Primary;
                 if let Fencing::Lease(length) = self.settings.failover.fencing {
-                    self.lease_until = ctx.monotonic() + length;
+                    self.lease_until = ctx.clock() + length;
                 }
             } else {
                 self.standing = Standing::Replica { source: Some(primary) };
-                self.connect(ctx);
+            }
+            match self.standing {
+                _ if self.group.is_some() => self.bootstrap_raft(ctx),
+                Standing::Replica { .. } => self.connect(ctx),
+                Standing::Primary => {}
             }
         } else {
             self.recover(disk, ctx);
         }
-        ctx.set_timer(SOURCE_ALIVE_EVERY, SqlTimer::SourceAlive);
-        ctx.set_timer(SOURCE_CHECK_EVERY, SqlTimer::SourceCheck);
+        if self.group.is_none() {
+            ctx.set_timer(SOURCE_ALIVE_EVERY, SqlTimer::SourceAlive);
+            ctx.set_timer(SOURCE_CHECK_EVERY, SqlTimer::SourceCheck);
+        }
         let storage = &self.settings.storage;
         ctx.set_timer(interval(storage.redo_log_sync), SqlTimer::SyncRedo);
         ctx.set_timer(interval(storage.binlog_sync), SqlTimer::SyncBinlog);
@@ -451,14 +463,19 @@ impl MySql {
         self.execute(&entry);
         self.durable = position.sequence;
         self.pipeline = Pipeline::starting_at(position.sequence);
+        self.preload_raft(&entry, ctx);
         ctx.disk_preload(SqlRecord::MySql(MySqlRecord::Relay(entry)));
     }
 
-    /// Transactions that it has and does not show yet: a primary's wait for their commit, a replica's to be applied.
+    /// Transactions that it has and does not show yet: a primary's wait for their commit, a replica's to be applied. A Raft
+    /// follower's may wait for both.
     pub fn pending(&self) -> impl Iterator<Item = &Entry> {
         let relayed = if self.is_primary() { 0 } else { self.logged_to() };
         let relayed = (self.executed.sequence + 1..=relayed).filter_map(|sequence| self.log.get(sequence));
-        self.pipeline.entries().chain(relayed)
+        let followed = self.raft().filter(|_| !self.is_primary());
+        let uncommitted =
+            followed.into_iter().flat_map(|raft| raft.entries().between(self.logged_to(), u64::MAX));
+        self.pipeline.entries().chain(relayed).chain(uncommitted)
     }
 
     /// Begins with what the disk has. Until recovery is over, nobody gets an answer.
@@ -472,6 +489,7 @@ impl MySql {
         }
         self.executed = disk.position();
         self.durable = self.executed.sequence;
+        self.recover_raft(disk);
         ctx.disk_append_to(REDO, SqlRecord::MySql(MySqlRecord::RolledBack));
         self.recovered = disk.to_recover;
         self.recovering = Some(disk.to_recover);
@@ -486,7 +504,9 @@ impl MySql {
             self.recovering = None;
             let (shard, node) = (self.shard as u8, ctx.id());
             ctx.output(SqlEvent::Recovered { shard, node, transactions: self.recovered });
-            if self.settings.config.is_empty() {
+            if self.group.is_some() {
+                self.rejoin_raft(ctx);
+            } else if self.settings.config.is_empty() {
                 self.stand_as_arranged(ctx);
             }
             return;
@@ -503,7 +523,7 @@ impl MySql {
             _ if usize::from(admin.shard()) != self.shard => {}
             Admin::Rebuild { .. } => self.rebuild_by_hand(ctx),
             Admin::LongTransaction { is_open, .. } => self.long_transaction(is_open, ctx),
-            _ => {}
+            _ => self.on_raft_admin(admin, ctx),
         }
     }
 
@@ -535,6 +555,7 @@ impl MySql {
                 ctx.set_timer(self.settings.storage.checkpoint_every, SqlTimer::Checkpoint);
             }
             SqlTimer::Dump { upto } => self.dump(upto, ctx),
+            SqlTimer::Raft => self.raft_tick(ctx),
             SqlTimer::Lease => self.renew_lease(ctx),
             SqlTimer::Acknowledgement => self.acknowledgements_due(ctx),
             SqlTimer::AttemptTimeOut => self.lock_time_out(ctx),
@@ -570,7 +591,7 @@ impl MySql {
             SqlToken::SnapshotStored => self.snapshot_stored(ctx),
             SqlToken::Replayed { number } => self.replayed(number, ctx),
             SqlToken::RestoreStored { number } => self.restore_stored(number, ctx),
-            SqlToken::StateStored { .. } => {}
+            SqlToken::Raft(synced) => self.raft_synced(synced, ctx),
         }
     }
 

@@ -1,5 +1,6 @@
 //! Queries: who may ask, the pages they need, the rows they get.
 
+use super::consensus::Answer;
 use super::{MySql, SUSPENDED_MAX};
 use crate::event::{SqlHost, SqlTimer, SqlToken};
 use crate::message::{Remaining, Row, SqlMessage};
@@ -61,7 +62,7 @@ impl MySql {
         }
         if remaining.is_over(ctx.waited()) {
             self.refuse(&asked, Cause::DeadlinePassed, ctx);
-        } else if let Some(cause) = self.objection(&asked, ctx.monotonic()) {
+        } else if let Some(cause) = self.objection(&asked, ctx.clock()) {
             self.refuse(&asked, cause, ctx);
         } else if epoch == 0 && !request.needs_primary() && request.after > self.executed.version() {
             self.wait_for(asked, wait, ctx);
@@ -70,13 +71,13 @@ impl MySql {
         }
     }
 
-    /// Why it does not take a query.
+    /// Why it does not take a query at this time of its clock.
     pub(super) fn objection(&self, asked: &Asked, now: SimTime) -> Option<Cause> {
         let request = &asked.request;
         if self.is_recovering() || self.is_restoring() {
             return Some(Cause::Restoring);
         }
-        if asked.epoch != 0 || request.needs_primary() {
+        if asked.epoch != 0 || request.needs_primary() || self.settings.reads_through_leader() {
             if !self.is_primary_of(asked.epoch) {
                 return Some(Cause::NotPrimary);
             }
@@ -112,6 +113,9 @@ impl MySql {
     }
 
     pub(super) fn refuse<P: SqlHost>(&mut self, asked: &Asked, cause: Cause, ctx: &mut Context<P>) {
+        if cause == Cause::NotPrimary {
+            self.name_leader(asked.proxy, ctx);
+        }
         self.reply(asked, Response::failed(asked.request.id, cause), ctx);
         if let Some(id) = asked.request.transaction_id().filter(|_| cause == Cause::CrossShard) {
             self.roll_back(id, cause, ctx);
@@ -119,6 +123,14 @@ impl MySql {
     }
 
     pub(super) fn reply<P: SqlHost>(&mut self, asked: &Asked, response: Response, ctx: &mut Context<P>) {
+        if self.needs_confirmation(asked, &response) {
+            return self
+                .send_when_confirmed(Answer::Query { asked: Box::new(*asked), response, rows: None }, ctx);
+        }
+        self.send_reply(asked, response, ctx);
+    }
+
+    pub(super) fn send_reply<P: SqlHost>(&mut self, asked: &Asked, response: Response, ctx: &mut Context<P>) {
         if asked.is_direct() {
             self.answer_directly(asked.proxy, response, ctx);
             return;
@@ -128,6 +140,22 @@ impl MySql {
     }
 
     pub(super) fn reply_with_rows<P: SqlHost>(
+        &mut self,
+        asked: &Asked,
+        response: Response,
+        rows: Vec<Row>,
+        ctx: &mut Context<P>,
+    ) {
+        if self.needs_confirmation(asked, &response) {
+            return self.send_when_confirmed(
+                Answer::Query { asked: Box::new(*asked), response, rows: Some(rows) },
+                ctx,
+            );
+        }
+        self.send_rows(asked, response, rows, ctx);
+    }
+
+    pub(super) fn send_rows<P: SqlHost>(
         &mut self,
         asked: &Asked,
         response: Response,

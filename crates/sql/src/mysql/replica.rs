@@ -145,7 +145,7 @@ impl MySql {
         self.apply_next(ctx);
     }
 
-    fn receive<P: SqlHost>(&mut self, entry: Entry, ctx: &mut Context<P>) {
+    pub(super) fn receive<P: SqlHost>(&mut self, entry: Entry, ctx: &mut Context<P>) {
         let position = entry.position();
         if self.epochs.last().is_none_or(|last| last.epoch < position.epoch) {
             start_epoch(&mut self.epochs, EpochStart::of(position));
@@ -270,6 +270,9 @@ impl MySql {
             self.fresh_at = self.fresh_at.max(entry.committed_at);
         }
         self.wake_reads(ctx);
+        if self.group.is_some() {
+            return self.follow_raft(ctx);
+        }
         if self.relay_len() == 0 {
             self.finish_promotion(ctx);
         }

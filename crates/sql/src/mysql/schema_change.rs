@@ -545,7 +545,7 @@ impl MySql {
     fn serve_table_queue<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         for waiter in self.locks.take_table_queue() {
             let Some(asked) = self.lock_waiters.remove(waiter) else { continue };
-            match self.objection(&asked, ctx.monotonic()) {
+            match self.objection(&asked, ctx.clock()) {
                 Some(cause) => self.refuse(&asked, cause, ctx),
                 None if self.is_transactional(&asked) => self.run_statement(asked, ctx),
                 None if asked.request.is_write() => self.lock_and_write(asked, ctx),

@@ -32,18 +32,22 @@ impl Subscriber {
 }
 
 impl MySql {
-    /// For each commit that waits for confirmations, the servers that have not confirmed it.
+    /// For each commit or read that waits for confirmations, the servers that have not confirmed it.
     pub fn awaited(&self, own: NodeId) -> impl Iterator<Item = NodeId> + '_ {
         let waits = self.settings.confirmations() > 0 && !self.pipeline.degraded;
         let (first, commits) = (self.executed.sequence + 1, if waits { self.uncommitted() } else { 0 });
-        let has_confirmed = move |node: NodeId| {
-            self.subscribers
+        let has_confirmed = move |place: usize, node: NodeId| match self.raft() {
+            Some(raft) => raft.match_index(place) >= first,
+            None => self
+                .subscribers
                 .iter()
-                .any(|subscriber| subscriber.node == node && subscriber.acknowledged >= first)
+                .any(|subscriber| subscriber.node == node && subscriber.acknowledged >= first),
         };
-        let servers = self.settings.first_map.shards[self.shard].nodes.iter().copied();
-        let silent = servers.filter(move |node| *node != own && !has_confirmed(*node));
-        silent.flat_map(move |node| std::iter::repeat_n(node, commits))
+        let reads = self.unconfirmed().count();
+        let others = self.servers().iter().copied().enumerate().filter(move |(_, node)| *node != own);
+        others.flat_map(move |(place, node)| {
+            std::iter::repeat_n(node, reads + if has_confirmed(place, node) { 0 } else { commits })
+        })
     }
 
     /// Writes that wait for the lock of a row.

@@ -36,7 +36,7 @@ impl MySql {
 
     /// Whether it holds still until a later epoch begins.
     pub fn is_held(&self) -> bool {
-        self.epoch < self.held_until
+        self.epoch < self.held_until || self.raft().is_some_and(|raft| raft.transferee().is_some())
     }
 
     pub fn on_hold<P: SqlHost>(
@@ -158,7 +158,7 @@ impl MySql {
         self.subscribers.clear();
         self.lease_told = false;
         if let Fencing::Lease(_) = self.settings.failover.fencing {
-            self.lease_until = ctx.monotonic();
+            self.lease_until = ctx.clock();
         }
         self.begin_epoch(epoch, base, ctx);
         if let Fencing::Lease(_) = self.settings.failover.fencing {
@@ -243,7 +243,7 @@ impl MySql {
     // Fencing.
 
     pub(super) fn ask_for_lease<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
-        let asked = ctx.monotonic();
+        let asked = ctx.clock();
         for config in &self.settings.config {
             ctx.send(*config, SqlMessage::LeaseRequest { epoch: self.epoch, asked });
         }
@@ -255,7 +255,7 @@ impl MySql {
         };
         let mut wait = SimDuration(length.0 / 3);
         if self.is_primary() && !self.is_recovering() {
-            let now = ctx.monotonic();
+            let now = ctx.clock();
             if self.holds_lease(now) {
                 // It says so when it runs out, not later.
                 wait = wait.min(self.lease_until.since(now));
@@ -265,7 +265,7 @@ impl MySql {
             }
             self.ask_for_lease(ctx);
         }
-        ctx.set_timer(wait, SqlTimer::Lease);
+        ctx.set_clock_timer(wait, SqlTimer::Lease);
     }
 
     pub fn on_lease_granted(&mut self, epoch: u32, asked: SimTime, length: SimDuration) {
@@ -275,7 +275,7 @@ impl MySql {
         }
     }
 
-    /// Whether it may take queries as primary, as far as its lease goes.
+    /// Whether it may take queries as primary, as far as its lease goes at this time of its clock.
     pub fn holds_lease(&self, now: SimTime) -> bool {
         !matches!(self.settings.failover.fencing, Fencing::Lease(_)) || now < self.lease_until
     }

@@ -130,7 +130,7 @@ impl MySql {
     pub(super) fn run_statement<P: SqlHost>(&mut self, asked: Asked, ctx: &mut Context<P>) {
         let (request, now) = (asked.request, ctx.monotonic());
         // It may have waited for a page or for the table.
-        if let Some(cause) = self.objection(&asked, now) {
+        if let Some(cause) = self.objection(&asked, ctx.clock()) {
             return self.refuse(&asked, cause, ctx);
         }
         if let Some(id) = request.transaction_id().filter(|_| !request.kind.is_of_rows()) {

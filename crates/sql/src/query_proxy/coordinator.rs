@@ -227,9 +227,9 @@ impl QueryProxy {
         ctx: &mut Context<P>,
     ) {
         let (shard, now) = (usize::from(to.shard), ctx.monotonic());
-        if request.kind == OperationKind::CommitPrepared
-            && self.settings.epoch_of(&self.map.shards[shard]) != to.epoch
-        {
+        let may_have_moved = self.settings.consensus().is_some()
+            || self.settings.epoch_of(&self.map.shards[shard]) != to.epoch;
+        if request.kind == OperationKind::CommitPrepared && may_have_moved {
             to.node = self.pick(shard, true, now);
         }
         let part = Part::first(Ticket::default(), to.shard, 0, 0);

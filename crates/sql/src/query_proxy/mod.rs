@@ -528,6 +528,12 @@ impl QueryProxy {
         }
     }
 
+    pub fn on_leader<P: SqlHost>(&mut self, leader: NodeId, term: u32, ctx: &mut Context<P>) {
+        if let Some(map) = self.map.with_leader(leader, term) {
+            self.on_map(Rc::new(map), ctx);
+        }
+    }
+
     pub fn on_map<P: SqlHost>(&mut self, map: Rc<ShardMap>, ctx: &mut Context<P>) {
         if map.version <= self.map.version {
             return;

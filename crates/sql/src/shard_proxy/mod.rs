@@ -19,7 +19,8 @@
 //! It drops a query whose deadline has passed. Only the configuration service tells it which server is the primary.
 //! ProxySQL asks the servers instead, and in a split brain it writes to both primaries.
 //!
-//! A transaction keeps one connection of the pool until it ends, and never uses the cache.
+//! A transaction keeps one connection of the pool until it ends, and never uses the cache. Neither does a read that has
+//! to go through a Raft leader. The servers of a Raft shard tell the proxy themselves who leads.
 //!
 //! Simplified: a query takes all its core time when it arrives. A replica that did not answer in time is avoided for a
 //! second. If a replica refuses a read, the read goes to another server at once. A query that the primary refuses fails at
@@ -254,7 +255,7 @@ impl ShardProxy {
             self.cache.invalidate(request.key);
             // Whoever comes from now on must not get an answer that is under way.
             self.stop_following(request.key, ctx);
-        } else if is_plain_read(&request) && self.answered_otherwise(&asked, ctx) {
+        } else if self.is_cacheable(&request) && self.answered_otherwise(&asked, ctx) {
             return;
         }
         asked.at = self.route(&request, now);
@@ -406,7 +407,7 @@ impl ShardProxy {
                 let key = asked.request.key;
                 if asked.request.is_write() && !self.settings.cache.ignores_writes {
                     self.cache.invalidate(key);
-                } else if is_plain_read(&asked.request) {
+                } else if self.is_cacheable(&asked.request) {
                     let cell = Cell { content: response.result, bytes: response.bytes, count: 0 };
                     self.cache.put(key, cell, ctx.monotonic());
                 }
@@ -445,6 +446,12 @@ impl ShardProxy {
     /// A person has made another server the primary of a shard.
     pub fn on_arranged(&mut self, primary: NodeId) {
         if let Some(map) = self.map.with_primary(primary) {
+            self.on_map(Rc::new(map));
+        }
+    }
+
+    pub fn on_leader(&mut self, leader: NodeId, term: u32) {
+        if let Some(map) = self.map.with_leader(leader, term) {
             self.on_map(Rc::new(map));
         }
     }
@@ -568,11 +575,13 @@ impl ShardProxy {
     fn request_map<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         self.map_requests.ask(&self.settings, self.map.version, ctx);
     }
-}
 
-/// Only such a read may be answered from the cache, and fills it.
-fn is_plain_read(request: &Request) -> bool {
-    request.kind == OperationKind::Read && request.transaction.is_none()
+    /// Only such a read may be answered from the cache, and fills it.
+    fn is_cacheable(&self, request: &Request) -> bool {
+        request.kind == OperationKind::Read
+            && request.transaction.is_none()
+            && !self.settings.reads_through_leader()
+    }
 }
 
 fn refuse<P: SqlHost>(to: NodeId, ticket: Ticket, id: OperationId, cause: Cause, ctx: &mut Context<P>) {

@@ -1,0 +1,50 @@
+//! A machine's clock, which can run too fast or too slowly.
+
+use crate::time::{SimDuration, SimTime};
+
+#[derive(Clone, Copy)]
+pub(crate) struct Clock {
+    /// Its seconds for each true one.
+    rate: f64,
+    /// Since when it has had that rate, and what it showed then.
+    since: SimTime,
+    showed: SimTime,
+}
+
+impl Clock {
+    pub const TRUE: Clock = Clock { rate: 1.0, since: SimTime::ZERO, showed: SimTime::ZERO };
+
+    pub fn rate(&self) -> f64 {
+        self.rate
+    }
+
+    /// What it has gained since its rate last changed.
+    #[inline]
+    pub fn gained_ns(&self, now: SimTime) -> i64 {
+        if self.rate == 1.0 {
+            return 0;
+        }
+        let passed = now.since(self.since);
+        passed.scaled(self.rate).0 as i64 - passed.0 as i64
+    }
+
+    #[inline]
+    pub fn read(&self, now: SimTime) -> SimTime {
+        SimTime((self.showed + now.since(self.since)).0.saturating_add_signed(self.gained_ns(now)))
+    }
+
+    /// The true time in which it shows at least so much more.
+    pub fn takes(&self, shown: SimDuration) -> SimDuration {
+        if self.rate == 1.0 {
+            shown
+        } else {
+            (shown + SimDuration(2)).scaled(1.0 / self.rate) + SimDuration(1)
+        }
+    }
+
+    pub fn set_rate(&mut self, rate: f64, now: SimTime) {
+        if rate != self.rate {
+            *self = Clock { rate, since: now, showed: self.read(now) };
+        }
+    }
+}

@@ -1,0 +1,121 @@
+//! A request takes a lock with a lease. The lock is a row that holds the time at which the lease ends.
+//!
+//! The service reads that row until the time has passed on its own wall clock, and then replaces it if it is unchanged, as
+//! Kubernetes's leader election does. The position of that write in the database's log is the fencing token, as etcd's revision
+//! is. A holder does not look at its lease again, and one that fails leaves the lock to run out.
+
+use super::Application;
+use super::program::SECOND_CALL;
+use crate::message::FrontHost;
+use faultline_engine::process::LOCAL_EPOCH_NS;
+use faultline_engine::{Context, SimDuration};
+use faultline_workload::operation::{
+    Cause, Number, Operand, OperationId, OperationKind, Outcome, Request, Response, Versioned,
+};
+use faultline_workload::program::Verb;
+
+/// What the row of a free lock holds.
+const FREE: Number = 0;
+/// The longest wait before a lock is looked at again. It begins with a millisecond, and doubles.
+const POLL_MAX: SimDuration = SimDuration::from_ms(128);
+
+/// The locks of one request.
+#[derive(Clone, Default)]
+pub(super) struct Leases {
+    /// By the instruction that took it: the write that did.
+    taken: Vec<(usize, Versioned)>,
+    /// How often the lock that it wants now was not free.
+    polls: u8,
+}
+
+impl Leases {
+    /// The low bits of a version count the transactions of its shard.
+    pub fn token_of(&self, lock: usize) -> u64 {
+        self.taken
+            .iter()
+            .find(|(own, _)| *own == lock)
+            .map_or(0, |(_, write)| u64::from(write.version as u32))
+    }
+}
+
+fn wall_clock_ms<P: FrontHost>(ctx: &Context<P>) -> i64 {
+    (ctx.local_time() as i64 - LOCAL_EPOCH_NS) / 1_000_000
+}
+
+impl Application {
+    pub(super) fn look_at_lock<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
+        let execution = self.execution(id);
+        let operation = execution.operation();
+        let call = operation.id.in_attempt(execution.leases.polls + SECOND_CALL);
+        self.call_for(id, Request::point(call, OperationKind::ReadForUpdate, operation.key, 0), ctx);
+    }
+
+    /// Sets the row of the lock, if that still holds the write with this identity.
+    fn replace_lock<P: FrontHost>(
+        &mut self,
+        id: OperationId,
+        after: u64,
+        ends_ms: Number,
+        ctx: &mut Context<P>,
+    ) {
+        let execution = self.execution(id);
+        let operation = execution.operation();
+        let call = operation.id.in_attempt(execution.leases.polls);
+        self.call_for(
+            id,
+            Request { id: call, value: call.0, after, operand: Operand::Set(ends_ms), ..operation },
+            ctx,
+        );
+    }
+
+    pub(super) fn unlock<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
+        let execution = self.execution(id);
+        let row = execution.instruction().and_then(|unlock| unlock.row);
+        let own =
+            execution.leases.taken.iter().rfind(|(lock, _)| execution.program.instructions[*lock].row == row);
+        let identity = own.map_or(0, |(_, write)| write.value);
+        self.replace_lock(id, identity, FREE, ctx);
+    }
+
+    /// A call of the instruction `lock` or `unlock` has ended.
+    pub(super) fn lock_call_ended<P: FrontHost>(
+        &mut self,
+        id: OperationId,
+        request: &Request,
+        Response { outcome, result, .. }: Response,
+        ctx: &mut Context<P>,
+    ) {
+        let execution = self.execution(id);
+        match (execution.instruction().map(|instruction| instruction.verb), outcome) {
+            (Some(Verb::Lock { lease_ms }), Outcome::Ok) if !request.is_write() => {
+                let now_ms = wall_clock_ms(ctx);
+                if result.number.is_some_and(|ends_ms| ends_ms != FREE && now_ms < ends_ms.into()) {
+                    return self.poll_later(id, ctx);
+                }
+                let ends_ms = (now_ms + i64::from(lease_ms)).clamp(1, Number::MAX.into()) as Number;
+                return self.replace_lock(id, result.number.map_or(0, |_| result.value), ends_ms, ctx);
+            }
+            (Some(Verb::Lock { .. }), Outcome::Ok) => execution.leases.taken.push((execution.next, result)),
+            (Some(Verb::Lock { .. }), Outcome::Failed(cause) | Outcome::Unknown(cause)) => {
+                return match cause == Cause::ConditionFailed || cause.is_conflict() {
+                    true => self.poll_later(id, ctx),
+                    false => self.conclude(id, Outcome::Failed(cause), ctx),
+                };
+            }
+            // A lock that was not given back runs out.
+            _ => {}
+        }
+        (execution.next, execution.leases.polls) = (execution.next + 1, 0);
+        self.advance(id, ctx);
+    }
+
+    fn poll_later<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
+        let polls = &mut self.execution(id).leases.polls;
+        *polls += 1;
+        if *polls == SECOND_CALL {
+            return self.conclude(id, Outcome::Failed(Cause::RowLocked), ctx);
+        }
+        let longest = SimDuration::from_ms(1 << *polls).min(POLL_MAX);
+        self.pause(id, longest.scaled(0.5 + ctx.random().unit() / 2.0), ctx);
+    }
+}

@@ -1,0 +1,163 @@
+//! Leader election (section 5.2). A term and a vote are on disk before anybody is told of them.
+
+use crate::{Election, Host, Members, Message, Raft, Record, Role, StateMachine, Synced};
+use faultline_engine::SimTime;
+
+impl<S: StateMachine> Raft<S> {
+    pub(crate) fn reset_election_timer(&mut self, host: &mut impl Host<S>) {
+        let timeout =
+            self.settings.election_timeout.scaled(1.0 + self.settings.election_spread * host.draw());
+        self.election_deadline = host.now() + timeout;
+    }
+
+    /// A server that is being removed may still be needed to commit its own removal (thesis 4.2.2).
+    pub(crate) fn may_stand(&self) -> bool {
+        let is_needed = self.voters().contains(self.id) || !self.is_change_committed();
+        is_needed && !self.settings.is_appointed && self.abstains_until.is_none()
+    }
+
+    /// Lets the election timer run out now, however long it still had.
+    pub fn expire_election_timer(&mut self, host: &mut impl Host<S>) {
+        if self.election_deadline().is_some() {
+            self.time_out(host);
+        }
+    }
+
+    pub(crate) fn time_out(&mut self, host: &mut impl Host<S>) {
+        self.stand(if self.settings.pre_vote { Election::PreVote } else { Election::TimedOut }, host);
+    }
+
+    pub(crate) fn stand(&mut self, election: Election, host: &mut impl Host<S>) {
+        self.reset_election_timer(host);
+        self.leader = None;
+        self.role = Role::Candidate { votes: Members::default(), election };
+        if election == Election::PreVote {
+            self.request_votes(election, host);
+        } else {
+            self.set_term(self.current_term + 1, Some(self.id));
+            self.write_term(host);
+        }
+    }
+
+    fn request_votes(&mut self, election: Election, host: &mut impl Host<S>) {
+        let term = self.current_term + u32::from(election == Election::PreVote);
+        let (last_log_index, last_log_term) = (self.log.last_index(), self.log.last_term());
+        for peer in self.voters().without(self.id).iter() {
+            host.send(peer, Message::RequestVote { term, election, last_log_index, last_log_term });
+        }
+        self.count_vote(self.id, host);
+    }
+
+    pub(crate) fn on_vote(&mut self, from: usize, term: u32, is_pre_vote: bool, host: &mut impl Host<S>) {
+        let asks_pre_votes = matches!(self.role, Role::Candidate { election: Election::PreVote, .. });
+        if is_pre_vote == asks_pre_votes && term == self.current_term + u32::from(is_pre_vote) {
+            self.count_vote(from, host);
+        }
+    }
+
+    fn count_vote(&mut self, from: usize, host: &mut impl Host<S>) {
+        let Role::Candidate { votes, election } = self.role else { return };
+        let votes = votes.with(from);
+        self.role = Role::Candidate { votes, election };
+        if self.voters().has_majority(|server| votes.contains(server)) {
+            match election {
+                Election::PreVote => self.stand(Election::TimedOut, host),
+                Election::TimedOut | Election::Transfer => self.become_leader(host),
+            }
+        }
+    }
+
+    /// `last` is the term and the index of the candidate's last entry.
+    pub(crate) fn on_request_vote(
+        &mut self,
+        candidate: usize,
+        term: u32,
+        election: Election,
+        last: (u32, u64),
+        host: &mut impl Host<S>,
+    ) {
+        let protects_leader = match election {
+            Election::PreVote => true,
+            Election::TimedOut => self.settings.check_quorum || self.settings.leases,
+            Election::Transfer => false,
+        };
+        if protects_leader && self.hears_leader(host.now()) {
+            return;
+        }
+        if term < self.current_term + u32::from(election == Election::PreVote) {
+            return host.send(candidate, Message::NewerTerm { term: self.current_term });
+        }
+        // The election restriction of section 5.4.1.
+        let is_eligible =
+            self.abstains_until.is_none() && last >= (self.log.last_term(), self.log.last_index());
+        if election == Election::PreVote {
+            if is_eligible {
+                host.send(candidate, Message::Vote { term, is_pre_vote: true });
+            }
+            return;
+        }
+        if term > self.current_term {
+            self.enter_term(term, is_eligible.then_some(candidate), host);
+        } else if is_eligible && self.voted_for().is_none_or(|voted| voted == candidate) {
+            self.voted_for = Some(candidate as u16);
+            self.write_term(host);
+        } else {
+            return;
+        }
+        if is_eligible {
+            self.reset_election_timer(host);
+        }
+    }
+
+    /// A later term makes any server a follower (section 5.1).
+    pub fn see_term(&mut self, term: u32, host: &mut impl Host<S>) {
+        if term > self.current_term {
+            self.enter_term(term, None, host);
+        }
+    }
+
+    fn enter_term(&mut self, term: u32, vote: Option<usize>, host: &mut impl Host<S>) {
+        // A candidate with too short a log must not keep the others from standing.
+        let deadline = (!self.is_leader()).then_some(self.election_deadline);
+        self.set_term(term, vote);
+        self.become_follower(None, host);
+        self.election_deadline = deadline.unwrap_or(self.election_deadline);
+        self.write_term(host);
+    }
+
+    fn set_term(&mut self, term: u32, vote: Option<usize>) {
+        (self.current_term, self.voted_for) = (term, vote.map(|server| server as u16));
+        (self.verified_index, self.leader_sent) = (0, SimTime::ZERO);
+    }
+
+    pub fn become_follower(&mut self, leader: Option<usize>, host: &mut impl Host<S>) {
+        let has_led = self.is_leader();
+        (self.role, self.leader, self.transfer) = (Role::Follower, leader, None);
+        self.progress.clear();
+        self.reset_election_timer(host);
+        if has_led {
+            host.deposed(self);
+        }
+    }
+
+    fn write_term(&mut self, host: &mut impl Host<S>) {
+        self.term_writes += 1;
+        self.is_term_durable = false;
+        host.write(Record::Term { current_term: self.current_term, voted_for: self.voted_for });
+        host.sync(Synced::Term { write: self.term_writes });
+    }
+
+    /// Sends what had to wait for the disk.
+    pub(crate) fn on_term_durable(&mut self, host: &mut impl Host<S>) {
+        self.is_term_durable = true;
+        match (self.role, self.voted_for()) {
+            (Role::Candidate { election, .. }, _) if election != Election::PreVote => {
+                self.request_votes(election, host)
+            }
+            (_, Some(candidate)) if candidate != self.id && self.leader.is_none() => {
+                host.send(candidate, Message::Vote { term: self.current_term, is_pre_vote: false });
+            }
+            _ => self.acknowledge(host),
+        }
+    }
+}

@@ -1,0 +1,278 @@
+//! One server: its state (figure 2), its start, its timers, and who handles which message.
+
+use crate::leader::{Progress, Transfer};
+use crate::{Durable, Election, Host, Log, Members, Message, Record, Settings, StateMachine, Synced};
+use faultline_engine::{SimDuration, SimTime};
+
+/// A server that has lost its disk waits so many election time-outs for a leader.
+const FORCED_AFTER: u64 = 20;
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Role {
+    Follower,
+    Candidate { votes: Members, election: Election },
+    Leader,
+}
+
+#[derive(Clone)]
+pub struct Raft<S: StateMachine> {
+    pub(crate) settings: Settings,
+    pub(crate) id: usize,
+    pub(crate) role: Role,
+    pub(crate) current_term: u32,
+    pub(crate) voted_for: Option<u16>,
+    pub(crate) log: Log<S>,
+    pub(crate) commit_index: u64,
+    pub(crate) leader: Option<usize>,
+    pub(crate) election_deadline: SimTime,
+    /// One election time-out after it last heard a leader.
+    pub(crate) loyal_until: SimTime,
+    /// It has lost its disk, and votes again then at the latest.
+    pub(crate) abstains_until: Option<SimTime>,
+
+    /// How often the term and the vote were written, and whether the last write is durable.
+    pub(crate) term_writes: u32,
+    pub(crate) is_term_durable: bool,
+    /// The log is on disk up to here.
+    pub(crate) stable_index: u64,
+    pub(crate) truncations: u32,
+
+    // As a follower, in this term.
+    /// The log is known to be the leader's up to here.
+    pub(crate) verified_index: u64,
+    /// When the leader sent the latest message that has arrived.
+    pub(crate) leader_sent: SimTime,
+
+    // As a leader.
+    pub(crate) progress: Vec<Progress>,
+    /// The index of the empty entry that its term began with.
+    pub(crate) term_start: u64,
+    pub(crate) transfer: Option<Transfer>,
+    /// It has asked another to stand, whose voters will not wait for the lease to end.
+    pub(crate) has_given_up_lease: bool,
+}
+
+impl<S: StateMachine> Raft<S> {
+    /// A server that has nothing. It does nothing before [`Raft::start`] or [`Raft::bootstrap`].
+    pub fn new(settings: Settings, id: usize) -> Raft<S> {
+        Raft {
+            settings,
+            id,
+            role: Role::Follower,
+            current_term: 0,
+            voted_for: None,
+            log: Log::default(),
+            commit_index: 0,
+            leader: None,
+            election_deadline: SimTime::ZERO,
+            loyal_until: SimTime::ZERO,
+            abstains_until: None,
+            term_writes: 0,
+            is_term_durable: true,
+            stable_index: 0,
+            truncations: 0,
+            verified_index: 0,
+            leader_sent: SimTime::ZERO,
+            progress: Vec::new(),
+            term_start: 0,
+            transfer: None,
+            has_given_up_lease: false,
+        }
+    }
+
+    /// Takes what its disk has. What its state machine has applied is known to be committed.
+    pub fn recover(&mut self, disk: &Durable<S>, last_applied: u64) {
+        (self.current_term, self.voted_for) = (disk.current_term, disk.voted_for);
+        self.log = disk.log.clone();
+        self.stable_index = self.log.last_index();
+        self.commit_index = last_applied.clamp(self.log.snapshot_index(), self.stable_index);
+    }
+
+    /// In a new group, the first server stands at once. So does the only server of any group.
+    pub fn start(&mut self, is_new_group: bool, host: &mut impl Host<S>) {
+        let timeout = self.settings.election_timeout;
+        if !is_new_group && self.current_term == 0 {
+            self.abstains_until = Some(host.now() + SimDuration(timeout.0 * FORCED_AFTER));
+        }
+        if !is_new_group && self.settings.leases {
+            self.loyal_until = host.now() + timeout;
+        }
+        self.reset_election_timer(host);
+        if !self.settings.is_appointed && (self.settings.servers == 1 || is_new_group && self.id == 0) {
+            self.time_out(host);
+        }
+    }
+
+    /// Starts in a group that has been running for a while: the first server leads term 1. Returns what the disk has of that.
+    pub fn bootstrap(&mut self, host: &mut impl Host<S>) -> Record<S> {
+        let now = host.now();
+        (self.current_term, self.voted_for, self.leader) = (1, Some(0), Some(0));
+        self.loyal_until = now + self.settings.election_timeout;
+        self.reset_election_timer(host);
+        if self.id == 0 {
+            self.role = Role::Leader;
+            self.progress = vec![Progress::in_step(0, now); self.settings.servers];
+        }
+        Record::Term { current_term: 1, voted_for: Some(0) }
+    }
+
+    /// Takes an entry that all servers of such a group have committed before the run. Returns what the disk has of it.
+    pub fn preload(&mut self, entry: S::Entry, now: SimTime) -> Record<S> {
+        self.log.push(entry.clone());
+        let index = self.log.last_index();
+        (self.commit_index, self.stable_index, self.verified_index) = (index, index, index);
+        self.progress.fill(Progress::in_step(index, now));
+        Record::Entry { index, entry }
+    }
+
+    pub fn id(&self) -> usize {
+        self.id
+    }
+
+    pub fn settings(&self) -> &Settings {
+        &self.settings
+    }
+
+    pub fn role(&self) -> Role {
+        self.role
+    }
+
+    pub fn is_leader(&self) -> bool {
+        self.role == Role::Leader
+    }
+
+    /// Whether it leads and has committed an entry of its own term. Only then does it know all that is committed (section 8).
+    pub fn is_settled(&self) -> bool {
+        self.is_leader() && self.commit_index >= self.term_start
+    }
+
+    pub fn term(&self) -> u32 {
+        self.current_term
+    }
+
+    /// The index of the entry that it last began to lead with.
+    pub fn term_start(&self) -> u64 {
+        self.term_start
+    }
+
+    pub fn voted_for(&self) -> Option<usize> {
+        self.voted_for.map(usize::from)
+    }
+
+    pub fn entries(&self) -> &Log<S> {
+        &self.log
+    }
+
+    pub fn commit_index(&self) -> u64 {
+        self.commit_index
+    }
+
+    /// The last index that is on its own disk.
+    pub fn stable_index(&self) -> u64 {
+        self.stable_index
+    }
+
+    /// The leader of its term, if it knows one.
+    pub fn leader(&self) -> Option<usize> {
+        self.leader
+    }
+
+    /// Whether it leads, or has heard a leader within the shortest election time-out.
+    pub fn hears_leader(&self, now: SimTime) -> bool {
+        self.is_leader() || now < self.loyal_until
+    }
+
+    /// When it stands for election, unless it hears a leader first. None if it leads or may not stand.
+    pub fn election_deadline(&self) -> Option<SimTime> {
+        (!self.is_leader() && self.may_stand()).then_some(self.election_deadline)
+    }
+
+    /// How long a host may wait with the next [`Raft::on_tick`] if every timer is to run out on time.
+    pub fn next_tick(&self, now: SimTime) -> SimDuration {
+        let heartbeat = self.settings.heartbeat;
+        let due = match self.is_leader() {
+            true => self.others().map(|peer| self.progress[peer].sent + heartbeat).min(),
+            false => self.election_deadline(),
+        };
+        due.filter(|due| *due > now).map_or(heartbeat, |due| due.since(now).min(heartbeat))
+    }
+
+    pub(crate) fn others(&self) -> impl Iterator<Item = usize> + use<S> {
+        let own = self.id;
+        (0..self.settings.servers).filter(move |server| *server != own)
+    }
+
+    pub fn on_tick(&mut self, host: &mut impl Host<S>) {
+        let now = host.now();
+        if !self.is_leader() {
+            self.abstains_until.take_if(|until| now >= *until);
+            if self.election_deadline().is_some_and(|deadline| now >= deadline) {
+                self.time_out(host);
+            }
+        } else if self.settings.check_quorum && !self.settings.is_appointed && !self.hears_majority(now) {
+            self.become_follower(None, host);
+        } else {
+            self.send_due_heartbeats(host);
+            self.transfer.take_if(|transfer| now >= transfer.until);
+        }
+    }
+
+    pub fn on_message(&mut self, from: usize, message: Message<S>, host: &mut impl Host<S>) {
+        match message {
+            Message::RequestVote { term, election, last_log_index, last_log_term } => {
+                self.on_request_vote(from, term, election, (last_log_term, last_log_index), host);
+            }
+            Message::Vote { term, is_pre_vote } => self.on_vote(from, term, is_pre_vote, host),
+            Message::AppendEntries(append) => self.on_append_entries(from, &append, host),
+            Message::Appended { term, match_index, sent } => {
+                self.on_appended(from, term, match_index, sent, host)
+            }
+            Message::Rejected { term, prev_log_index, hint } => {
+                self.on_rejected(from, term, prev_log_index, hint, host);
+            }
+            Message::TimeoutNow { term } => {
+                if term == self.current_term && self.leader == Some(from) && self.may_stand() {
+                    self.stand(Election::Transfer, host);
+                }
+            }
+            Message::NewerTerm { term } => self.see_term(term, host),
+        }
+    }
+
+    pub fn on_synced(&mut self, token: Synced, host: &mut impl Host<S>) {
+        match token {
+            Synced::Term { write } if write == self.term_writes => self.on_term_durable(host),
+            Synced::Entries { index, truncations }
+                if truncations == self.truncations && index > self.stable_index =>
+            {
+                self.stable_index = index;
+                if self.is_leader() {
+                    host.stored(self);
+                    self.advance_commit_index(host);
+                } else {
+                    self.acknowledge(host);
+                }
+            }
+            Synced::Term { .. } | Synced::Entries { .. } => {}
+        }
+    }
+
+    /// Replaces the committed entries up to an index by a snapshot (section 7).
+    pub fn compact(&mut self, index: u64, host: &mut impl Host<S>) {
+        let index = index.min(self.commit_index);
+        if index > self.log.snapshot_index() {
+            self.log.compact(index);
+            host.write(Record::Compacted { index });
+        }
+    }
+
+    pub(crate) fn append(&mut self, entry: S::Entry, host: &mut impl Host<S>) {
+        host.write(Record::Entry { index: self.log.last_index() + 1, entry: entry.clone() });
+        self.log.push(entry);
+    }
+
+    pub(crate) fn sync_entries(&mut self, host: &mut impl Host<S>) {
+        let token = Synced::Entries { index: self.log.last_index(), truncations: self.truncations };
+        if self.settings.syncs_entries { host.sync(token) } else { self.on_synced(token, host) }
+    }
+}

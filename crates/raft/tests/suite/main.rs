@@ -1,0 +1,4 @@
+mod drawn;
+mod election_times;
+mod group;
+mod situations;

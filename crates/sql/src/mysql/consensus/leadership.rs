@@ -1,0 +1,110 @@
+//! A Raft leader as the primary of its shard: it takes office, tells its callers, obeys an operator, and resigns.
+
+use crate::binlog::{Change, Entry};
+use crate::event::{Admin, SqlEvent, SqlHost};
+use crate::message::SqlMessage;
+use crate::mysql::commit::Pipeline;
+use crate::mysql::{MySql, Standing};
+use faultline_engine::{Context, NodeId, SimDuration};
+use faultline_raft::{Entry as _, Members};
+use faultline_workload::operation::Cell;
+use faultline_workload::route::{Elected, Topology};
+use std::rc::Rc;
+
+/// How often a leader repeats that it leads, for callers that have missed it.
+const ANNOUNCE_EVERY: SimDuration = SimDuration::from_ms(500);
+
+impl MySql {
+    pub(super) fn take_office<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+        let group = self.group();
+        let (epoch, base) = (group.raft.term(), group.raft.term_start() - 1);
+        group.announces_at = ctx.monotonic();
+        (self.standing, self.epoch) = (Standing::Primary, epoch);
+        self.pipeline = Pipeline::starting_at(self.executed.sequence);
+        ctx.output(SqlEvent::Promoted { shard: self.shard as u8, node: ctx.id(), epoch, base });
+        self.recover_prepared(ctx);
+        self.announce_if_due(ctx);
+    }
+
+    /// What it has proposed stays in its log, and the next leader's log decides whether it is committed.
+    pub(super) fn resign<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+        self.standing = Standing::Replica { source: None };
+        self.abandon_transactions(ctx);
+        self.refuse_unconfirmed(ctx);
+        ctx.output(SqlEvent::SteppedDown { shard: self.shard as u8, node: ctx.id() });
+    }
+
+    pub(super) fn announce_if_due<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+        if self.is_primary() && ctx.monotonic() >= self.group().announces_at {
+            self.group().announces_at = ctx.monotonic() + ANNOUNCE_EVERY;
+            let is_concerned = |proxy: &&NodeId| {
+                let mut shards = self.settings.first_map.shards.iter().enumerate();
+                shards.all(|(shard, entry)| shard == self.shard || !entry.proxies.contains(proxy))
+            };
+            for asker in self.settings.proxies.iter().filter(is_concerned).chain(&self.settings.callers) {
+                self.name_leader(*asker, ctx);
+            }
+        }
+    }
+
+    /// Tells a proxy or a caller who leads, if it knows. Everybody knows the leader of the first term.
+    pub fn name_leader<P: SqlHost>(&self, to: NodeId, ctx: &mut Context<P>) {
+        let known = self.raft().and_then(|raft| Some((raft.leader()?, raft.term())));
+        let Some((place, term @ 2..)) = known else { return };
+        let (nodes, leader) = (self.servers(), self.servers()[place]);
+        if self.settings.proxies.contains(&to) {
+            ctx.send(to, SqlMessage::Leader { leader, term });
+        } else {
+            let elected = Some(Elected { term, leader, servers: (nodes[0], nodes[nodes.len() - 1]) });
+            ctx.send(to, Rc::new(Topology { elected, ..Topology::default() }));
+        }
+    }
+
+    pub(in crate::mysql) fn on_raft_admin<P: SqlHost>(&mut self, admin: Admin, ctx: &mut Context<P>) {
+        let place = |node: NodeId| self.servers().iter().position(|server| *server == node);
+        let Some(raft) = self.raft() else { return };
+        let successor = match admin {
+            Admin::HandOver { to, .. } => place(to),
+            Admin::SwitchOver { .. } => raft
+                .voters()
+                .without(raft.id())
+                .iter()
+                .max_by_key(|peer| (raft.match_index(*peer), raft.heard(*peer))),
+            _ => None,
+        };
+        if let Some(to) = successor {
+            self.drive(ctx, |raft, host| raft.transfer_leadership(to, host));
+        }
+    }
+
+    /// An operator wants a server to vote, or not to.
+    pub fn want_voter<P: SqlHost>(&mut self, server: NodeId, is_voter: bool, ctx: &mut Context<P>) {
+        let place = self.servers().iter().position(|own| *own == server);
+        if let Some((place, group)) = place.zip(self.group.as_mut()) {
+            group.wanted = if is_voter { group.wanted.with(place) } else { group.wanted.without(place) };
+            self.change_voters(ctx);
+        }
+    }
+
+    /// Proposes the next step towards the voters that an operator wants.
+    pub(super) fn change_voters<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+        let group = self.group();
+        if let Some(Members(count)) = group.raft.next_voters(group.wanted).filter(|_| self.is_primary()) {
+            self.write_own(0, Change::Voters, Cell { count, ..Cell::default() }, ctx);
+        }
+    }
+
+    pub(super) fn report_change_of_voters<P: SqlHost>(&self, entry: &Entry, ctx: &mut Context<P>) {
+        let Some((after, raft)) = entry.voters().filter(|_| self.is_primary()).zip(self.raft()) else {
+            return;
+        };
+        let earlier =
+            raft.entries().between(0, entry.sequence() - 1).filter_map(|entry| entry.voters()).last();
+        let before =
+            earlier.or(raft.entries().snapshot().voters).unwrap_or(Members::all(self.servers().len()));
+        for place in Members(before.0 ^ after.0).iter() {
+            let (node, is_voter) = (self.servers()[place], after.contains(place));
+            ctx.output(SqlEvent::VotersChanged { node, is_voter, voters: after.count() as u8 });
+        }
+    }
+}

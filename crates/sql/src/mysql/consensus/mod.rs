@@ -1,0 +1,287 @@
+//! Raft shard: the servers of a shard elect their leader, and a write is committed when a majority has it.
+//!
+//! Models: a shard as a Raft group (Ongaro and Ousterhout, 2014). The leader puts each transaction into its log, and sends it
+//! to the followers. When a majority has it on disk, the leader makes it visible and answers. Followers learn of the commit
+//! with the next message, and then apply the transaction as replicas do. No configuration service is needed.
+//!
+//! A follower that hears no leader for its election time-out stands for the next term. A server gives one vote in a term, and
+//! only to a candidate whose log is at least as new as its own. So every leader has all committed writes. A new leader takes
+//! queries when it has committed an empty entry and applied all before it. Then it tells proxies and callers that it leads. A
+//! follower refuses what is meant for the leader, and names the leader.
+//!
+//! A leader can have been replaced without knowing it. So there are three ways to read:
+//! - Confirmed: the leader keeps the answer until a majority has confirmed that it still leads. Reads that come together
+//!   share one round of messages. The answer is never old.
+//! - Under a lease: the leader answers at once if a majority confirmed it less than an election time-out ago. The answer can
+//!   be old if clocks run at different speeds.
+//! - From followers: the answer can be as old as the follower is behind.
+//!
+//! Old entries are replaced by a snapshot of the rows, and a follower that lacks them gets the snapshot. An operator can hand
+//! the lead to another server, and take one server at a time out of the voters. Prepared transactions and decisions of
+//! two-phase commit are entries too, so the next leader has them.
+//!
+//! Spanner, CockroachDB and TiDB also run transactions on many groups that agree by majority. Spanner uses Paxos, and all three
+//! read under leases by default. They give transactions time stamps, so that a transaction sees all shards as of one moment;
+//! here each shard is isolated by itself. MySQL Group Replication orders transactions by a kind of Paxos, and by default lets
+//! any member answer reads without asking the others.
+//!
+//! Simplified: the Raft log takes the place of the redo log and the binlog, and is saved to disk at every commit. A lease has
+//! no margin for drift. A snapshot travels as one message. A server that has lost its disk does not vote until it has caught
+//! up; after 20 election time-outs without a leader it does, and confirmed writes can then be lost.
+//!
+//! Left out: moving keys between shards, schema changes and restores, which a configuration service directs. Followers do not
+//! pass requests on to the leader, and the leader does not move towards its callers.
+
+mod host;
+mod leadership;
+mod reads;
+
+use super::replica::RELAY_ENTRIES_MAX;
+use super::{BINLOG, MySql, Standing};
+use crate::binlog::{BINLOG_ENTRIES_MAX, Entry, EpochStart, Position};
+use crate::event::{SqlEvent, SqlHost, SqlTimer};
+use crate::record::{MySqlDisk, MySqlRecord, SqlRecord};
+use crate::settings::{Consensus, SqlSettings};
+use crate::tables::Tables;
+use faultline_engine::{Context, NodeId, PagedLog, SimTime};
+use faultline_raft::{AppendEntries, Election, Members, Message, Raft, Role, Settings, Synced};
+use host::{OnServer, on_disk};
+pub(super) use reads::Answer;
+use reads::Unconfirmed;
+use std::rc::Rc;
+
+/// Committed entries that appliers are handed ahead. With as many again waiting, a follower takes no new ones.
+const UNAPPLIED_MAX: u64 = RELAY_ENTRIES_MAX / 2;
+
+/// A server's part in its Raft group.
+#[derive(Clone)]
+pub(super) struct Group {
+    raft: Raft<Tables>,
+    chosen: Consensus,
+    /// Who is to vote, as an operator wants it.
+    wanted: Members,
+    /// When each server was last heard.
+    heard: Vec<SimTime>,
+    /// The last term in which it has stood.
+    stood_in: u32,
+    announces_at: SimTime,
+    unconfirmed: Unconfirmed,
+}
+
+impl Group {
+    pub fn new(settings: &SqlSettings, shard: usize, own: NodeId) -> Option<Box<Group>> {
+        let (chosen, nodes) = (settings.consensus()?, &settings.first_map.shards[shard].nodes);
+        let (shortest, longest) = chosen.election_timeout;
+        let rules = Settings {
+            election_spread: longest.0 as f64 / shortest.0 as f64 - 1.0,
+            pre_vote: chosen.pre_vote,
+            check_quorum: chosen.check_quorum,
+            leases: chosen.lease_reads,
+            ..Settings::new(nodes.len(), shortest, chosen.heartbeat)
+        };
+        Some(Box::new(Group {
+            raft: Raft::new(rules, nodes.iter().position(|node| *node == own)?),
+            chosen,
+            wanted: Members::all(nodes.len()),
+            heard: vec![SimTime::ZERO; nodes.len()],
+            stood_in: 0,
+            announces_at: SimTime::ZERO,
+            unconfirmed: Unconfirmed::default(),
+        }))
+    }
+}
+
+impl MySql {
+    /// None unless its shard replicates by Raft.
+    pub fn raft(&self) -> Option<&Raft<Tables>> {
+        self.group.as_ref().map(|group| &group.raft)
+    }
+
+    /// The servers of its shard, as Raft numbers them.
+    pub fn servers(&self) -> &[NodeId] {
+        &self.settings.first_map.shards[self.shard].nodes
+    }
+
+    fn group(&mut self) -> &mut Group {
+        self.group.as_mut().expect("only a server of a Raft shard gets here")
+    }
+
+    fn with_raft<P: SqlHost, T>(
+        &mut self,
+        ctx: &mut Context<P>,
+        act: impl FnOnce(&mut Raft<Tables>, &mut OnServer<P>) -> T,
+    ) -> T {
+        let group = self.group.as_mut().expect("only a server of a Raft shard gets here");
+        act(
+            &mut group.raft,
+            &mut OnServer { servers: &self.settings.first_map.shards[self.shard].nodes, ctx },
+        )
+    }
+
+    /// Lets Raft do something, and then brings the rows and the role into line with it.
+    fn drive<P: SqlHost>(
+        &mut self,
+        ctx: &mut Context<P>,
+        act: impl FnOnce(&mut Raft<Tables>, &mut OnServer<P>),
+    ) {
+        if self.group.is_some() && !self.is_recovering() {
+            self.with_raft(ctx, act);
+            self.follow_raft(ctx);
+        }
+    }
+
+    /// When a run begins, the first server of each shard has been leading for a while.
+    pub(super) fn bootstrap_raft<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+        let record = self.with_raft(ctx, |raft, host| raft.bootstrap(host));
+        ctx.disk_preload(on_disk(record));
+        self.arm_raft(ctx);
+    }
+
+    pub(super) fn preload_raft<P: SqlHost>(&mut self, entry: &Entry, ctx: &mut Context<P>) {
+        if let Some(group) = &mut self.group {
+            ctx.disk_preload(on_disk(group.raft.preload(entry.clone(), ctx.clock())));
+        }
+    }
+
+    pub(super) fn recover_raft(&mut self, disk: &MySqlDisk) {
+        if let Some((group, durable)) = self.group.as_mut().zip(disk.raft.as_ref()) {
+            group.raft.recover(durable, self.executed.sequence);
+        }
+    }
+
+    /// Its recovery is over.
+    pub(super) fn rejoin_raft<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+        self.range = self.settings.first_map.shards[self.shard].range;
+        self.knows_range = true;
+        self.drive(ctx, |raft, host| raft.start(false, host));
+        self.arm_raft(ctx);
+    }
+
+    fn arm_raft<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+        ctx.set_clock_timer(self.group().raft.next_tick(ctx.clock()), SqlTimer::Raft);
+    }
+
+    pub(super) fn raft_tick<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+        let (kept, applied) = (self.group().chosen.entries_kept, self.executed.sequence);
+        self.drive(ctx, |raft, host| {
+            raft.on_tick(host);
+            if applied >= raft.entries().snapshot_index() + 2 * kept {
+                raft.compact(applied - kept, host);
+            }
+        });
+        self.reconnect_silent(ctx);
+        self.change_voters(ctx);
+        self.announce_if_due(ctx);
+        self.arm_raft(ctx);
+    }
+
+    /// A connection that a cut has stalled would wait for its next retransmission, which can be long after the cut.
+    fn reconnect_silent<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+        let (now, patience) = (ctx.monotonic(), self.group().chosen.election_timeout.0);
+        for place in 0..self.servers().len() {
+            let (server, heard) = (self.servers()[place], &mut self.group().heard[place]);
+            if server != ctx.id() && now.since(*heard) >= patience {
+                *heard = now;
+                ctx.reconnect(server);
+            }
+        }
+    }
+
+    pub fn on_raft<P: SqlHost>(&mut self, from: NodeId, mut message: Message<Tables>, ctx: &mut Context<P>) {
+        let place = self.servers().iter().position(|server| *server == from);
+        let Some((place, group)) = place.zip(self.group.as_mut()) else { return };
+        group.heard[place] = ctx.monotonic();
+        if let Message::AppendEntries(append) = &mut message {
+            if append.term >= group.raft.term() && self.executed.sequence >= append.leader_commit {
+                self.fresh_at = ctx.local_time();
+            }
+            if group.raft.commit_index().saturating_sub(self.executed.sequence) > 2 * UNAPPLIED_MAX {
+                *append = Rc::new(AppendEntries { entries: Vec::new(), ..AppendEntries::clone(append) });
+            }
+        }
+        self.drive(ctx, |raft, host| raft.on_message(place, message, host));
+    }
+
+    pub(super) fn raft_synced<P: SqlHost>(&mut self, synced: Synced, ctx: &mut Context<P>) {
+        self.drive(ctx, |raft, host| raft.on_synced(synced, host));
+    }
+
+    pub fn expire_election_timer<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+        self.drive(ctx, |raft, host| raft.expire_election_timer(host));
+    }
+
+    /// Appends a transaction of this primary to the log.
+    pub(super) fn propose<P: SqlHost>(&mut self, entry: Entry, ctx: &mut Context<P>) {
+        // A leader that has committed its own removal still answers what was committed before, which frees locks.
+        if self.group().raft.is_leader() {
+            self.with_raft(ctx, |raft, host| raft.propose(entry, host));
+        }
+    }
+
+    /// Applies what is committed, and takes the role that Raft has.
+    pub(super) fn follow_raft<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+        let (term, received) = (self.epoch, self.received());
+        if self.is_primary() && self.group().raft.term() != term {
+            self.resign(ctx);
+        }
+        if self.group().raft.entries().term(received.sequence) != Some(received.epoch) {
+            self.restore_snapshot(ctx);
+        }
+        self.take_committed(ctx);
+        if self.is_primary() {
+            self.commit_upto(self.logged_to(), ctx);
+            if !self.group().raft.is_leader() {
+                self.resign(ctx);
+            }
+        }
+        if !self.is_primary() {
+            self.apply_next(ctx);
+            self.take_role(ctx);
+        }
+        self.send_confirmed(ctx);
+    }
+
+    /// Moves committed entries to the binlog, from where they are executed.
+    fn take_committed<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+        let (executed, raft) = (self.executed.sequence, &self.group().raft);
+        let upto = raft.commit_index().min(executed + UNAPPLIED_MAX);
+        for index in self.logged_to() + 1..=upto {
+            let entry =
+                self.group().raft.entries().entry(index).cloned().expect("what is not applied is kept");
+            self.report_change_of_voters(&entry, ctx);
+            self.report_logged(&entry, ctx);
+            self.receive(entry, ctx);
+        }
+    }
+
+    /// Its rows do not come from the log that it has now, so it begins with that log's snapshot.
+    fn restore_snapshot<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+        let snapshot = Rc::clone(self.group().raft.entries().snapshot());
+        self.stop_appliers();
+        self.tables = snapshot.state.clone();
+        self.tables.extend_to(self.settings.keys.len());
+        self.executed = Position { epoch: snapshot.last_term, sequence: snapshot.last_index };
+        self.epochs = vec![EpochStart { epoch: snapshot.last_term, base: 0, is_restore: false }];
+        self.log = PagedLog::starting_at(snapshot.last_index + 1, BINLOG_ENTRIES_MAX);
+        let copied =
+            MySqlDisk::copied(self.tables.clone(), self.executed, self.epochs.clone(), snapshot.last_term);
+        ctx.disk_append_to(BINLOG, SqlRecord::MySql(MySqlRecord::Snapshot(Rc::new(copied))));
+        ctx.output(SqlEvent::SnapshotEnds { shard: self.shard as u8, node: ctx.id() });
+    }
+
+    /// Follows the leader, or becomes the primary if it leads itself and has applied its whole log.
+    fn take_role<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+        let (executed, group) = (self.executed, self.group());
+        let (raft, term) = (&group.raft, group.raft.term());
+        if raft.is_settled() && raft.entries().last_index() == executed.sequence {
+            return self.take_office(ctx);
+        }
+        let stands = matches!(raft.role(), Role::Candidate { election, .. } if election != Election::PreVote);
+        let leader = raft.leader().filter(|_| !raft.is_leader());
+        if stands && std::mem::replace(&mut group.stood_in, term) != term {
+            ctx.output(SqlEvent::Stands { node: ctx.id(), term });
+        }
+        self.epoch = executed.epoch;
+        self.standing = Standing::Replica { source: leader.map(|place| self.servers()[place]) };
+    }
+}
