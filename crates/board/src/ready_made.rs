@@ -11,15 +11,17 @@ pub enum ReadyMade {
     TakeFromStock,
     StayOnCall,
     Pay,
+    UnderALock,
 }
 
 impl ReadyMade {
-    pub const ALL: [ReadyMade; 5] = [
+    pub const ALL: [ReadyMade; 6] = [
         ReadyMade::Transfer,
         ReadyMade::BookASeat,
         ReadyMade::TakeFromStock,
         ReadyMade::StayOnCall,
         ReadyMade::Pay,
+        ReadyMade::UnderALock,
     ];
 
     pub fn title(self) -> &'static str {
@@ -29,6 +31,7 @@ impl ReadyMade {
             ReadyMade::TakeFromStock => text!("board.ready.stock"),
             ReadyMade::StayOnCall => text!("board.ready.on-call"),
             ReadyMade::Pay => text!("board.ready.pay"),
+            ReadyMade::UnderALock => text!("board.ready.lock"),
         }
     }
 
@@ -71,6 +74,13 @@ impl ReadyMade {
                 &["pay: begin, insert payments[new], subtract 10 from wallets, commit"],
                 "wallets",
                 1_000_000,
+            ),
+            ReadyMade::UnderALock => (
+                &[
+                    "job: lock totals in locks for 200 ms, read totals with token, wait 20 ms, write totals = totals + 1 with token, unlock totals",
+                ],
+                "totals",
+                0,
             ),
         }
     }

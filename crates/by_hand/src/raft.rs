@@ -3,7 +3,9 @@
 use crate::playback::{Chip, Group, LogEntry, ServerLog};
 use crate::values::{Subject, value_text};
 use faultline_cluster::script::Moment;
-use faultline_cluster::script::consensus::{Content, ENTRIES_SHOWN, Office, Says, Server, Turn};
+use faultline_cluster::script::consensus::{
+    Content, ENTRIES_SHOWN, Election, Objection, Office, Says, Server, Turn,
+};
 use faultline_engine::NodeId;
 use faultline_texts::text;
 
@@ -76,7 +78,7 @@ pub(crate) fn short_office(server: &Server) -> String {
 /// What stands on a message.
 pub(crate) fn label(says: Says) -> &'static str {
     match says {
-        Says::RequestVote { is_pre_vote: true, .. } => text!("hand.label.pre-vote"),
+        Says::RequestVote { election: Election::PreVote, .. } => text!("hand.label.pre-vote"),
         Says::RequestVote { .. } => text!("hand.label.request-vote"),
         Says::Vote { is_pre_vote: true, .. } | Says::Confirmed => text!("hand.label.yes"),
         Says::Vote { .. } => text!("hand.label.vote"),
@@ -91,8 +93,8 @@ pub(crate) fn label(says: Says) -> &'static str {
 
 pub(crate) fn sent(says: Says, from: &str, to: &str) -> String {
     match says {
-        Says::RequestVote { term, is_pre_vote } => {
-            text!("hand.sent.request-vote", from, to, term, is_pre_vote)
+        Says::RequestVote { term, election, .. } => {
+            text!("hand.sent.request-vote", from, to, term, is_pre_vote = election == Election::PreVote)
         }
         Says::Vote { term, is_pre_vote: true } => text!("hand.sent.pre-vote", from, to, term),
         Says::Vote { term, .. } => text!("hand.sent.vote", from, to, term),
@@ -106,8 +108,18 @@ pub(crate) fn sent(says: Says, from: &str, to: &str) -> String {
     }
 }
 
-pub(crate) fn turn(turn: Turn, node: &str) -> String {
+pub(crate) fn turn(turn: Turn, node: &str, name: impl Fn(NodeId) -> String) -> String {
     match turn {
+        Turn::Refuses { candidate, term, objection } => {
+            let candidate = name(candidate);
+            match objection {
+                Objection::HearsLeader => text!("hand.said.no-vote.leader", node, candidate),
+                Objection::OldTerm => text!("hand.said.no-vote.old-term", node, candidate, term),
+                Objection::Abstains => text!("hand.said.no-vote.disk", node, candidate),
+                Objection::HasVoted => text!("hand.said.no-vote.given", node, candidate, term),
+                Objection::LogBehind => text!("hand.said.no-vote.log", node, candidate),
+            }
+        }
         Turn::AsksPreVotes { .. } => text!("hand.said.timer-ran-out", node),
         Turn::Stands { term } => text!("hand.said.stands", node, term),
         Turn::Elected { term } => text!("hand.said.elected", node, term),

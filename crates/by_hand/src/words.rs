@@ -426,7 +426,9 @@ impl Subject<'_> {
                     Standing::Killed | Standing::Crashed => text!("hand.said.down", node),
                 }
             }
-            Happening::Raft { node, turn } => crate::raft::turn(turn, &self.named(node)),
+            Happening::Raft { node, turn } => {
+                crate::raft::turn(turn, &self.named(node), |other| self.named(other))
+            }
             Happening::Promoted { node } if moment.nodes[node.index()].raft.is_some() => {
                 text!("hand.said.takes-office", node = self.named(node))
             }

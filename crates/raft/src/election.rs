@@ -3,6 +3,19 @@
 use crate::{Election, Host, Members, Message, Raft, Record, Role, StateMachine, Synced};
 use faultline_engine::SimTime;
 
+/// Why a server does not vote for a candidate.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Objection {
+    /// It leads, or has just heard a leader (section 6).
+    HearsLeader,
+    OldTerm,
+    /// It has lost its disk, and with it the votes that it gave.
+    Abstains,
+    HasVoted,
+    /// The election restriction of section 5.4.1.
+    LogBehind,
+}
+
 impl<S: StateMachine> Raft<S> {
     pub(crate) fn reset_election_timer(&mut self, host: &mut impl Host<S>) {
         let timeout =
@@ -67,7 +80,31 @@ impl<S: StateMachine> Raft<S> {
         }
     }
 
-    /// `last` is the term and the index of the candidate's last entry.
+    /// Why it would not vote for a candidate now. `last` is the term and the index of the candidate's last entry.
+    pub fn objection(
+        &self,
+        candidate: usize,
+        term: u32,
+        election: Election,
+        last: (u32, u64),
+        now: SimTime,
+    ) -> Option<Objection> {
+        let protects_leader = match election {
+            Election::PreVote => true,
+            Election::TimedOut => self.settings.check_quorum || self.settings.leases,
+            Election::Transfer => false,
+        };
+        let has_voted = self.voted_for().is_some_and(|voted| voted != candidate);
+        Some(match () {
+            () if protects_leader && self.hears_leader(now) => Objection::HearsLeader,
+            () if term < self.current_term + u32::from(election == Election::PreVote) => Objection::OldTerm,
+            () if self.abstains_until.is_some() => Objection::Abstains,
+            () if term == self.current_term && has_voted => Objection::HasVoted,
+            () if last < (self.log.last_term(), self.log.last_index()) => Objection::LogBehind,
+            () => return None,
+        })
+    }
+
     pub(crate) fn on_request_vote(
         &mut self,
         candidate: usize,
@@ -76,36 +113,21 @@ impl<S: StateMachine> Raft<S> {
         last: (u32, u64),
         host: &mut impl Host<S>,
     ) {
-        let protects_leader = match election {
-            Election::PreVote => true,
-            Election::TimedOut => self.settings.check_quorum || self.settings.leases,
-            Election::Transfer => false,
-        };
-        if protects_leader && self.hears_leader(host.now()) {
-            return;
-        }
-        if term < self.current_term + u32::from(election == Election::PreVote) {
-            return host.send(candidate, Message::NewerTerm { term: self.current_term });
-        }
-        // The election restriction of section 5.4.1.
-        let is_eligible =
-            self.abstains_until.is_none() && last >= (self.log.last_term(), self.log.last_index());
-        if election == Election::PreVote {
-            if is_eligible {
-                host.send(candidate, Message::Vote { term, is_pre_vote: true });
+        let is_pre_vote = election == Election::PreVote;
+        match self.objection(candidate, term, election, last, host.now()) {
+            Some(Objection::OldTerm) => host.send(candidate, Message::NewerTerm { term: self.current_term }),
+            Some(Objection::Abstains | Objection::LogBehind) if !is_pre_vote => self.see_term(term, host),
+            Some(_) => {}
+            None if is_pre_vote => host.send(candidate, Message::Vote { term, is_pre_vote }),
+            None => {
+                if term > self.current_term {
+                    self.enter_term(term, Some(candidate), host);
+                } else {
+                    self.voted_for = Some(candidate as u16);
+                    self.write_term(host);
+                }
+                self.reset_election_timer(host);
             }
-            return;
-        }
-        if term > self.current_term {
-            self.enter_term(term, is_eligible.then_some(candidate), host);
-        } else if is_eligible && self.voted_for().is_none_or(|voted| voted == candidate) {
-            self.voted_for = Some(candidate as u16);
-            self.write_term(host);
-        } else {
-            return;
-        }
-        if is_eligible {
-            self.reset_election_timer(host);
         }
     }
 

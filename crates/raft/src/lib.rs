@@ -39,6 +39,7 @@ mod server;
 mod settings;
 mod storage;
 
+pub use election::Objection;
 pub use host::{Host, Quorum};
 pub use log::{Entry, Log, Snapshot, StateMachine};
 pub use membership::Members;

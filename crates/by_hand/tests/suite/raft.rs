@@ -47,6 +47,23 @@ fn a_timer_that_runs_out_begins_a_term_and_an_entry_without_a_majority_is_replac
 }
 
 #[test]
+fn a_vote_that_is_not_given_is_told_with_its_reason() {
+    let expires = |nodes: &[&str]| json!({"do": {"election_timeout": {"nodes": {"nodes": nodes}}}});
+    let told =
+        |scenes: &[Scene], words: &str| scenes.iter().filter(|scene| scene.sentence.contains(words)).count();
+    let [b, c] = ["db-mysql-1-2", "db-mysql-1-3"];
+    let careful = store(json!({"database": {"replication": "raft"}}));
+    let unwanted = scenes(scripted(&careful, json!([{"wait_ms": 300}, expires(&[c]), expires(&[c])])));
+    assert_eq!(told(&unwanted, "no vote, because it still knows of a leader"), 2);
+    let split = shard(json!([expires(&[b, c])]));
+    assert_eq!(told(&split, "no vote, because it has already voted in term 2"), 3);
+    let cut = json!({"do": {"one_way_cut": {"from": {"nodes": ["db-mysql-1-1"]}, "to": {"nodes": [c]}}}});
+    let behind = shard(json!([cut, ["ada", "write", "price", 7], expires(&[c])]));
+    assert!(told(&behind, "no vote, because its own log is newer") >= 2);
+    assert_eq!(told(&shard(json!([expires(&[c])])), "no vote"), 0);
+}
+
+#[test]
 fn the_same_view_opens_for_a_partition_of_an_event_log() {
     let (_, design) = all().into_iter().find(|(name, _)| *name == "log").expect("it is there");
     let hidden = scripted(&design, json!([["ada", "write", "price", 12], {"wait_ms": 500}]));

@@ -8,7 +8,8 @@ use crate::role::Role;
 use faultline_engine::{NodeId, SimDuration, SimTime, World};
 use faultline_event_log::entries::Dropped;
 use faultline_event_log::replica::Replica;
-use faultline_raft::{Durable, Election, Entry, Log, Message, Raft, StateMachine};
+use faultline_raft::{Durable, Entry, Log, Message, Raft, StateMachine};
+pub use faultline_raft::{Election, Objection};
 use faultline_sql::binlog::{Change, Stage};
 use faultline_sql::mysql::MySql;
 use faultline_sql::tables::Tables;
@@ -68,7 +69,9 @@ pub struct Timer {
 pub enum Says {
     RequestVote {
         term: u32,
-        is_pre_vote: bool,
+        election: Election,
+        /// The term and the index of the candidate's last entry.
+        last: (u32, u64),
     },
     Vote {
         term: u32,
@@ -180,6 +183,26 @@ pub(super) fn timer(world: &World<Role>, node: NodeId, focus: &Focus) -> Option<
     }
 }
 
+/// Why a server will give no vote for a request that reaches it now. Raft sends no answer then, so nothing else would show it.
+pub(super) fn refusal(
+    world: &World<Role>,
+    (candidate, node): (NodeId, NodeId),
+    says: Says,
+    focus: &Focus,
+) -> Option<Turn> {
+    let Says::RequestVote { term, election, last } = says else { return None };
+    let now = world.body(node).clock(world.next_event_time()?);
+    let place = |group: &[NodeId]| group.iter().position(|server| *server == candidate);
+    let objection = match replica_at(world, node, focus) {
+        Some((_, replica)) => replica.raft().objection(place(replica.nodes())?, term, election, last, now),
+        None => {
+            let server = world.process(node).as_mysql()?;
+            server.raft()?.objection(place(server.servers())?, term, election, last, now)
+        }
+    }?;
+    Some(Turn::Refuses { candidate, term, objection })
+}
+
 struct Reader<'a> {
     group: &'a [NodeId],
     focus: &'a Focus,
@@ -243,8 +266,8 @@ pub(super) fn says<S: Shown>(
 ) -> Option<Says> {
     let is_for_read = |sent: SimTime| waits_since.is_some_and(|since| since <= sent);
     Some(match *message {
-        Message::RequestVote { term, election, .. } => {
-            Says::RequestVote { term, is_pre_vote: election == Election::PreVote }
+        Message::RequestVote { term, election, last_log_index, last_log_term } => {
+            Says::RequestVote { term, election, last: (last_log_term, last_log_index) }
         }
         Message::Vote { term, is_pre_vote } => Says::Vote { term, is_pre_vote },
         Message::TimeoutNow { .. } => Says::TimeoutNow,
@@ -288,6 +311,12 @@ pub enum Turn {
     EntersTerm {
         term: u32,
         has_led: bool,
+    },
+    /// It does not vote for this candidate of that term.
+    Refuses {
+        candidate: NodeId,
+        term: u32,
+        objection: Objection,
     },
     /// It stops leading within its own term.
     Resigns,

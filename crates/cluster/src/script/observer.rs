@@ -5,7 +5,7 @@
 
 use super::Focus;
 use super::cargo::{CargoReader, Purpose};
-use super::consensus::{self, Says};
+use super::consensus::{self, Election, Says, Turn};
 use super::gate::{Gate, Read};
 use super::holdings::{self, Holding, Keeping};
 use super::moment::{Answer, Happening, Moment, NodeState, Passage, Standing, UnderWay};
@@ -36,6 +36,8 @@ pub(super) struct Observer {
     heard: Vec<UnderWay>,
     /// Messages between the servers of a Raft group that were told. Those repeat what is not answered.
     told: Vec<UnderWay>,
+    /// Refusals of votes that were told. A server asks for pre-votes of the same term again and again.
+    refusals: Vec<(NodeId, Turn)>,
     /// The longest election time-out of a watched group.
     election_time: SimDuration,
     /// Values that a client has reported, and whose operation ends next.
@@ -56,6 +58,7 @@ impl Observer {
             stuck: Vec::new(),
             heard: Vec::new(),
             told: Vec::new(),
+            refusals: Vec::new(),
             election_time: SimDuration::ZERO,
             returned: Vec::new(),
             lost: 0,
@@ -102,7 +105,10 @@ impl Observer {
             || world.body(message.to).is_paused()
             || is_cut(world, message.from, message.to)
             || is_cut(world, message.to, message.from)
-            || matches!(message.cargo.purpose, Purpose::Raft(Says::RequestVote { is_pre_vote: true, .. }));
+            || matches!(
+                message.cargo.purpose,
+                Purpose::Raft(Says::RequestVote { election: Election::PreVote, .. })
+            );
         if !is_in_vain || [message.from, message.to].iter().any(|end| self.nodes[end.index()].raft.is_none())
         {
             return false;
@@ -158,6 +164,8 @@ impl Observer {
             let is_between_peers =
                 [way.from, way.to].iter().all(|end| self.nodes[end.index()].raft.is_some());
             self.happenings.extend((!is_between_peers).then_some(Happening::Undelivered(message)));
+        } else if let Purpose::Raft(says) = message.cargo.purpose {
+            self.see_refusal(world, (way.from, way.to), says);
         } else if matches!(message.cargo.purpose, Purpose::Request(_)) {
             // Replies that came too late for the read of an operation say nothing of its write.
             self.heard.retain(|heard| (heard.to, heard.cargo.operation) != (way.to, message.cargo.operation));
@@ -167,6 +175,15 @@ impl Observer {
             });
             self.heard.push(message);
             self.heard.drain(..self.heard.len().saturating_sub(HEARD_MAX));
+        }
+    }
+
+    fn see_refusal(&mut self, world: &World<Role>, (from, node): (NodeId, NodeId), says: Says) {
+        let Some(turn) = consensus::refusal(world, (from, node), says, &self.reader.focus) else { return };
+        if !world.body(node).is_paused() && !self.refusals.contains(&(node, turn)) {
+            self.refusals.drain(..self.refusals.len().saturating_sub(HEARD_MAX));
+            self.refusals.push((node, turn));
+            self.happenings.push(Happening::Raft { node, turn });
         }
     }
 

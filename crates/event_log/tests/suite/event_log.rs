@@ -10,13 +10,14 @@ use faultline_engine::{
     SimDuration, SimTime, Stream, Ticket, Transport, World,
 };
 use faultline_event_log::broker::{Broker, BrokerRole};
-use faultline_event_log::entries::{Entry, Offsets};
+use faultline_event_log::entries::{Dropped, Entry, Offsets};
 use faultline_event_log::group::Assignment;
 use faultline_event_log::message::{Fetched, LogEvent, LogMessage, LogRefusal, LogTimer, LogToken};
 use faultline_event_log::producer::{Fate, Producer};
 use faultline_event_log::record::{LogDisk, LogRecord};
 use faultline_event_log::replicas_of;
 use faultline_event_log::settings::{Acks, InSync, Log, Producing, Sync};
+use faultline_test_worlds::raft_safety::Safety;
 use faultline_test_worlds::seeds::seeds_asked_for;
 use faultline_test_worlds::small_world::{machine, network};
 use faultline_workload::operation::{
@@ -496,6 +497,8 @@ struct Checked {
     seen: usize,
     /// By partition: the log, as far as anybody knew it to be committed.
     logs: Vec<Vec<Known>>,
+    /// By partition: what its Raft group has shown so far.
+    groups: Vec<Safety<Dropped>>,
     /// By broker and partition: up to where it was compared.
     compared: Vec<Vec<u64>>,
     /// By partition and producer: the last sequence in the log.
@@ -552,6 +555,9 @@ impl Checked {
             said: Vec::new(),
             seen: 0,
             logs: (0..partitions).map(|_| Vec::new()).collect(),
+            groups: (0..partitions)
+                .map(|_| Safety::<Dropped>::new(|entry| entry.at.0 ^ entry.end()))
+                .collect(),
             compared: vec![vec![0; partitions]; choice.brokers.into()],
             sequences: BTreeMap::new(),
             views: BTreeSet::new(),
@@ -692,6 +698,7 @@ impl Checked {
     fn check(&mut self) {
         for number in self.brokers() {
             for partition in self.all_partitions() {
+                self.check_raft(number, partition);
                 self.compare(number, partition);
             }
         }
@@ -706,6 +713,19 @@ impl Checked {
             }
         }
         self.check_owners();
+    }
+
+    /// The paper's five safety properties. They need a disk that keeps what was synced, and elections by majority.
+    fn check_raft(&mut self, number: u16, partition: u16) {
+        let node = NodeId(number);
+        if self.may_lose || self.choice.in_sync.is_some() || self.world.body(node).is_down() {
+            return;
+        }
+        let Part::Broker(broker) = self.world.process(node) else { return };
+        let Some(replica) = broker.replica(partition) else { return };
+        if let Err(why) = self.groups[usize::from(partition)].look_at(replica.raft()) {
+            panic!("{why}, in partition {partition} at {}", self.world.now());
+        }
     }
 
     /// Committed prefixes agree, and have each view once, in the order in which it was produced.
