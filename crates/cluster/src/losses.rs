@@ -7,6 +7,7 @@ use super::run::ClusterRun;
 use super::watcher::Notable;
 use faultline_check::violation::{Broken, Violation};
 use faultline_engine::{NodeId, SimDuration, SimTime, World};
+use faultline_measure::effort::Incident;
 use faultline_ring::row::Row;
 use faultline_workload::operation::KeyId;
 
@@ -18,6 +19,8 @@ const AUDIT_EVERY: SimDuration = SimDuration::from_ms(1_000);
 pub struct Losses {
     /// A fault may have lost acknowledged writes of a ring, or of a cache that writes behind.
     pub is_due: bool,
+    /// A disk was lost, so a shard may be left without a copy.
+    pub has_lost_disk: bool,
     /// Those that neither such a cache has nor its store.
     pub(super) behind: Gone,
     /// Acknowledged writes of rings that are lost, and those that were taken before their store had them.
@@ -55,7 +58,38 @@ pub(super) fn left_of(world: &World<Role>, members: &[NodeId], key: KeyId) -> Ro
     left
 }
 
+/// Whether a server of a database has no transaction, in memory or on disk.
+fn is_blank(world: &World<Role>, node: NodeId) -> bool {
+    let body = world.body(node);
+    let running = world.process(node).as_mysql().filter(|_| !body.is_down());
+    running.is_none_or(|server| server.logged_to() == 0 && server.executed().sequence == 0)
+        && !matches!(body.disk().image(), Image::MySql(disk) if disk.has_transactions())
+}
+
 impl ClusterRun {
+    /// Counts the acknowledged writes of shards that have no copy left. A promotion would tell too, but there may be none.
+    pub(super) fn audit_shards(&mut self) {
+        let (world, watcher) = (&self.world, &mut self.watcher);
+        for node in world.node_ids() {
+            let Some(server) = world.process(node).as_mysql() else { continue };
+            // What a backup has may be restored.
+            let is_wiped = server.servers()[0] == node
+                && server.settings().backups.is_none()
+                && server.servers().iter().all(|own| is_blank(world, *own));
+            let Some(first) = watcher.first_shard(node).filter(|_| is_wiped) else { continue };
+            let counted = usize::from(first) + server.shard();
+            let (lost, violation) = watcher.recorder.wiped(counted);
+            if lost > 0 {
+                watcher.incidents.count(Incident::LostWrites);
+                watcher.wiped.push(counted);
+                watcher.tell(world.now(), Notable::Wiped { shard: server.shard() as u8, lost });
+                violation
+                    .into_iter()
+                    .for_each(|violation| watcher.tell(world.now(), Notable::Violated(violation)));
+            }
+        }
+    }
+
     /// Tells of writes that were overwritten by whoever had not seen them.
     pub(super) fn tell_unseen(&mut self) {
         let (recorder, now) = (&self.watcher.recorder, self.world.now());

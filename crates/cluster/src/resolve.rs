@@ -102,6 +102,12 @@ impl Directory {
         seat.role() == MYSQL && self.raft_parts.contains(&seat.part)
     }
 
+    /// Whether a fault is an order of an operator that no node here can carry out.
+    pub fn is_order_to_nobody(&self, fault: &FaultSpec) -> bool {
+        matches!(self.resolve(fault), FaultKind::Control { nodes, begin, .. } if nodes.iter().next().is_none()
+            && (matches!(begin, Control::Admin(_)) || matches!(fault, FaultSpec::RemoveVoter { .. })))
+    }
+
     fn nodes_where(&self, is_meant: impl Fn(NodeId, Seat) -> bool) -> NodeSet {
         let nodes = (0..).map(NodeId).zip(&self.seats).filter(|(node, seat)| is_meant(*node, **seat));
         NodeSet::new(self.seats.len(), nodes.map(|(node, _)| node))
@@ -273,7 +279,10 @@ impl Directory {
             }
             FaultSpec::Switchover { shard } => {
                 let begin = Admin::SwitchOver { shard: shard.saturating_sub(1) };
-                let nodes = self.nodes_where(|node, seat| seat.role() == CONFIG || self.is_raft_server(node));
+                let is_of_shard = |seat: Seat| matches!(seat.post, Post::Mysql { shard: own, .. } if own == u32::from(*shard));
+                let nodes = self.nodes_where(|node, seat| {
+                    seat.role() == CONFIG || self.is_raft_server(node) && is_of_shard(seat)
+                });
                 FaultKind::Control { nodes, begin: Control::Admin(begin), lift: Control::Nothing }
             }
             FaultSpec::Rebuild { shard } => {

@@ -398,6 +398,9 @@ impl ClusterRun {
             }
             self.audit_ring();
         }
+        if self.losses.has_lost_disk {
+            self.audit_shards();
+        }
         self.audit_copies();
         self.read_meters();
         self.compare_views();
@@ -537,6 +540,7 @@ impl ClusterRun {
         let is_of_ring = |(undertaking, _): (Undertaking, u16)| undertaking.is_of_ring();
         let may_lose = matches!(kind, FaultKind::Crash { .. } | FaultKind::Kill { .. })
             || fault.operation().is_some_and(is_of_ring);
+        self.losses.has_lost_disk |= matches!(kind, FaultKind::Crash { disk_lost: true, .. });
         let Blueprint { records, design, .. } = &*self.watcher.blueprint;
         if self.watcher.recorder.has_behind() || may_lose && records.has_rings(design) {
             self.losses.is_due = true;

@@ -127,6 +127,11 @@ pub enum Notable {
         is_of_ring: bool,
         lost: u64,
     },
+    /// Every server of a shard has lost its disk, and with it so many acknowledged writes.
+    Wiped {
+        shard: u8,
+        lost: u64,
+    },
     /// A derived copy lacks so many writes for good.
     CopyLacks {
         part: usize,
@@ -184,6 +189,8 @@ pub(super) struct Watcher {
     notable: VecDeque<(SimTime, Notable)>,
     /// Shard, epoch and time of each promotion.
     promotions: Vec<(usize, u32, SimTime)>,
+    /// Shards whose writes were told to be lost with all their disks, and that have had no promotion since.
+    pub(super) wiped: Vec<usize>,
     /// Writes that were sent after a promotion, and that an earlier primary acknowledged.
     pub writes_of_deposed: u64,
     /// Whether a worker has skipped an event.
@@ -204,6 +211,7 @@ impl Watcher {
             convicted: Vec::new(),
             notable: VecDeque::new(),
             promotions: Vec::new(),
+            wiped: Vec::new(),
             writes_of_deposed: 0,
             has_skipped: false,
             last_kept: [None; Findings::KINDS],
@@ -222,7 +230,7 @@ impl Watcher {
     }
 
     /// Where the shards of a node's database begin among all that the recorder knows.
-    fn first_shard(&self, node: NodeId) -> Option<u16> {
+    pub(super) fn first_shard(&self, node: NodeId) -> Option<u16> {
         self.blueprint.records.first_shard(self.part_of(node))
     }
 
@@ -330,7 +338,10 @@ impl Watcher {
                             self.incidents.count(Incident::LostWrites);
                         }
                         // What is taken before it is written is looked for elsewhere.
-                        if !self.blueprint.records.is_written_later(self.part_of(node)) {
+                        let is_told = self.wiped.extract_if(.., |wiped| *wiped == counted(shard)).count() > 0;
+                        if !self.blueprint.records.is_written_later(self.part_of(node))
+                            && (lost > 0 || !is_told)
+                        {
                             self.tell(now, Notable::PromotionLost { shard, lost });
                         }
                         violation

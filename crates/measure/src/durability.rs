@@ -20,6 +20,12 @@ struct ShardLedger {
     epochs: Vec<(u32, u64)>,
 }
 
+impl ShardLedger {
+    fn new() -> ShardLedger {
+        ShardLedger { acknowledged: PagedLog::starting_at(0, POSITIONS_MAX), epochs: Vec::new() }
+    }
+}
+
 /// A transaction that a returning server alone had, and dropped for a copy of another history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Errant {
@@ -44,9 +50,7 @@ pub struct PromotionLedger {
 
 impl PromotionLedger {
     pub fn new(shards: usize) -> PromotionLedger {
-        let ledger =
-            ShardLedger { acknowledged: PagedLog::starting_at(0, POSITIONS_MAX), epochs: Vec::new() };
-        PromotionLedger { shards: vec![ledger; shards], errant: PagedVec::default() }
+        PromotionLedger { shards: vec![ShardLedger::new(); shards], errant: PagedVec::default() }
     }
 
     /// Keeps an errant transaction aside.
@@ -94,6 +98,16 @@ impl PromotionLedger {
             kept.push(*entry);
         }
         ledger.acknowledged = kept;
+    }
+
+    /// No server of a shard has any of its history now. Returns what [`Self::promoted`] does, and begins anew: Raft's terms do too.
+    pub fn wiped(&mut self, shard: usize) -> (u64, Option<(u64, KeyId)>) {
+        let (lost, last) = self.promoted(shard, u32::MAX, 0);
+        self.shards[shard].epochs.pop();
+        if lost > 0 {
+            self.shards[shard] = ShardLedger::new();
+        }
+        (lost, last)
     }
 
     /// A promotion; returns how many acknowledged writes it loses, with the version and the key of the last.

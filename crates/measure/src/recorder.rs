@@ -504,11 +504,27 @@ impl Recorder {
     pub fn promoted(&mut self, shard: usize, epoch: u32, base: u64) -> (u64, Option<Violation>) {
         let Some(promotions) = &mut self.promotions else { return (0, None) };
         let (lost, last) = promotions.promoted(shard, epoch, base);
+        self.count_lost(lost, last, Broken::Failover { writes: lost })
+    }
+
+    /// The same, of a shard whose servers have all lost their disks.
+    pub fn wiped(&mut self, shard: usize) -> (u64, Option<Violation>) {
+        let Some(promotions) = &mut self.promotions else { return (0, None) };
+        let (lost, last) = promotions.wiped(shard);
+        self.count_lost(lost, last, Broken::Gone { writes: lost })
+    }
+
+    fn count_lost(
+        &mut self,
+        lost: u64,
+        last: Option<(u64, KeyId)>,
+        broken: Broken,
+    ) -> (u64, Option<Violation>) {
         self.counts.lost_writes += lost;
         self.lost_at_birth.failover += lost;
         let violation = last.and_then(|(version, key)| {
             let witness = self.acknowledged.find(key, |content| content.version == version)?;
-            Some(Violation { broken: Broken::Failover { writes: lost }, key, witnesses: vec![witness] })
+            Some(Violation { broken, key, witnesses: vec![witness] })
         });
         (lost, violation)
     }

@@ -182,6 +182,11 @@ impl<S: StateMachine> Raft<S> {
         self.is_leader() || now < self.loyal_until
     }
 
+    /// Whether it has lost its disk, and does not vote yet.
+    pub fn abstains(&self) -> bool {
+        self.abstains_until.is_some()
+    }
+
     /// When it stands for election, unless it hears a leader first. None if it leads or may not stand.
     pub fn election_deadline(&self) -> Option<SimTime> {
         (!self.is_leader() && self.may_stand()).then_some(self.election_deadline)

@@ -292,7 +292,12 @@ fn linearizable(run: &ClusterRun) -> Standing {
         return undecided();
     }
     let at = violated().filter_map(|row| calls[row.stuck? as usize].returned).min().map(SimTime);
-    Standing { at, ..counted(violated().count() as u64, |count| text!("promise.found.no-order", count)) }
+    let rows = violated().count() as u64;
+    let words = |count| match rows {
+        0 => text!("promise.found.order").to_string(),
+        _ => text!("promise.found.no-order", count),
+    };
+    Standing { at, ..counted(rows, words) }
 }
 
 /// The time from the last fault's end (or from its start, if it never ends) to the last failure in a second that was not normal.

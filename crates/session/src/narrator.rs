@@ -166,6 +166,10 @@ impl Narrator {
                 };
                 (Severity::Violation, text)
             }
+            Notable::Wiped { shard, lost } => (
+                Severity::Violation,
+                text!("said.wiped", lost = whole(*lost), shard = shard_name(run, &self.ranges, *shard)),
+            ),
             Notable::Restored { shard, restore } => (
                 Severity::Warning,
                 text!(

@@ -49,6 +49,10 @@ pub(super) fn tell(
             (Plain, text!("said.has_snapshot", node = node_name(node)))
         }
         SqlEvent::Stands { node, term } => (Plain, text!("said.stands", node = node_name(node), term)),
+        SqlEvent::Abstains { node } => (Plain, text!("said.abstains", node = node_name(node))),
+        SqlEvent::VotesAgain { node, has_caught_up } => {
+            (Plain, text!("said.votes_again", node = node_name(node), has_caught_up))
+        }
         SqlEvent::VotersChanged { node, is_voter, voters } => {
             (Plain, text!("said.voters_changed", node = node_name(node), is_voter, voters))
         }

@@ -95,10 +95,13 @@ impl State {
         true
     }
 
-    /// Whether it names no nodes, or some that are there.
+    /// Whether it names some nodes that are there, or is an order that some node can carry out.
     pub fn has_target(&self, fault: &FaultSpec) -> bool {
         let mut directories = self.clusters.iter().map(|cluster| &cluster.blueprint().directory);
-        fault.selectors().is_empty() || directories.any(|directory| !directory.acts_on(fault).is_empty())
+        directories.any(|directory| match fault.selectors().is_empty() {
+            true => !directory.is_order_to_nobody(fault),
+            false => !directory.acts_on(fault).is_empty(),
+        })
     }
 
     fn do_act(&mut self, act: Act, script: &Script) {

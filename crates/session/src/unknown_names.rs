@@ -46,6 +46,10 @@ pub fn warnings(session: &Session) -> Vec<String> {
                 false => text!("said.useless_fault", fault = fault.describe(), is_errors),
             });
         }
+        if directories().all(|directory| directory.is_order_to_nobody(fault)) {
+            let is_of_raft = matches!(fault, FaultSpec::RemoveVoter { .. });
+            warnings.push(text!("said.useless_fault.order", fault = fault.describe(), is_of_raft));
+        }
         let named = fault.selectors().into_iter().flat_map(|selector| &selector.nodes);
         for name in named.filter(|name| !known.contains(name)) {
             let mut unknown = UnknownName::new("node", name, servers.iter().copied().cloned().collect());

@@ -271,6 +271,15 @@ pub enum SqlEvent {
         node: NodeId,
         term: u32,
     },
+    /// A server of a Raft shard has started without its disk, and does not vote.
+    Abstains {
+        node: NodeId,
+    },
+    /// It has caught up, or has waited too long for a leader.
+    VotesAgain {
+        node: NodeId,
+        has_caught_up: bool,
+    },
     /// The leader of a Raft shard has committed that a server votes from now on, or no longer does.
     VotersChanged {
         node: NodeId,
@@ -393,6 +402,8 @@ impl SqlEvent {
             SqlEvent::InDoubt { node } => word(48, 0, node, 0),
             SqlEvent::Resolved { node, commits, after } => word(49, commits.into(), node, after.0),
             SqlEvent::CommittedInPart { node } => word(50, 0, node, 0),
+            SqlEvent::Abstains { node } => word(53, 0, node, 0),
+            SqlEvent::VotesAgain { node, has_caught_up } => word(54, 0, node, has_caught_up.into()),
             SqlEvent::Stands { node, term } => word(51, 0, node, term.into()),
             SqlEvent::VotersChanged { node, is_voter, voters } => word(52, voters, node, is_voter.into()),
         }

@@ -238,3 +238,66 @@ fn in_three_regions_only_raft_is_right_and_it_pays_with_latency() {
     let [sql, raft, ring] = of("latency_ms/write/p50");
     assert!(raft > sql && raft > ring, "{sql}, {raft}, {ring}");
 }
+
+fn story(session: &Session) -> String {
+    session.narration().map(|line| line.text.clone() + "\n").collect()
+}
+
+fn wipe(numbers: &[u8], for_ms: Option<u32>) -> Value {
+    json!({"at_ms": 2_000, "for_ms": for_ms, "do": {"crash": {"nodes": servers(numbers), "disk_lost": true}}})
+}
+
+#[test]
+fn writes_are_lost_with_the_last_disk_of_their_shard_and_are_counted_once_if_it_returns() {
+    let of_mysql = json!({"replication": "asynchronous", "replicas": 2, "config_nodes": 1});
+    for database in [json!({}), of_mysql] {
+        let lost = |numbers: &[u8], for_ms| {
+            let mut tree = shard(database.clone(), json!([wipe(numbers, for_ms)]));
+            (tree["duration_ms"], tree["workload"]["rate_per_s"]) = (json!(35_000), json!(50));
+            let session = run(scenario(&tree));
+            assert!(numbers.len() < 3 || !story(&session).contains(faultline_texts::text!("said.none_lost")));
+            number(&report_of(&session), "lost_acknowledged_writes")
+        };
+        let for_good = lost(&[1, 2, 3], None);
+        assert!(for_good >= 5.0, "{database}: {for_good}");
+        assert_eq!(lost(&[1, 2, 3], Some(1_000)), for_good, "{database}");
+        assert_eq!(lost(&[2, 3], None), 0.0, "{database}");
+    }
+}
+
+#[test]
+fn the_story_says_when_a_server_without_its_disk_abstains_and_why_it_votes_again() {
+    let told = |numbers: &[u8]| {
+        let mut tree =
+            shard(json!({"raft": {"election_timeout_ms": 200}}), json!([wipe(numbers, Some(500))]));
+        tree["duration_ms"] = json!(14_000);
+        story(&run(scenario(&tree)))
+    };
+    let (one, two) = (told(&[2]), told(&[2, 3]));
+    assert!(one.contains("does not vote until") && one.contains("has caught up, and votes again"), "{one}");
+    assert!(!one.contains("votes with an empty log") && two.contains("votes with an empty log"), "{two}");
+}
+
+#[test]
+fn an_order_that_nobody_can_carry_out_is_warned_of_and_has_no_target() {
+    let useless = [
+        json!({"restore": {"shard": 1}}),
+        json!({"schema_change": {"shard": 1}}),
+        json!({"switchover": {"shard": 9}}),
+        json!({"remove_voter": {"node": "people-client-1"}}),
+    ];
+    let useful = [json!({"switchover": {"shard": 1}}), json!({"remove_voter": {"node": "db-mysql-1-2"}})];
+    for (faults, has_target) in [(&useless[..], false), (&useful, true)] {
+        for fault in faults {
+            let mut tree = shard(json!({}), json!([{"at_ms": 100, "do": fault}]));
+            tree["duration_ms"] = json!(500);
+            let session = run(scenario(&tree));
+            assert_eq!(RunReport::of(&session, None, None).faults[0].has_target, has_target, "{fault}");
+            assert_eq!(
+                faultline_session::unknown_names::warnings(&session).is_empty(),
+                has_target,
+                "{fault}"
+            );
+        }
+    }
+}

@@ -29,7 +29,8 @@
 //! no margin for drift. A snapshot travels as one message. A server that has lost its disk does not vote until it has caught
 //! up; after 20 election time-outs without a leader it does, and confirmed writes can then be lost.
 //!
-//! Left out: moving keys between shards, schema changes and restores, which a configuration service directs. Followers do not
+//! Left out: moving keys between shards, schema changes and restores, which a configuration service directs. In etcd, a leader whose
+//! disk stalls misses its heartbeats and is replaced; here it goes on, and commits on its followers' disks. Followers do not
 //! pass requests on to the leader, and the leader does not move towards its callers.
 
 mod host;
@@ -64,6 +65,8 @@ pub(super) struct Group {
     heard: Vec<SimTime>,
     /// The last term in which it has stood.
     stood_in: u32,
+    /// Whether it was last told not to vote, for its lost disk.
+    abstains: bool,
     announces_at: SimTime,
     unconfirmed: Unconfirmed,
 }
@@ -85,6 +88,7 @@ impl Group {
             wanted: Members::all(nodes.len()),
             heard: vec![SimTime::ZERO; nodes.len()],
             stood_in: 0,
+            abstains: false,
             announces_at: SimTime::ZERO,
             unconfirmed: Unconfirmed::default(),
         }))
@@ -278,6 +282,14 @@ impl MySql {
         }
         let stands = matches!(raft.role(), Role::Candidate { election, .. } if election != Election::PreVote);
         let leader = raft.leader().filter(|_| !raft.is_leader());
+        let abstains = raft.abstains();
+        if std::mem::replace(&mut group.abstains, abstains) != abstains {
+            let node = ctx.id();
+            ctx.output(match abstains {
+                true => SqlEvent::Abstains { node },
+                false => SqlEvent::VotesAgain { node, has_caught_up: leader.is_some() },
+            });
+        }
         if stands && std::mem::replace(&mut group.stood_in, term) != term {
             ctx.output(SqlEvent::Stands { node: ctx.id(), term });
         }
