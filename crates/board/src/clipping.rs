@@ -13,6 +13,8 @@ const ROW_GAP: f32 = 110.0;
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Clipping {
     parts: Vec<(String, Kind, Value, Option<Place>)>,
+    /// Of each part, as they are typed.
+    regions: Vec<String>,
     wires: Vec<Value>,
 }
 
@@ -29,6 +31,7 @@ impl Drawing {
         let is_between =
             |wire: &&Value| ends(wire).is_some_and(|(from, to)| is_copied(from) && is_copied(to));
         Clipping {
+            regions: parts.clone().map(|part| self.regions_of(part.key)).collect(),
             parts: parts
                 .map(|part| (part.key.to_string(), part.kind, part.section_of_copy(), self.place(part.key)))
                 .collect(),
@@ -47,12 +50,13 @@ impl Drawing {
         let mut pasted = self.clone();
         let mut keys = Vec::new();
         let shift = self.shift_for(clipping);
-        for (_, kind, section, place) in &clipping.parts {
+        for ((_, kind, section, place), regions) in clipping.parts.iter().zip(&clipping.regions) {
             if kind.is_counting() && self.counts_views() {
                 return Err(text!("board.one-counting-service").to_string());
             }
             let key = pasted.put(*kind, section.clone())?;
             pasted.name_apart(&key);
+            pasted.set_regions(&key, regions);
             if let Some((x, y)) = *place {
                 pasted.move_to(&key, (x, y + shift));
             }

@@ -92,6 +92,24 @@ pub fn name_data(scenario: &mut Value, cluster: usize, wire: (&str, &str), typed
     share_out(scenario, &typed);
 }
 
+/// Names the kind of data that workers derive along a wire, and lets the services that call its store read that kind there. With
+/// nothing typed, nobody reads those rows.
+pub fn name_derived(scenario: &mut Value, cluster: usize, wire: (&str, &str), typed: &str) {
+    let Some(design) = scenario.pointer_mut(&format!("/clusters/{cluster}/design")) else { return };
+    let name = Some(kind(typed)).filter(|name| !name.is_empty());
+    let wires = || design["wires"].as_array().into_iter().flatten();
+    let before = wires().find(|other| ends(other) == Some(wire)).and_then(|own| own["into"].as_str());
+    let is_free = |other: &&Value| named(other).iter().all(|data| Some(*data) == before);
+    let reads = |(from, to): &(&str, &str)| *to == wire.1 && design["parts"][from]["service"].is_object();
+    let readers: Vec<String> =
+        wires().filter(is_free).filter_map(ends).filter(reads).map(|(from, _)| from.to_string()).collect();
+    for service in readers {
+        set_on_wire(design, (&service, wire.1), "data", name.as_ref().map(|name| json!([name])));
+    }
+    set_on_wire(design, wire, "into", name.map(Value::from));
+    know_kinds(scenario);
+}
+
 /// Writes a field of a wire, or takes it away. A wire that says nothing but its ends is written as a pair.
 fn set_on_wire(design: &mut Value, wire: (&str, &str), field: &str, value: Option<Value>) {
     let wires = design.get_mut("wires").and_then(Value::as_array_mut);

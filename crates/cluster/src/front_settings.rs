@@ -149,7 +149,7 @@ pub(super) fn app_settings(
             _ => continue,
         };
         if let Content::SearchIndex(index) = &design.parts[wire.to].content {
-            searches = Some((callees.len(), index.searches));
+            searches = Some((callees.len(), if design.only_searches(part) { 1.0 } else { index.searches }));
         }
         let callee = callee(plan, wire, stores);
         callees.push(Callee {

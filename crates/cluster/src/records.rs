@@ -72,6 +72,11 @@ impl Records {
         self.unjudged.is_empty()
     }
 
+    /// Whether they judge some rows.
+    pub fn is_any_judged(&self) -> bool {
+        (0..self.of_kind.len()).any(|kind| !self.unjudged.has(kind))
+    }
+
     /// Further stores that are to have the same in a row.
     pub fn copies(&self, key: KeyId) -> &[usize] {
         self.copies.get(self.data.of(key)).map(Vec::as_slice).unwrap_or_default()

@@ -79,8 +79,21 @@ impl Design {
             .collect()
     }
 
-    /// Those among which users, a CDN or a load balancer choose for a read or a write. Reads go where a store answers them, by way of a
-    /// CDN if they can. Writes go where a log or a queue takes them, and past a CDN and a follower if they can.
+    /// Whether a service has an index that others fill, and nowhere to bring a write. Every read that it gets is a search.
+    pub fn only_searches(&self, service: usize) -> bool {
+        let is_for_reads =
+            |wire: &Wire| matches!(wire.meaning, Meaning::Searches | Meaning::Consults | Meaning::Counts);
+        self.called_by(service).any(|wire| wire.meaning == Meaning::Searches)
+            && self.called_by(service).all(is_for_reads)
+    }
+
+    fn leads_to_searches(&self, part: usize, data: &str) -> bool {
+        let ends = self.asked_first(part, data);
+        !ends.is_empty() && ends.into_iter().all(|end| self.only_searches(end))
+    }
+
+    /// Those among which users, a CDN or a load balancer choose for a read or a write. Reads go where a store or an index answers them, by
+    /// way of a CDN if they can. Writes go where a log or a queue takes them, and past a CDN, a follower and a search service if they can.
     pub fn routes(&self, router: usize, data: &str, is_write: bool) -> Vec<usize> {
         let mut routes: Vec<usize> = self.asked_for(router, data).collect();
         let mut prefer = |is_better: &dyn Fn(usize) -> bool| {
@@ -90,14 +103,16 @@ impl Design {
         };
         let behind = |part: usize| closure([part], |part| self.asked_for(part, data).collect());
         let serves_files = |part: usize| matches!(self.kind_of(part), Kind::Cdn | Kind::ObjectStore);
+        let is_for_searches = |part: usize| self.leads_to_searches(part, data);
         if is_write {
+            prefer(&|part| !is_for_searches(part));
             prefer(&|part| behind(part).into_iter().any(|part| self.published_to(part, data).is_some()));
             prefer(&|part| !serves_files(part));
             prefer(&|part| {
                 !self.stores_behind(part, data).into_iter().any(|store| self.is_follower(store, data))
             });
         } else {
-            prefer(&|part| !self.stores_behind(part, data).is_empty());
+            prefer(&|part| !self.stores_behind(part, data).is_empty() || is_for_searches(part));
             prefer(&serves_files);
         }
         prefer(&|part| (self.kind_of(part) == Kind::Cdn) != is_write);
@@ -285,7 +300,7 @@ impl Design {
         }
         let mut ends: Vec<usize> = Vec::new();
         for end in self.parts_of(Kind::Users).flat_map(|users| self.asked_first(users, "")) {
-            if !ends.iter().any(|other| self.are_peers(*other, end)) {
+            if !self.only_searches(end) && !ends.iter().any(|other| self.are_peers(*other, end)) {
                 ends.push(end);
             }
         }
@@ -307,7 +322,10 @@ impl Design {
                 || self.called_by(wire.from).any(|other| other.meaning == Meaning::OwnData);
             let reached =
                 if divides && wire.meaning.asks() { self.asked_first(wire.to, "") } else { BTreeSet::new() };
-            let own = ends.iter().filter(|end| reached.iter().any(|other| self.are_peers(**end, *other)));
+            let is_for_all = !reached.is_empty() && self.leads_to_searches(wire.to, "");
+            let own = ends
+                .iter()
+                .filter(|end| is_for_all || reached.iter().any(|other| self.are_peers(**end, *other)));
             own.map(|end| self.parts[*end].key.clone()).collect()
         };
         let named: Vec<Vec<String>> = self.wires.iter().map(kinds).collect();

@@ -121,6 +121,7 @@ impl Finding {
     /// What the answer is worth.
     pub fn caveat(&self) -> String {
         match &self.broken {
+            None if self.schedules > 0 && !self.has_held() => text!("search.undecided-why").to_string(),
             None => self
                 .doubt
                 .iter()

@@ -97,8 +97,17 @@ pub fn remedies(stage: &Stage, faults: &Schedule) -> Vec<Remedy> {
             if let Ok(scenario) = from_tree(&changed, None)
                 && all.iter().all(|other| other.scenario != scenario)
             {
-                let label =
-                    if of_kind.len() > 1 { format!("{key}: {}", choice.label) } else { choice.label.clone() };
+                let name = stage
+                    .design
+                    .parts
+                    .iter()
+                    .find(|part| part.key == **key)
+                    .map_or(key.as_str(), |part| part.name());
+                let label = if of_kind.len() > 1 {
+                    format!("{name}: {}", choice.label)
+                } else {
+                    choice.label.clone()
+                };
                 all.push(Remedy { label, change: format!("{key}: {}", settings.join(", ")), scenario });
             }
         }

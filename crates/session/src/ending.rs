@@ -1,6 +1,6 @@
 //! What came of a run: a sentence and a few figures for each design, and one thing to try next.
 
-use super::frame::Figures;
+use super::frame::{Checked, Figures};
 use faultline_measure::written::{decimals, whole};
 use faultline_texts::text;
 
@@ -63,14 +63,18 @@ pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>
             advice = figures.root_cause.as_ref().map(|(_, advice)| advice.as_str());
             remedy = inconsistency(figures).map_or("", |(.., remedy)| remedy);
         }
+        let if_checked = |count: u64| match figures.checked {
+            Checked::Nothing if count == 0 => "–".to_string(),
+            _ => whole(count),
+        };
         came.push(Came {
             name: name.to_string(),
             is_good: wrong <= Wrong::Old,
             sentence: sentence(figures, wrong),
             cells: [
                 share(answered(figures), ended(figures)),
-                whole(lost(figures)),
-                whole(figures.stale_reads),
+                if_checked(lost(figures)),
+                if_checked(figures.stale_reads),
                 format!("${}", whole(figures.usd_per_month.round() as u64)),
             ],
         });
@@ -170,12 +174,22 @@ fn sentence(figures: &Figures, wrong: Wrong) -> String {
             format!("{lost}{failed}")
         }
         Wrong::Inconsistent => inconsistency(figures).map(|(_, sentence, _)| sentence).unwrap_or_default(),
+        Wrong::Failed if figures.checked == Checked::Nothing => {
+            text!("ending.failed-too", share).trim_start().to_string()
+        }
         Wrong::Failed => text!("ending.failed", share),
+        _ if figures.checked == Checked::Nothing => match failed {
+            0 => text!("ending.answered-all").to_string(),
+            _ => text!("ending.answered-nearly", failed = whole(failed)),
+        },
         Wrong::Old | Wrong::Behind if figures.stale_reads > 0 => good(failed) + &was_old(),
         Wrong::Old | Wrong::Behind | Wrong::Rejected | Wrong::Nothing => good(failed),
     };
     if let Some((cause, _)) = figures.root_cause.as_ref().filter(|_| !is_answered(figures)) {
         said += &text!("ending.cause", cause);
+    }
+    if figures.checked != Checked::All {
+        said += &text!("ending.unchecked", is_part = figures.checked == Checked::Part);
     }
     if figures.rejected > 0 {
         said += &text!("ending.rejected", share = self::share(figures.rejected, ended(figures)));

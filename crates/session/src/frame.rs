@@ -263,6 +263,8 @@ pub struct Figures {
     pub write_latency_ms_p99: f64,
     pub stale_reads: u64,
     pub lost_acknowledged_writes: u64,
+    /// Which rows the two figures before this one speak of.
+    pub checked: Checked,
     /// None of a run without transactions.
     pub transactions: Option<TransactionFigures>,
     /// Of the lost writes, those that somebody replaced without having seen them.
@@ -571,4 +573,13 @@ impl Figures {
     pub fn unanswered(&self) -> u64 {
         self.failed + self.unknown - self.cut_short - self.rejected
     }
+}
+
+/// Checkers judge only rows with one source of truth.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Checked {
+    #[default]
+    All,
+    Part,
+    Nothing,
 }

@@ -5,8 +5,9 @@ use super::conditions::Conditions;
 use super::copy_figures::CopyFigures;
 use super::ending::{Ending, answered, ended, ending, lost};
 use super::frame::{
-    Answers, ArcKind, BranchFrame, ClusterFrame, FaultFrame, FaultTouch, Figures, MESSAGES_SHOWN_MAX,
-    MessageFrame, MessageUse, NodeFrame, PartitionFrame, SeriesPoint, ServiceFigures, StopFrame,
+    Answers, ArcKind, BranchFrame, Checked, ClusterFrame, FaultFrame, FaultTouch, Figures,
+    MESSAGES_SHOWN_MAX, MessageFrame, MessageUse, NodeFrame, PartitionFrame, SeriesPoint, ServiceFigures,
+    StopFrame,
 };
 use super::layout::{all_arcs, labels};
 use super::root_cause_words;
@@ -124,6 +125,11 @@ fn figures(session: &Session, run: &ClusterRun) -> Figures {
     let mut figures = Figures {
         answers: lately(run),
         before_fault: before_fault(session, run),
+        checked: match &run.blueprint().records {
+            records if records.is_all_judged() => Checked::All,
+            records if records.is_any_judged() => Checked::Part,
+            _ => Checked::Nothing,
+        },
         invoked: summary.invoked,
         ok: summary.ok,
         failed: summary.failed,

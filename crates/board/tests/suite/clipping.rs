@@ -54,3 +54,13 @@ fn a_pasted_group_stands_clear_of_its_originals() {
         );
     }
 }
+
+#[test]
+fn a_pasted_part_stands_in_the_region_of_its_original() {
+    let mut drawing = shop();
+    drawing.set_regions("app", "US");
+    drawing.set_regions("db", "Europe");
+    let clipping = drawing.copy(&["app".to_string(), "db".to_string()]);
+    drawing.paste(&clipping).unwrap();
+    assert_eq!([drawing.regions_of("app-2"), drawing.regions_of("db-2")], ["US", "Europe"]);
+}

@@ -1,5 +1,6 @@
 //! The editor of requests, and the ready-made ones.
 
+use faultline_board::data::name_derived;
 use faultline_board::ready_made::ReadyMade;
 use faultline_board::refusal::{Fix, fixes};
 use faultline_board::requests::{sql_of, write_requests};
@@ -51,4 +52,25 @@ fn a_transfer_on_two_shards_is_offered_a_query_proxy() {
     scenario["clusters"][0]["design"]["parts"]["db"]["database"]["hash_shards"] = json!(2);
     ReadyMade::Transfer.add_to(&mut scenario);
     assert_eq!(fixes(&scenario, 0, "db")[0], Fix::QueryProxy("db".to_string()));
+}
+
+#[test]
+fn naming_what_workers_derive_lets_the_service_read_it_there() {
+    let mut scenario = drawn();
+    let design = &mut scenario["clusters"][0]["design"];
+    for (key, kind) in [("queue", "queue"), ("workers", "workers"), ("posts", "cache"), ("feeds", "cache")] {
+        design["parts"][key] = json!({kind: {}});
+    }
+    design["wires"] = json!([
+        ["people", "app"], ["app", "posts"], ["app", "db"], ["app", "queue"], ["workers", "queue"], ["app", "feeds"],
+        {"from": "workers", "to": "feeds", "as": "derive", "fan_out": 5},
+    ]);
+    let unnamed = scenario.clone();
+    name_derived(&mut scenario, 0, ("workers", "feeds"), "News feeds");
+    let design =
+        faultline_scenario::design::Design::of(&from_tree(&scenario, None).expect("it runs").clusters[0]);
+    let store_of = |data| design.record_of(data).map(|part| design.parts[part].key.as_str());
+    assert_eq!((store_of("news-feeds"), store_of("")), (Some("feeds"), Some("db")));
+    name_derived(&mut scenario, 0, ("workers", "feeds"), "");
+    assert_eq!(scenario, unnamed);
 }

@@ -37,6 +37,8 @@ pub enum Act {
     SetMeaning(String, String, Option<Meaning>),
     /// How many rows workers write for each event, as it was typed.
     SetFanOut(String, String, String),
+    /// The kind of data that those rows are.
+    NameDerived(String, String, String),
     /// The regions of a part, as they were typed.
     SetRegions(String, String),
     /// What people ask for, a line for each kind.
@@ -130,6 +132,7 @@ impl Editor {
                 );
                 Ok(text!("board.set").to_string())
             }),
+            Act::NameDerived(from, to, typed) => self.name_derived(props, (&from, &to), &typed),
             Act::SetRegions(key, typed) => self.draw(props, &key, |drawing| {
                 drawing.set_regions(&key, &typed);
                 Ok(text!("board.set").to_string())

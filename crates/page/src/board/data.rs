@@ -6,7 +6,7 @@ use super::state::Editor;
 use crate::name_field::{NameField, name_field};
 use faultline_board::Drawing;
 use faultline_board::Kind;
-use faultline_board::data::{data_as_typed, data_of, name_data};
+use faultline_board::data::{data_as_typed, data_of, name_data, name_derived};
 use faultline_texts::text;
 use yew::prelude::*;
 
@@ -14,7 +14,14 @@ impl Editor {
     /// A line for each that a part asks; nothing where it asks one only.
     pub(super) fn data_rows(&self, props: &BoardEditor, from: &str, drawing: &Drawing) -> Html {
         let kind = drawing.kind(from);
-        let asked = drawing.called(from).into_iter().filter(|to| drawing.kind(to) != Some(Kind::Cache));
+        let keeps_rows = |to: &&str| match drawing.kind(to) {
+            Some(Kind::Cache) => {
+                !drawing.data_of((from, to)).is_empty()
+                    || drawing.said_on((from, to), "as").is_some_and(|name| name == "store")
+            }
+            _ => true,
+        };
+        let asked = drawing.called(from).into_iter().filter(keeps_rows);
         let is_channel = |to: &str| drawing.kind(to).is_some_and(Kind::is_channel);
         let asked: Vec<&str> = asked.collect();
         let is_read = |to: &&&str| kind != Some(Kind::Workers) || !is_channel(to);
@@ -55,6 +62,13 @@ impl Editor {
                 { for asked.iter().filter(is_read).map(row) }
             </fieldset>
         }
+    }
+
+    pub(super) fn name_derived(&mut self, props: &BoardEditor, (from, to): (&str, &str), typed: &str) {
+        let mut draft = (*self.design.draft).clone();
+        name_derived(&mut draft, usize::from(props.cluster), (from, to), typed);
+        let to = self.drawing(props).name(to);
+        self.apply(props, draft, text!("board.data-named", part = to));
     }
 
     pub(super) fn name_data(&mut self, props: &BoardEditor, (from, to): (&str, &str), typed: &str) {

@@ -32,7 +32,7 @@ impl Editor {
             <section key={format!("{from} {to}")} class="board-part" aria-label={title.clone()}>
                 <div class="section-head"><h3>{ title }</h3>{ self.closes() }</div>
                 { for meaning.map(|meaning| self.meaning((from, to), meaning, drawing)) }
-                if meaning == Some(Meaning::Derives) { { self.fan_out((from, to), drawing) } }
+                if meaning == Some(Meaning::Derives) { { self.fan_out((from, to), drawing) }{ self.derived_kind((from, to), drawing) } }
                 if drawing.kind(to) == Some(Kind::Cache) && meaning.is_none_or(|meaning| meaning == Meaning::Caches) {
                     { self.caching((from, to), drawing) }
                 } else {
@@ -78,6 +78,22 @@ impl Editor {
             done: self.act.reform(move |typed| Act::SetFanOut(from.clone(), to.clone(), typed)),
         };
         html! { <label class="board-field"><span>{ text!("board.fan-out") }</span>{ name_field(format!("fan-out-{}-{}", wire.0, wire.1), field) }</label> }
+    }
+
+    fn derived_kind(&self, wire: (&str, &str), drawing: &Drawing) -> Html {
+        let (from, to) = (wire.0.to_string(), wire.1.to_string());
+        let field = NameField {
+            class: "",
+            label: text!("board.into").to_string(),
+            hint: text!("board.into-none"),
+            text: drawing
+                .said_on(wire, "into")
+                .and_then(|kind| kind.as_str())
+                .unwrap_or_default()
+                .to_string(),
+            done: self.act.reform(move |typed| Act::NameDerived(from.clone(), to.clone(), typed)),
+        };
+        html! { <label class="board-field"><span>{ text!("board.into") }</span>{ name_field(format!("into-{}-{}", wire.0, wire.1), field) }</label> }
     }
 
     fn caching(&self, wire: (&str, &str), drawing: &Drawing) -> Html {

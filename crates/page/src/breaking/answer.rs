@@ -39,10 +39,15 @@ pub fn progress(hunt: &Hunt) -> Html {
 
 pub fn answer(hunt: &Hunt, finding: &Finding, act: &Callback<Act>, send: &Callback<Message>) -> Html {
     let (is_broken, titles) = (finding.broken.is_some(), &hunt.titles);
+    let (class, mark, title) = match () {
+        () if is_broken => ("broken", "bad", text!("break.yes")),
+        () if finding.has_held() => ("held", "ok", text!("break.not-yet")),
+        () => ("undecided", "warning", text!("break.undecided")),
+    };
     html! {
         <>
-            <div class={classes!("found", if is_broken { "broken" } else { "held" })} role="status">
-                <h3>{ icon(if is_broken { "bad" } else { "ok" }) }{ if is_broken { text!("break.yes") } else { text!("break.not-yet") } }</h3>
+            <div class={classes!("found", class)} role="status">
+                <h3>{ icon(mark) }{ title }</h3>
                 <p>{ titles.put_into(&finding.sentence()) }</p>
                 <p class="hint">{ finding.caveat() }</p>
             </div>

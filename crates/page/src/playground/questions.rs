@@ -8,7 +8,7 @@ use crate::shared::Shared;
 use crate::view::{View, draw};
 use faultline_session::answers::percent;
 use faultline_session::conditions::rounded;
-use faultline_session::frame::{Answers, Figures, Layout};
+use faultline_session::frame::{Answers, Checked, Figures, Layout};
 use faultline_texts::text;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -100,11 +100,21 @@ fn reply(question: Question, figures: &Figures, before: Option<Answers>) -> Repl
                     let is_of_transactions = figures.transactions.is_some_and(|of| of.wrong().is_some());
                     let note = if is_of_transactions {
                         text!("question.in-transactions")
+                    } else if figures.checked == Checked::Nothing {
+                        text!("question.rest-unchecked")
                     } else {
                         text!("question.none-lost")
                     };
                     (words, note.to_string(), "bad")
                 }
+                (0, None) if figures.checked == Checked::Nothing => {
+                    (text!("question.unchecked").to_string(), text!("question.unchecked-why").to_string(), "")
+                }
+                (0, None) if figures.checked == Checked::Part => (
+                    text!("question.nothing-lost").to_string(),
+                    text!("question.part-checked").to_string(),
+                    "",
+                ),
                 (0, None) if figures.transactions.is_some() => (
                     text!("question.nothing-lost").to_string(),
                     text!("question.no-anomaly").to_string(),

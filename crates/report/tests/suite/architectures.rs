@@ -153,6 +153,22 @@ fn services_with_stores_of_their_own_divide_the_rows() {
     assert_eq!((report.stale_reads, report.unchecked_operations, unanswered(&report)), (0, 0, 0));
 }
 
+#[test]
+fn a_service_that_only_searches_gets_searches_and_no_write() {
+    let shop = "people>balancer balancer>app balancer>app2 app>db db>search app2>search";
+    for wires in [shop.to_string(), format!("{shop} balancer>app3 app3>db2")] {
+        let report = draw(&wires).traffic(json!({"reads": 1})).run();
+        assert!(
+            handled(&report, "app2") > 200 && handled(&report, "db") > 100,
+            "{wires}: {:?}",
+            report.parts
+        );
+        assert_eq!(report.unchecked_operations, handled(&report, "search"), "{wires}");
+        let report = draw(&wires).traffic(json!({"reads": 0})).run();
+        assert_eq!((report.unchecked_operations, unanswered(&report)), (0, 0), "{wires}");
+    }
+}
+
 // The CDN.
 
 /// The hit rate of an LRU cache by Che, Tung and Wang (2002), for reads whose keys follow Zipf's law.

@@ -256,3 +256,19 @@ fn a_backlog_is_told_at_the_end_and_on_a_terminal() {
     let places: Vec<Option<usize>> = said.iter().map(|words| brief.find(*words)).collect();
     assert!(places[0].is_some() && places.is_sorted() && brief.lines().count() < 15, "{brief}");
 }
+
+#[test]
+fn an_ending_does_not_say_that_nothing_was_lost_where_nothing_was_checked() {
+    let ended = |wires: &str| {
+        let scenario = faultline_test_runs::scenario(&crate::architectures::drawn(wires));
+        ending_of(&faultline_test_runs::run(scenario)).designs.remove(0)
+    };
+    let follower = ended("people>app people>app2 app>db app2>db2 db>db2");
+    assert!(
+        follower.sentence.contains("No row was checked") && !follower.sentence.contains("lost nothing"),
+        "{follower:?}"
+    );
+    assert_eq!(follower.cells[1..3], ["–", "–"]);
+    let plain = ended("people>app app>db db>db2");
+    assert!(plain.sentence.contains("lost nothing") && !plain.sentence.contains("checked"), "{plain:?}");
+}

@@ -406,8 +406,10 @@ pub(super) fn one_record(path: &str, design: &Design, scenario: &Scenario) -> Ch
         let Some(record) = design.record_of(data) else { continue };
         records.insert(record);
         for users in users.clone() {
-            if let Some(other) =
-                design.asked_first(users, data).into_iter().find(|store| !design.are_peers(*store, record))
+            if let Some(other) = design
+                .asked_first(users, data)
+                .into_iter()
+                .find(|end| !design.are_peers(*end, record) && !design.only_searches(*end))
             {
                 let [record, other] = [record, other].map(|store| &design.parts[store].key);
                 let problem = format!(

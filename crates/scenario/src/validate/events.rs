@@ -201,6 +201,16 @@ impl Known<'_> {
                 );
                 self.wrong(cache, problem)
             }
+            Some(cdn) if matches!(design.parts[cdn].content, Content::Cdn(_)) => {
+                let problem = format!(
+                    "passes writes on to {}, and {} takes the same writes for it; then nobody knows which write was the last: let \
+                     the wire from {} to {1} mean `notify`",
+                    self.key(record),
+                    self.key(log),
+                    self.key(publisher)
+                );
+                self.wrong(cdn, problem)
+            }
             Some(other) => {
                 let problem = format!(
                     "writes {what} to {} itself, and {} does so by way of {}; then nobody knows which write was the last: draw a \

@@ -86,7 +86,7 @@ fn wrong_with(design: &Design, wire: &Wire, scenario: &Scenario) -> Option<Strin
             "and workers read only one log or queue: add other workers for it"
         }
         Meaning::Caches if has_earlier(&|other| other.meaning == Meaning::Caches) => {
-            "a second cache to look into; one is enough, and it can have more nodes"
+            "a second cache to look into; one is enough, and it can have more nodes. For data of its own, such as feeds, let the wire mean `store`"
         }
         Meaning::Searches | Meaning::Indexes
             if has_earlier(&|other| design.kind_of(other.to) == Kind::SearchIndex) =>

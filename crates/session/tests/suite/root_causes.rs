@@ -115,7 +115,8 @@ fn a_lone_server_that_loses_its_disk_is_not_told_as_a_failover() {
     let session = shop(&json!({"rate_per_s": 100}), &json!({}), &json!({}), Some(wipe));
     let story: String = session.narration().map(|line| line.text.as_str()).collect();
     assert!(
-        story.contains("**db-mysql-1-1** has come back without them") && !story.contains("new primary"),
+        story.matches("every one of its servers has lost its disk").count() == 1
+            && !story.contains("new primary"),
         "{story}"
     );
 }
