@@ -1,13 +1,12 @@
 //! The browser's entry: in a window the page, in a worker the simulation.
-
-#[cfg(target_arch = "wasm32")]
-mod worker;
+//!
+//! This crate is compiled for speed, because that decides how the whole module is linked. Code that stood here would be large.
 
 #[cfg(target_arch = "wasm32")]
 fn main() {
     use wasm_bindgen::JsCast;
     if js_sys::global().has_type::<web_sys::DedicatedWorkerGlobalScope>() {
-        worker::start();
+        faultline::ui::worker::start();
     } else {
         faultline::ui::start();
     }

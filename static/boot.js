@@ -75,7 +75,7 @@ async function start() {
 
 /**
  * Begins the worker that the page will run its simulation in: so its files come while the WebAssembly does. If it fails, the
- * page begins another one, and hears why that fails. Its name tells it how many workers it may start: see src/worker/crew.rs.
+ * page begins another one, and hears why that fails. Its name tells it how many workers it may start: see crates/page/src/worker/crew.rs.
  */
 function beginWorker() {
   const name = `playground, cores: ${navigator.hardwareConcurrency || 1}`;

@@ -116,7 +116,7 @@ fn places_are_filled_and_forms_follow_their_number() {
 }
 
 /// What stands in the page's source and reads as words for people, but is none, or is the same in every language.
-const NOT_TRANSLATED: [&str; 25] = [
+const NOT_TRANSLATED: [&str; 26] = [
     // A group in the index of scenarios.
     "Architectures from the books",
     // Keys.
@@ -141,6 +141,8 @@ const NOT_TRANSLATED: [&str; 25] = [
     "event log",
     "stale read",
     "replication lag",
+    // The name of a worker, by which it knows its role.
+    "playground, cores: ",
     // For who mends it.
     "an answer could not be decoded: {error}",
     // Names of classes that are chosen outside of an element.

@@ -268,6 +268,16 @@ pub enum FrontEvent {
     Admitted {
         client: u32,
     },
+    /// A request goes on writing, so long after the lease of its lock has ended.
+    LeaseOver {
+        service: NodeId,
+        late_ms: u32,
+    },
+    /// A store has seen a higher fencing token than this one.
+    TokenRefused {
+        service: NodeId,
+        token: u64,
+    },
     /// A queue has given up on a message.
     DeadLetter {
         queue: NodeId,
@@ -312,6 +322,8 @@ impl FrontEvent {
             FrontEvent::Captured { write, .. } => 13 << 40 ^ write,
             FrontEvent::Applied { node, write, .. } => word(14, node, node, write),
             FrontEvent::Admitted { client } => 15 << 40 ^ u64::from(client),
+            FrontEvent::LeaseOver { service, late_ms } => word(19, service, service, late_ms.into()),
+            FrontEvent::TokenRefused { service, token } => word(20, service, service, token),
             FrontEvent::DeadLetter { queue } => word(16, queue, queue, 0),
             FrontEvent::Promoted { node } => word(17, node, node, 0),
             FrontEvent::Scales { autoscaler, to, .. } => word(18, autoscaler, autoscaler, to.into()),

@@ -10,7 +10,7 @@
 //! when it is first drawn. A new name makes a new part; what two parts share is a file of its own. A part can have a style
 //! sheet (`STYLED` below), and asks its worker by `crates/session/src/question.rs`, which the first page carries as bytes. A
 //! component with a state of its own is a view too: `crates/page/src/faults/form.rs`. What is no view begins with a function
-//! inside `in_later_part!`, which its callers await: `crates/page/src/sizing/mod.rs` in the page, `src/worker/reports.rs` in
+//! inside `in_later_part!`, which its callers await: `crates/page/src/sizing/mod.rs` in the page, `worker/reports.rs` in
 //! the worker. What the first page mentions anywhere else stays in it: `cargo xtask build` prints the size of every part.
 
 use super::first_words;

@@ -70,6 +70,7 @@ mod sizing;
 mod teach;
 mod theme;
 mod view;
+pub mod worker;
 mod worker_link;
 mod worker_pool;
 

@@ -182,6 +182,11 @@ impl<S: StateMachine> Raft<S> {
         self.is_leader() || now < self.loyal_until
     }
 
+    /// Whether it has begun a term, and voted for itself.
+    pub fn is_candidate(&self) -> bool {
+        matches!(self.role(), Role::Candidate { election, .. } if election != Election::PreVote)
+    }
+
     /// Whether it has lost its disk, and does not vote yet.
     pub fn abstains(&self) -> bool {
         self.abstains_until.is_some()

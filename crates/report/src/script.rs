@@ -25,6 +25,8 @@ pub struct ScriptReport {
     pub rows: BTreeMap<String, Option<Number>>,
     /// Requests, faults, and decisions about messages.
     pub moves: usize,
+    /// Nodes that are down in the end.
+    pub nodes_down: usize,
     pub clients: BTreeMap<String, ClientReport>,
 }
 
@@ -66,6 +68,7 @@ impl ScriptReport {
             final_rows: rows.iter().filter_map(|(key, value)| Some(((*key).clone(), (*value)?))).collect(),
             rows: rows.iter().map(|(key, value)| (key.to_string(), *value)).collect(),
             moves: script.steps.iter().filter(|step| step.action.is_move()).count(),
+            nodes_down: run.world().node_ids().filter(|node| run.world().body(*node).is_down()).count(),
             clients: clients
                 .map(|client| (client.to_string(), ClientReport::of(run, runner, client)))
                 .collect(),

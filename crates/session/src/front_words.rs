@@ -173,6 +173,12 @@ pub(super) fn tell(run: &ClusterRun, event: &FrontEvent) -> Option<(Severity, St
         FrontEvent::Skipped { worker } => {
             (Severity::Warning, text!("said.worker.skipped", node = name(worker)))
         }
+        FrontEvent::LeaseOver { service, late_ms } => {
+            (Severity::Warning, text!("said.lease_over", node = name(service), late_ms))
+        }
+        FrontEvent::TokenRefused { service, token } => {
+            (Severity::Good, text!("said.token_refused", node = name(service), token))
+        }
         FrontEvent::DeadLetter { queue } => {
             let messages =
                 run.world().process(*queue).as_queue().map_or(0, |queue| queue.dead_letters()).max(1);

@@ -184,11 +184,13 @@ impl Narrator {
             Notable::Service(event) => tell_service(run, event)?,
             Notable::Front(event) => {
                 let (severity, text) = front_words::tell(run, event)?;
-                return Some((
-                    matches!(event, FrontEvent::DeadLetter { .. }).then_some(Topic::DeadLetters),
-                    severity,
-                    text,
-                ));
+                let topic = match event {
+                    FrontEvent::DeadLetter { .. } => Some(Topic::DeadLetters),
+                    FrontEvent::LeaseOver { .. } => Some(Topic::LeaseOver),
+                    FrontEvent::TokenRefused { .. } => Some(Topic::TokenRefused),
+                    _ => None,
+                };
+                return Some((topic, severity, text));
             }
             Notable::CopyLacks { part, writes } => {
                 let text = text!("said.copy.lacks", part = front_words::part_name(run, *part), writes);
@@ -227,7 +229,15 @@ impl Narrator {
                 let (shard, servers) =
                     (shard_name(run, &self.ranges, server.shard() as u8), server.servers().len());
                 let voters = server.raft().map_or(servers, |raft| raft.voters().count());
-                (Severity::Warning, text!("said.no_leader", shard, majority = voters / 2 + 1, voters))
+                let stands = |node: &&NodeId| {
+                    let raft = run.world().process(**node).as_mysql().and_then(|server| server.raft());
+                    !run.world().body(**node).is_down() && raft.is_some_and(|raft| raft.is_candidate())
+                };
+                let said = match server.servers().iter().filter(stands).count() {
+                    candidates if candidates > voters / 2 => text!("said.split_vote", shard, candidates),
+                    _ => text!("said.no_leader", shard, majority = voters / 2 + 1, voters),
+                };
+                (Severity::Warning, said)
             }
             Notable::StillAsked { node, by } => {
                 (Severity::Warning, text!("said.still_asked", node = name(run, *node), by = name(run, *by)))

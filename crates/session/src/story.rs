@@ -29,6 +29,8 @@ pub enum Topic {
     CopyRepeats(u8),
     Conflicts,
     DeadLetters,
+    LeaseOver,
+    TokenRefused,
     InDoubt,
     Resolved,
     CommittedInPart,

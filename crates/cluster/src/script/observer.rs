@@ -107,7 +107,7 @@ impl Observer {
             || is_cut(world, message.to, message.from)
             || matches!(
                 message.cargo.purpose,
-                Purpose::Raft(Says::RequestVote { election: Election::PreVote, .. })
+                Purpose::Raft(Says::RequestVote { election: Election::PreVote, .. } | Says::Appended { .. })
             );
         if !is_in_vain || [message.from, message.to].iter().any(|end| self.nodes[end.index()].raft.is_none())
         {

@@ -6,7 +6,7 @@
 
 use super::Application;
 use super::program::SECOND_CALL;
-use crate::message::FrontHost;
+use crate::message::{FrontEvent, FrontHost};
 use faultline_engine::process::LOCAL_EPOCH_NS;
 use faultline_engine::{Context, SimDuration};
 use faultline_workload::operation::{
@@ -74,7 +74,17 @@ impl Application {
         let own =
             execution.leases.taken.iter().rfind(|(lock, _)| execution.program.instructions[*lock].row == row);
         let identity = own.map_or(0, |(_, write)| write.value);
+        execution.leases.taken.retain(|(_, write)| write.value != identity);
         self.replace_lock(id, identity, FREE, ctx);
+    }
+
+    /// Reports a write of a request whose lease is over. The request itself does not notice.
+    pub(super) fn report_if_late<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
+        let ends = self.execution(id).leases.taken.iter().filter_map(|(_, write)| write.number).min();
+        let late = ends.and_then(|ends_ms| u32::try_from(wall_clock_ms(ctx) - i64::from(ends_ms)).ok());
+        if let Some(late_ms @ 1..) = late {
+            ctx.output(FrontEvent::LeaseOver { service: ctx.id(), late_ms });
+        }
     }
 
     /// A call of the instruction `lock` or `unlock` has ended.

@@ -288,6 +288,9 @@ impl Application {
             Some(open) if open.buffered().any(|write| write.key == request.key) => return false,
             _ => request,
         };
+        if request.is_write() {
+            self.report_if_late(id, ctx);
+        }
         self.call_for(id, request, ctx);
         true
     }
@@ -328,6 +331,9 @@ impl Application {
         let (response, execution) = (answers[answers.len() - 1], self.execution(id));
         if execution.instruction().is_some_and(|own| matches!(own.verb, Verb::Lock { .. } | Verb::Unlock)) {
             return self.lock_call_ended(id, request, response, ctx);
+        }
+        if response.outcome == Outcome::Failed(Cause::StaleToken) {
+            ctx.output(FrontEvent::TokenRefused { service: ctx.id(), token: request.after });
         }
         match (request.kind, response.outcome) {
             (OperationKind::Commit, _) => self.transaction_ended(id, answers, ctx),

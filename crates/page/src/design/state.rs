@@ -38,6 +38,8 @@ pub struct Refusal {
     /// The switch that is to blame, where it is one.
     pub place: Option<Place>,
     pub words: String,
+    /// The same with the name of the setting, for where its switch is not shown.
+    pub named: String,
 }
 
 /// What can happen to a design.
@@ -163,7 +165,8 @@ impl Design {
             Some(_) => text!("design.refused", problem),
             None => format!("{field} {problem}."),
         };
-        self.refusal = Some(Refusal { place, words });
+        let name = field.rsplit('.').next().unwrap_or(field);
+        self.refusal = Some(Refusal { place, words, named: format!("`{name}` {problem}.") });
     }
 
     /// The settings that would be otherwise with the defaults of a system, each in words.

@@ -263,11 +263,16 @@ impl View for Switches {
         let rows = SettingRows { design: self.design.clone(), send: self.send.clone() };
         let switch = |path: &String| {
             let field = written(&resolve(&self.design.running, path).ok()?);
-            self.design.switch_of(&field).map(|switch| rows.row(&switch))
+            self.design.switch_of(&field)
         };
+        let switches: Vec<_> = self.paths.iter().filter_map(switch).collect();
+        // A switch can clash with a setting that the figure does not offer.
+        let is_elsewhere = |place| switches.iter().all(|switch| Some(switch.place) != place);
+        let refusal = self.design.refusal.as_ref().filter(|refusal| is_elsewhere(refusal.place));
         html! {
             <div class="live-switches" role="group" aria-label={text!("figure.switches")}>
-                { for self.paths.iter().filter_map(switch) }
+                { for switches.iter().map(|switch| rows.row(switch)) }
+                if let Some(refusal) = refusal { <p class="refusal" role="alert">{ crate::playground::marked(&refusal.named) }</p> }
             </div>
         }
     }

@@ -27,7 +27,7 @@ struct Page {
     has_to_draw: bool,
 }
 
-/// What `src/worker.rs` does with a message.
+/// What the page's worker does with a message.
 fn answer(driver: &mut Driver, message: ToWorker) -> Vec<FromWorker> {
     match &message {
         ToWorker::Follow(order) => vec![driver.follow(order)],

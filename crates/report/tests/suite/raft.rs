@@ -200,6 +200,15 @@ fn a_paused_holder_of_a_lock_destroys_data_unless_it_passes_its_token() {
     assert_eq!(counted(&locked(""), &json!([])), (false, false));
     assert_eq!(counted(&locked(""), &pauses), (true, false));
     assert_eq!(counted(&locked(" with token"), &pauses), (false, true));
+    let told = |token: &str, faults: &Value| {
+        let data = json!({"totals": {"initial": 0}, "locks": {}});
+        let story = story(&run(scenario(&served(json!({}), data, &locked(token), faults.clone()))));
+        ["after its lease has ended", "has seen a higher token"].map(|words| story.contains(words))
+    };
+    assert_eq!(
+        [told("", &json!([])), told("", &pauses), told(" with token", &pauses)],
+        [[false; 2], [true, false], [true; 2]]
+    );
 }
 
 #[test]

@@ -45,7 +45,7 @@ use crate::record::{MySqlDisk, MySqlRecord, SqlRecord};
 use crate::settings::{Consensus, SqlSettings};
 use crate::tables::Tables;
 use faultline_engine::{Context, NodeId, PagedLog, SimTime};
-use faultline_raft::{AppendEntries, Election, Members, Message, Raft, Role, Settings, Synced};
+use faultline_raft::{AppendEntries, Members, Message, Raft, Settings, Synced};
 use host::{OnServer, on_disk};
 pub(super) use reads::Answer;
 use reads::Unconfirmed;
@@ -280,7 +280,7 @@ impl MySql {
         if raft.is_settled() && raft.entries().last_index() == executed.sequence {
             return self.take_office(ctx);
         }
-        let stands = matches!(raft.role(), Role::Candidate { election, .. } if election != Election::PreVote);
+        let stands = raft.is_candidate();
         let leader = raft.leader().filter(|_| !raft.is_leader());
         let abstains = raft.abstains();
         if std::mem::replace(&mut group.abstains, abstains) != abstains {

@@ -3,23 +3,24 @@
 //! No run needs this code to play. It is a later part of the site's WebAssembly, loaded when the page first asks.
 
 use super::post;
-use faultline::by_hand::{self, follow::follow};
-use faultline::challenge::attempt::{Attempt, design_in};
-use faultline::challenge::file::Challenge;
-use faultline::on_call::night;
-use faultline::report::for_page;
-use faultline::report::outcome::outcome;
-use faultline::report::questions;
-use faultline::scenario::parse::read_file;
-use faultline::scenario::{self, ScenarioError};
-use faultline::search::rig::Rig;
-use faultline::search::shrink::{self, Shrink};
-use faultline::session::driver::Driver;
-use faultline::session::link::ShareLink;
-use faultline::session::protocol::{FromWorker, ToWorker};
-use faultline::session::question::{Answer, Picture, Question};
-use faultline::session::run::ScriptPlayer;
-use faultline::ui::in_later_part;
+use crate::in_later_part;
+use faultline_by_hand::{self as by_hand, follow::follow};
+use faultline_challenge::attempt::{Attempt, design_in};
+use faultline_challenge::file::Challenge;
+use faultline_on_call::night;
+use faultline_report::for_page;
+use faultline_report::outcome::outcome;
+use faultline_report::questions;
+use faultline_scenario::parse::read_file;
+use faultline_scenario::{self as scenario, ScenarioError};
+use faultline_search::rig::Rig;
+use faultline_search::shrink::{self, Shrink};
+use faultline_session::driver::Driver;
+use faultline_session::link::ShareLink;
+use faultline_session::protocol::{FromWorker, ToWorker};
+use faultline_session::question::{Answer, Picture, Question};
+use faultline_session::run::ScriptPlayer;
+use faultline_texts::text;
 use std::cell::RefCell;
 use wasm_bindgen::JsCast;
 use wasm_split_helpers::SplitLoaderError;
@@ -49,7 +50,7 @@ in_later_part! {
 in_later_part! {
     grading,
     fn load_grading() -> Result<Teach, SplitLoaderError> {
-        Ok(faultline::learn::grades::job::work)
+        Ok(faultline_learn::grades::job::work)
     }
 }
 
@@ -76,7 +77,7 @@ fn ask(driver: &Driver, question: &[u8]) -> Result<Reply, String> {
     let question: Question = postcard::from_bytes(question).map_err(|error| error.to_string())?;
     let answer = match question {
         Question::Look(sight) => {
-            let session = driver.session().ok_or("no run is open: open a scenario first")?;
+            let session = driver.session().ok_or(text!("worker.no-run"))?;
             let followed = questions::mark_of(session, &sight).and_then(|mark| follow(session, mark));
             let followed = followed.map(|playback| playback.to_bytes()).unwrap_or_default();
             Answer::Seen(Picture { followed, ..questions::look(session, &sight)? })
@@ -100,7 +101,7 @@ fn ask(driver: &Driver, question: &[u8]) -> Result<Reply, String> {
             let run = ShareLink::decode(&link).map_err(|error| error.to_string())?;
             let wanted = (usize::from(cluster), broken);
             let mut search = Shrink::new(&run.scenario, run.seed, &run.commands, wanted, shrink::RUNS)
-                .ok_or("the run of the link does not break that promise")?;
+                .ok_or(text!("worker.promise-kept"))?;
             return Ok(Reply::Begun(Box::new(move || {
                 let told = search.tell();
                 let is_over = told.link.is_some();
@@ -132,8 +133,7 @@ fn ask(driver: &Driver, question: &[u8]) -> Result<Reply, String> {
 }
 
 async fn teach(job: Vec<u8>) {
-    let work =
-        load_grading().await.map_err(|_| "Grading could not be loaded. Is there a connection?".to_string());
+    let work = load_grading().await.map_err(|_| text!("worker.grading-not-loaded").to_string());
     let answer = work.and_then(|work| work(&job)).map_or_else(FromWorker::Refused, FromWorker::Told);
     post(&js_sys::global().unchecked_into(), &answer);
 }

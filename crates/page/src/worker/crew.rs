@@ -1,9 +1,10 @@
 //! The workers that the playground's worker starts as its lanes. What is said to them is the [`Leader`]'s to decide.
 
 use super::{Worker, clock, post, resume};
-use faultline::session::driver::Driver;
-use faultline::session::lanes::{Leader, Post};
-use faultline::session::protocol::{FromWorker, ToWorker};
+use faultline_session::driver::Driver;
+use faultline_session::lanes::{Leader, Post};
+use faultline_session::protocol::{FromWorker, ToWorker};
+use faultline_texts::text;
 use js_sys::Uint8Array;
 use std::cell::RefCell;
 use std::rc::Weak;
@@ -104,7 +105,7 @@ impl Crew {
     }
 
     pub fn give_up(self, driver: &mut Driver) {
-        web_sys::console::warn_1(&"A worker has failed. The run goes on in one worker, more slowly.".into());
+        web_sys::console::warn_1(&text!("worker.lane-failed").into());
         self.leader.give_up(driver);
     }
 

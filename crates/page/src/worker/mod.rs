@@ -8,8 +8,9 @@ mod crew;
 mod reports;
 
 use crew::Crew;
-use faultline::session::driver::Driver;
-use faultline::session::protocol::{FromWorker, ToWorker};
+use faultline_session::driver::Driver;
+use faultline_session::protocol::{FromWorker, ToWorker};
+use faultline_texts::text;
 use js_sys::Function;
 use reports::{Reply, Reports, Search, is_for_reports};
 use std::cell::RefCell;
@@ -94,9 +95,7 @@ fn resume(owner: &Rc<RefCell<Worker>>) {
                 wasm_bindgen_futures::spawn_local(load_reports(owner.clone()));
             }
             Ok(message) => worker.handle(message),
-            Err(_) => {
-                worker.refuse("The page and its simulation are of different versions. Reload the page.")
-            }
+            Err(_) => worker.refuse(text!("worker.other-version")),
         }
     }
 }
@@ -108,7 +107,7 @@ async fn load_reports(owner: Rc<RefCell<Worker>>) {
     (worker.reports, worker.is_loading) = (reports, false);
     if reports.is_none() {
         worker.waiting.pop_front();
-        worker.refuse("A part of the simulation could not be loaded. Is there a connection?");
+        worker.refuse(text!("worker.part-not-loaded"));
     }
     drop(worker);
     resume(&owner);
