@@ -4,9 +4,6 @@ use crate::leader::{Progress, Transfer};
 use crate::{Durable, Election, Host, Log, Members, Message, Record, Settings, StateMachine, Synced};
 use faultline_engine::{SimDuration, SimTime};
 
-/// A server that has lost its disk waits so many election time-outs for a leader.
-const FORCED_AFTER: u64 = 20;
-
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Role {
     Follower,
@@ -92,7 +89,7 @@ impl<S: StateMachine> Raft<S> {
     pub fn start(&mut self, is_new_group: bool, host: &mut impl Host<S>) {
         let timeout = self.settings.election_timeout;
         if !is_new_group && self.current_term == 0 {
-            self.abstains_until = Some(host.now() + SimDuration(timeout.0 * FORCED_AFTER));
+            self.abstains_until = Some(host.now() + SimDuration(timeout.0 * self.settings.abstention));
         }
         if !is_new_group && self.settings.leases {
             self.loyal_until = host.now() + timeout;

@@ -21,6 +21,8 @@ pub struct Settings {
     pub syncs_entries: bool,
     /// Something outside names the leader of each term, and nobody stands for election.
     pub is_appointed: bool,
+    /// A server that has lost its disk waits so many election time-outs for a leader, and then votes all the same.
+    pub abstention: u64,
     /// Entries in one message at most.
     pub entries_max: u64,
     /// The mistake of figure 8: a leader commits an entry of an earlier term because a majority has it.
@@ -40,6 +42,7 @@ impl Settings {
             leases: false,
             syncs_entries: true,
             is_appointed: false,
+            abstention: 20,
             entries_max: 64,
             counts_old_terms: false,
         }

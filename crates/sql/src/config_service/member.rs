@@ -12,6 +12,8 @@ use std::rc::Rc;
 /// What the service's nodes say to each other.
 pub type Agreement = Message<Applied>;
 
+/// The leases that a node without its disk waits for a leader. No shard fails over meanwhile, so it only outlasts one election.
+const ABSTENTION: u64 = 3;
 /// Most states that wait for agreement; beyond, nothing new is proposed.
 const PROPOSED_MAX: u64 = 1_024;
 /// Agreed states that a log keeps for a follower that is behind.
@@ -50,7 +52,11 @@ impl Member {
     pub fn new(settings: Rc<SqlSettings>, place: usize) -> Member {
         let lease = settings.failover.leader_lease;
         let heartbeat = SimDuration(lease.0 / HEARTBEATS_PER_LEASE);
-        let rules = Settings { leases: true, ..Settings::new(settings.config.len(), lease, heartbeat) };
+        let rules = Settings {
+            leases: true,
+            abstention: ABSTENTION,
+            ..Settings::new(settings.config.len(), lease, heartbeat)
+        };
         let first = Rc::new(ConfigState::first(Rc::clone(&settings.first_map)));
         Member { raft: Raft::new(rules, place), group: Group { settings, first } }
     }
