@@ -75,8 +75,11 @@ fn placement(path: &str, scenario: &Scenario, design: &Design, nodes: &[(String,
             let possible = nodes.iter().map(|(node, _)| node.clone()).collect();
             return Err(ScenarioError::unknown(at("nodes"), "node", name, possible));
         }
-        if let Some(role) = place.roles.iter().find(|role| !nodes.iter().any(|(_, own)| own == *role)) {
-            let possible = names::ROLES.iter().map(|role| role.to_string()).collect();
+        // A database that is switched to Raft keeps what is said of its configuration service, for when it is switched back.
+        let is_off = |role: &str| role == names::CONFIG && design.databases().any(|(_, sql)| sql.has_raft());
+        let has = |role: &str| nodes.iter().any(|(_, own)| *own == role);
+        if let Some(role) = place.roles.iter().find(|role| !has(role) && !is_off(role)) {
+            let possible = names::ROLES.into_iter().filter(|role| has(role)).map(str::to_string).collect();
             return Err(ScenarioError::unknown(at("roles"), "role", role, possible));
         }
     }
