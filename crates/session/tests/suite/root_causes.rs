@@ -110,6 +110,18 @@ fn one_cut_between_zones_is_one_cause() {
 }
 
 #[test]
+fn a_lone_server_that_returns_without_its_last_writes_is_not_told_as_a_failover() {
+    let lazy = json!({"redo_log_sync": {"every_ms": 3_000}, "binlog_sync": {"every_ms": 3_000}});
+    let crash = json!({"crash": {"nodes": {"parts": ["db"]}}});
+    let session = shop(&json!({"rate_per_s": 100}), &json!({}), &lazy, Some(crash));
+    let story: String = session.narration().map(|line| line.text.as_str()).collect();
+    assert!(
+        story.contains("**db-mysql-1-1** has come back without them") && !story.contains("new primary"),
+        "{story}"
+    );
+}
+
+#[test]
 fn a_lone_server_that_loses_its_disk_is_not_told_as_a_failover() {
     let wipe = json!({"crash": {"nodes": {"parts": ["db"]}, "disk_lost": true}});
     let session = shop(&json!({"rate_per_s": 100}), &json!({}), &json!({}), Some(wipe));
