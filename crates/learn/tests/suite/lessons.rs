@@ -224,7 +224,7 @@ const TRIED: &[Tried] = &[
     ("cost", "mysql_machine", &["m6i.large, 2 cores", "m6i.xlarge, 4 cores"], &["m6i.2xlarge, 8 cores", "m6i.4xlarge, 16 cores"]),
     ("cost", "replicas", &[], &["0", "2"]),
     ("finding-what-breaks-it", "replicas", &[], &["2", "4"]),
-    ("finding-what-breaks-it", "replication", &["all replicas", "a majority (Raft)"], &["no replica", "some replicas, for a while"]),
+    ("finding-what-breaks-it", "replication", &["all replicas"], &["no replica", "some replicas, for a while", "a majority (Raft)"]),
     ("finding-what-breaks-it", "health_check.interval_ms", &[], &["50", "5000", "60000"]),
 ];
 
