@@ -219,3 +219,35 @@ test("an interview keeps an unfinished drawing, also when an answer changes its 
   await opened.takeScreenshot("keeping-interview");
   opened.assertNoProblems();
 });
+
+test("the clock of an interview does not write over what another tab has drawn", async () => {
+  const opened = await open("#/interview/url-shortener");
+  const { page } = opened;
+  for (const name of ["Begin a mock interview", "Go on to the estimates", "Go on to the board"]) await press(page, name);
+  await page.locator(".board-start").waitFor();
+  await addParts(page, "Users", "Service", "Database");
+  const parts = ["Database", "Service", "Users"];
+  const key = "faultline-interview-url-shortener";
+  await isKept(page, key, '"database"');
+  const second = await page.context().newPage();
+  await second.goto(`${settings.url}#/interview/url-shortener`);
+  await shows(second, parts, 0);
+  // A tab learns late of what another one has stored. This one learns nothing until it is told to.
+  await page.evaluate((key) => {
+    const { getItem, setItem } = Storage.prototype;
+    const known = { [key]: localStorage[key] };
+    window.writes = 0;
+    Storage.prototype.getItem = (key) => known[key] ?? null;
+    Storage.prototype.setItem = function (key, value) {
+      [known[key], window.writes] = [value, window.writes + 1];
+      setItem.call(this, key, value);
+    };
+    window.catchUp = () => Object.assign(Storage.prototype, { getItem, setItem });
+  }, key);
+  await addAlone(second, "Workers");
+  const writes = await page.evaluate(() => window.writes);
+  await page.waitForFunction((writes) => window.writes > writes + 1, writes);
+  await page.evaluate(() => void window.catchUp());
+  for (const tab of [page, second]) await shows(tab, [...parts, "Workers"].sort(), 1);
+  opened.assertNoProblems();
+});

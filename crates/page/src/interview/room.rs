@@ -230,6 +230,10 @@ impl Room {
             let proposed = Some(json_of(&scenario).into());
             props.send.emit(Message::ShowBoards(Boards { proposed, ..Boards::one(Some(0), None) }));
         }
+        // That tab has counted this second.
+        if self.sitting.as_ref().is_some_and(|own| own.spent() < kept.spent()) {
+            self.ticked_ms = now_ms();
+        }
         self.sitting = Some(kept);
     }
 
