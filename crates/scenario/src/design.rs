@@ -200,6 +200,7 @@ impl Design {
             parts,
         };
         design.find_meanings();
+        design.route_named_data();
         design.divide_data();
         design
     }

@@ -138,11 +138,12 @@ impl Design {
 
     // Logs and queues.
 
-    /// The log or the queue to which a service writes a kind of data, in place of its stores. One that nobody calls writes nothing.
+    /// The log or the queue to which a service writes a kind of data, in place of its stores. One that nobody asks for it writes nothing.
     pub fn published_to(&self, service: usize, data: &str) -> Option<usize> {
         let taking =
             self.called_by(service).find(|wire| wire.meaning == Meaning::Instead && self.carries(wire, data));
-        taking.filter(|_| self.callers_of(service).next().is_some()).map(|wire| wire.to)
+        let is_asked = |wire: &Wire| !self.has_own_kinds() || self.carries(wire, data);
+        taking.filter(|_| self.wires_to(service).any(is_asked)).map(|wire| wire.to)
     }
 
     /// The log or the queue that workers read.
@@ -289,6 +290,32 @@ impl Design {
             })
         };
         is_read.then(|| ends(false)).flatten().or_else(|| ends(true))
+    }
+
+    /// Where the ways of a router end at different stores for a kind of data, and a wire further down one way names that kind, the
+    /// router sends it there. So a feed service gets the timelines that it reads, and the service beside it gets the rest.
+    pub(super) fn route_named_data(&mut self) {
+        let kinds = |wire: &Wire| -> Vec<String> {
+            let is_plain = self.called_by(wire.from).all(|other| other.data.is_empty());
+            if !self.kind_of(wire.from).is_router() || !wire.meaning.asks() || !is_plain {
+                return wire.data.clone();
+            }
+            let further = self.reach(wire.to, |wire| wire.meaning.asks());
+            let asking =
+                self.wires.iter().filter(|other| further.contains(&other.from) && other.meaning.asks());
+            let named: BTreeSet<&String> = asking.flat_map(Wire::data).collect();
+            let is_disputed = |part: usize, data: &str| {
+                let mut ends = self.asked_first(part, data);
+                ends.retain(|end| !self.only_searches(*end));
+                let has_store = ends.iter().any(|end| self.is_store(*end));
+                has_store && ends.iter().any(|one| ends.iter().any(|other| !self.are_peers(*one, *other)))
+            };
+            let parts_here =
+                named.iter().any(|data| is_disputed(wire.from, data) && !is_disputed(wire.to, data));
+            if parts_here { named.into_iter().cloned().collect() } else { Vec::new() }
+        };
+        let named: Vec<Vec<String>> = self.wires.iter().map(kinds).collect();
+        self.wires.iter_mut().zip(named).for_each(|(wire, data)| wire.data = data);
     }
 
     /// Where no wire names data and requests end at several stores, gives each of them an equal share of the rows.

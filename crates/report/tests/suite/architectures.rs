@@ -169,6 +169,32 @@ fn a_service_that_only_searches_gets_searches_and_no_write() {
     }
 }
 
+#[test]
+fn a_feed_service_gets_the_kind_of_data_that_its_wire_names() {
+    let mut feed = drawn(
+        "people>balancer balancer>app balancer>app2 app>db app>queue workers>queue workers>cache app2>cache",
+    );
+    feed["workload"]["data"] = json!({"posts": {}, "feeds": {}});
+    feed["workload"]["requests"] =
+        json!({"post": {"steps": ["write posts"]}, "scroll": {"share": 4, "steps": ["read feeds"]}});
+    let wires = &mut feed["clusters"][0]["design"]["wires"];
+    wires[6] = json!({"from": "workers", "to": "cache", "fan_out": 5, "into": "feeds"});
+    wires[7] = json!({"from": "app2", "to": "cache", "data": ["feeds"]});
+    let report = Drawn(feed).run();
+    let (posts, scrolls) = (handled(&report, "app"), handled(&report, "app2"));
+    assert!((150..250).contains(&posts) && (700..900).contains(&scrolls), "{:?}", report.parts);
+    assert!(handled(&report, "cache").abs_diff(scrolls + 5 * posts) < 20, "{:?}", report.parts);
+    assert_eq!(unanswered(&report), 0);
+}
+
+#[test]
+fn a_queue_takes_no_writes_of_rows_that_its_service_is_never_asked_for() {
+    let posting = "people>balancer balancer>app balancer>app2 app>db app>queue workers>queue workers>db";
+    let report = draw(&format!("{posting} workers>cache app2>cache")).run();
+    assert!(report.parts.keys().all(|key| handled(&report, key) > 100), "{:?}", report.parts);
+    assert_eq!(unanswered(&report), 0);
+}
+
 // The CDN.
 
 /// The hit rate of an LRU cache by Che, Tung and Wang (2002), for reads whose keys follow Zipf's law.

@@ -154,7 +154,7 @@ impl Known<'_> {
                 None => Ok(()),
             };
         };
-        let what = if data.is_empty() { "rows" } else { data };
+        let what = if data.is_empty() || design.has_own_kinds() { "rows" } else { data };
         if self.scenario.workload.counts {
             let problem = "takes events that workers do again after a crash, and `workload.counts` adds to rows: they would count \
                            twice; draw a counting service, or leave `counts` out";
