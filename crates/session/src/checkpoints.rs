@@ -13,7 +13,7 @@ use std::rc::Rc;
 /// Checkpoints that one future keeps.
 pub const CHECKPOINTS_MAX: usize = 32;
 /// The fewest, whatever their size.
-pub const CHECKPOINTS_MIN: usize = 4;
+pub const CHECKPOINTS_MIN: usize = 3;
 /// What checkpoints take that share nothing with each other, at most, above the fewest.
 const BYTES_MAX: usize = 512 << 20;
 /// Each time a worker's memory grows beyond this, checkpoints make room. WebAssembly never gives memory back.

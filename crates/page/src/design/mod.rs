@@ -14,6 +14,7 @@ mod switch;
 use super::site;
 use faultline_texts::text;
 use serde_json::Value;
+use std::cell::OnceCell;
 use std::rc::Rc;
 
 pub use row::{SettingRows, focus};
@@ -25,9 +26,16 @@ const FILE: &str = "static/switches.json";
 
 /// The site's switches, in order.
 pub async fn read_switches() -> Result<Rc<Vec<Value>>, String> {
+    thread_local! {
+        /// The file is large, and every board and every figure needs it.
+        static READ: OnceCell<Rc<Vec<Value>>> = const { OnceCell::new() };
+    }
+    if let Some(switches) = READ.with(|read| read.get().cloned()) {
+        return Ok(switches);
+    }
     let text = site::read(FILE).await?;
     match faultline_scenario::document::parse_tree(&text) {
-        Ok(Value::Array(switches)) => Ok(Rc::new(switches)),
+        Ok(Value::Array(switches)) => Ok(READ.with(|read| read.get_or_init(|| Rc::new(switches)).clone())),
         _ => Err(text!("design.no-switches", file = FILE)),
     }
 }
