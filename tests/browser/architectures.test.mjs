@@ -34,3 +34,26 @@ test("idle workers leave the rest running, a queue gives them work, and its wire
   await page.locator(".region").waitFor({ state: "detached" });
   opened.assertNoProblems();
 });
+
+test("choosing Raft adds followers, and a board that is emptied forgets its traffic", async () => {
+  const opened = await openPage(browser, { url: `${settings.url}#/build`, screen: { viewport: { width: 1280, height: 720 } } });
+  const { page } = opened;
+  const runsAt = (rate) =>
+    page.waitForFunction((rate) => JSON.parse(localStorage["faultline-board"]).workload.rate_per_s === rate, rate);
+  await addParts(page, "Users", "Service", "Database");
+  await page.getByLabel("A commit waits for").selectOption({ label: "a majority (Raft)" });
+  await page.getByText("each shard now has a leader and 2 followers").first().waitFor();
+  await page.locator('.hold[aria-label^="Database, 3 nodes"]').waitFor();
+  await opened.takeScreenshot("raft-chosen");
+
+  await partIn(page, "Users").click();
+  await page.keyboard.press("+");
+  await runsAt(400);
+  await page.keyboard.press("Control+a");
+  await page.keyboard.press("Delete");
+  await page.locator(".board-start").waitFor();
+  await runsAt(200);
+  await page.keyboard.press("Control+z");
+  await runsAt(400);
+  opened.assertNoProblems();
+});

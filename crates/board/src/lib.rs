@@ -19,6 +19,7 @@ mod notes;
 pub mod ready_made;
 pub mod refusal;
 pub mod regions;
+pub mod replication;
 pub mod requests;
 pub mod routes;
 pub mod wire;

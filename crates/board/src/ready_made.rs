@@ -77,7 +77,7 @@ impl ReadyMade {
             ),
             ReadyMade::UnderALock => (
                 &[
-                    "job: lock totals in locks for 200 ms, read totals with token, wait 20 ms, write totals = totals + 1 with token, unlock totals",
+                    "job: lock totals in locks for 200 ms, read totals with token, wait 5 ms, write totals = totals + 1 with token, unlock totals",
                 ],
                 "totals",
                 0,

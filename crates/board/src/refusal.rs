@@ -99,9 +99,16 @@ impl Fix {
 /// the way. Taking the part away comes last.
 pub fn fixes(scenario: &Value, cluster: usize, key: &str) -> Vec<Fix> {
     let drawing = Drawing::new(scenario["clusters"][cluster]["design"].clone());
-    let others = drawing.parts().into_iter().map(|part| part.key).filter(|other| *other != key);
+    let mut others: Vec<&str> =
+        drawing.parts().into_iter().map(|part| part.key).filter(|other| *other != key).collect();
+    // What no part of its kind calls yet was most likely drawn for it, as an index is for a search service.
+    let wired = drawing.wires();
+    others.sort_by_key(|other| {
+        let is_alike = |part: &str| drawing.kind(part) == drawing.kind(key);
+        is_alike(other) || wired.iter().any(|(from, to)| to == other && is_alike(from))
+    });
     let wire = |from: &str, to: &str| Fix::Wire { from: from.to_string(), to: to.to_string() };
-    let wires = others.flat_map(|other| [wire(key, other), wire(other, key)]);
+    let wires = others.into_iter().flat_map(|other| [wire(key, other), wire(other, key)]);
     let added = TRIED.map(|kind| Fix::Add { kind, beside: key.to_string() });
     let blamed = format!("clusters[{cluster}].design.parts.{key}");
     let rank = |fix: Fix| {

@@ -3,6 +3,7 @@
 mod clipping;
 mod load;
 mod refusal;
+mod replication;
 mod requests;
 mod routes;
 mod typed_numbers;

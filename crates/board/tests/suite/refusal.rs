@@ -45,3 +45,12 @@ fn an_aside_about_fields_of_files_is_left_out() {
         "give them different data, or wait (“Time-out”)"
     );
 }
+
+#[test]
+fn a_part_that_no_other_service_calls_is_offered_first() {
+    let parts = json!({"users": {"users": {}}, "lb": {"load_balancer": {}}, "app": {"service": {}}, "db": {"database": {}},
+        "finder": {"service": {}}, "search": {"search_index": {}}});
+    let wires = json!([["users", "lb"], ["lb", "app"], ["lb", "finder"], ["app", "db"], ["db", "search"]]);
+    let offered = fixes(&scenario(&parts, &wires), 0, "finder");
+    assert!(offered.contains(&Fix::Wire { from: "finder".into(), to: "search".into() }), "{offered:?}");
+}

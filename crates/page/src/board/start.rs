@@ -75,6 +75,11 @@ pub fn put(drawing: &mut Drawing, kinds: &[Kind]) {
     }
 }
 
+/// The workload of an empty board.
+pub(super) fn usual_traffic() -> serde_json::Value {
+    json!({"rate_per_s": 200, "reads": 0.9, "keys": 1_000})
+}
+
 /// A scenario (JSON) with an empty board.
 pub fn empty(name: &str) -> String {
     let scenario = json!({
@@ -82,7 +87,7 @@ pub fn empty(name: &str) -> String {
         "name": "board",
         "title": name,
         "duration_ms": 60_000,
-        "workload": {"rate_per_s": 200, "reads": 0.9, "keys": 1_000},
+        "workload": usual_traffic(),
         "clusters": [{"design": {"name": name, "parts": {}}}],
     });
     scenario.to_string()

@@ -15,6 +15,7 @@ use crate::size_watch::SizeWatch;
 use crate::{gallery, instance, route};
 use faultline_board::data::forget_lost_kinds;
 use faultline_board::load::type_load;
+use faultline_board::replication::{RAFT_FOLLOWERS, add_raft_followers};
 use faultline_board::{Drawing, Kind, Place};
 use faultline_scenario::alike::run_alike;
 use faultline_session::frame::ClusterLayout;
@@ -320,6 +321,14 @@ impl Editor {
                     *design = drawing.design().clone();
                     forget_lost_kinds(&self.design.draft, &mut draft);
                     faultline_board::regions::forget_lost_regions(&self.design.draft, &mut draft);
+                    // The traffic is set at the users. Without them it could not be seen, and would refuse the next drawing.
+                    if drawing.parts().is_empty()
+                        && self.home == route::Route::Build
+                        && designs(&draft).len() == 1
+                        && !self.drawing(props).parts().is_empty()
+                    {
+                        draft["workload"] = super::start::usual_traffic();
+                    }
                     self.apply(props, draft, what);
                 }
             }
@@ -342,8 +351,13 @@ impl Editor {
         let mut design = (*self.design).clone();
         design.change(change);
         if is_setting && is_clear {
-            let draft = (*design.draft).clone();
-            return self.apply(props, draft, text!("board.set").to_string());
+            let mut draft = (*design.draft).clone();
+            let what = if add_raft_followers(&self.design.draft, &mut draft) {
+                text!("board.raft-chosen", followers = RAFT_FOLLOWERS)
+            } else {
+                text!("board.set").to_string()
+            };
+            return self.apply(props, draft, what);
         }
         self.know(&props.send, design);
         // The setting that keeps a draft from running can be found only now.
