@@ -8,6 +8,7 @@ pub use faultline_by_hand as by_hand;
 pub use faultline_call as call;
 pub use faultline_challenge as challenge;
 pub use faultline_cluster as cluster;
+pub use faultline_compose as compose;
 pub use faultline_engine as engine;
 pub use faultline_event_log as event_log;
 pub use faultline_file_kind as file_kind;

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
 
-import { fromMenu, traceOf } from "./controls.mjs";
+import { fromDesignMenu, fromMenu, traceOf } from "./controls.mjs";
 import { launchBrowser, long, openPage, runCommandLine, settings } from "./harness.mjs";
 
 /** Every page, with some of its words. */
@@ -287,6 +287,25 @@ test("what cannot be used is named, nothing changes, and a broken scenario says 
   }
   await drop(opened, "windows.json", utf16);
   await title(opened, "Zoë’s own").waitFor();
+  opened.assertNoProblems();
+  await opened.close();
+});
+
+test("a Compose file says what was guessed, opens as a design without its secrets, and is saved for Mermaid", async () => {
+  const opened = await openPage(browser, { url: `${settings.url}#/learn`, screen: { viewport: { width: 1280, height: 720 } } });
+  const { page } = opened;
+  const compose = `services:
+  shop: {build: ., environment: ["DB=mysql://root:hunter2@orders"]}
+  orders: {image: mariadb}
+  "<b>charts</b>": {image: grafana/grafana}`;
+  await drop(opened, "compose.yaml", compose);
+  await page.getByRole("dialog").getByText("<b>charts</b>: it monitors").waitFor();
+  await opened.takeScreenshot("imported");
+  await page.getByRole("button", { name: "Open the design" }).click();
+  await page.getByRole("button", { name: "Pause", exact: true }).waitFor();
+  assert.doesNotMatch(await runCommandLine("show", page.url(), "--as-design"), /hunter2/);
+  const [download] = await Promise.all([page.waitForEvent("download"), fromDesignMenu(page, "Imported system", /Mermaid/)]);
+  assert.equal(await readFile(await download.path(), "utf8"), await runCommandLine("export", page.url()));
   opened.assertNoProblems();
   await opened.close();
 });

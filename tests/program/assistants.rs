@@ -231,3 +231,18 @@ fn cancelled_calls_make_room_and_no_work_outlives_the_server() {
     thread::spawn(move || tell.send(log.read_to_end(&mut Vec::new()).is_ok()));
     assert_eq!(closed.recv_timeout(PATIENCE), Ok(true), "a run goes on");
 }
+
+#[test]
+fn a_compose_file_becomes_a_scenario_that_other_tools_take() {
+    let mut assistant = Assistant::new(&[]);
+    let made = assistant.call("import_compose", json!({"compose": crate::exchange::COMPOSE}));
+    assert!(made["left_out"][0].as_str().unwrap().starts_with("traces:"), "{made}");
+    let read = assistant.text("read_scenario", json!({"scenario": made["link"]})).unwrap();
+    assert!(read.contains("receipts") && !read.contains("hunter2"), "{read}");
+    assert!(
+        assistant
+            .text("import_compose", json!({"compose": "compose.yaml"}))
+            .unwrap_err()
+            .contains("`services`")
+    );
+}

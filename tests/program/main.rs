@@ -8,6 +8,7 @@ mod checkout;
 mod command_line;
 mod cut_ledger;
 mod drafts;
+mod exchange;
 mod grades;
 mod hand_ins;
 mod histories;

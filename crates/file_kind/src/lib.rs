@@ -63,6 +63,8 @@ pub enum Kind {
     History,
     /// Requests, to be replayed.
     Traffic,
+    /// A Docker Compose file, to be made into a scenario.
+    Compose,
     Other(Other),
 }
 
@@ -121,6 +123,9 @@ fn kind_of(text: &str) -> Kind {
     if text.starts_with("+++") || OF_LESSONS.iter().any(|block| beginning.contains(block)) {
         return Kind::Lesson;
     }
+    if is_compose(beginning) {
+        return Kind::Compose;
+    }
     if let Some(kind) = of_fields(&outermost(text)) {
         return match kind {
             Kind::Other(Other::Json) if is_traffic(beginning) => Kind::Traffic,
@@ -146,6 +151,8 @@ fn of_fields(names: &[&str]) -> Option<Kind> {
         return None;
     } else if has("invoked_ns") || has("process") && has("f") {
         Kind::History
+    } else if has("services") && !has("clusters") {
+        Kind::Compose
     } else if has("hand_in") {
         Kind::HandIn
     } else if has("faultline_progress") {
@@ -161,6 +168,21 @@ fn of_fields(names: &[&str]) -> Option<Kind> {
     } else {
         Kind::Other(Other::Json)
     })
+}
+
+/// YAML with `services` at its top, or, in the first version of the format, with an `image` or a `build` one level below.
+fn is_compose(beginning: &str) -> bool {
+    let mut lines =
+        beginning.lines().map(str::trim_end).filter(|line| !line.is_empty() && !line.starts_with('#'));
+    let is_key = |line: &str| line.split_once(':').is_some_and(|(key, _)| !key.contains([' ', '{', '[']));
+    let begins_as_yaml = lines.next().is_some_and(|first| first == "---" || is_key(first));
+    let is_sign = |line: &str| {
+        let below = line.strip_prefix("    ").or(line.strip_prefix("  ")).unwrap_or_default();
+        line.trim_start_matches(['"', '\'']).starts_with("services") && is_key(line)
+            || below.starts_with("image:")
+            || below.starts_with("build:")
+    };
+    begins_as_yaml && beginning.lines().any(is_sign)
 }
 
 fn is_traffic(beginning: &str) -> bool {

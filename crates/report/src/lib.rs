@@ -12,6 +12,7 @@ pub mod chart;
 pub mod copies;
 pub mod csv;
 pub mod cut_ledger;
+pub mod diagram;
 pub mod expression;
 pub mod files;
 pub mod for_page;

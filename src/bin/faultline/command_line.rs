@@ -9,8 +9,10 @@ mod breaking;
 mod challenge;
 mod check;
 mod explain;
+mod export;
 mod grade;
 mod guided_interview;
+mod import;
 mod input;
 mod interview;
 mod journal;
@@ -74,6 +76,10 @@ enum Command {
     List(listing::ListOptions),
     /// Prints a scenario that comes with the program; save it to change it.
     Show(scenarios::ShowOptions),
+    /// Makes a scenario of a Docker Compose file, and says what it guessed and left out.
+    Import(import::ImportOptions),
+    /// Prints a design as a diagram for Mermaid or draw.io.
+    Export(export::ExportOptions),
     /// Prints the JSON Schema of scenario files.
     Schema(scenarios::SchemaOptions),
     /// Prints the real systems that parts are models of: their defaults, what differs here, and what is missing.
@@ -479,6 +485,8 @@ pub fn main() -> ExitCode {
     let result = match CommandLine::parse().command {
         Command::List(options) => options.print(&scenarios::entries(), "title", "question"),
         Command::Show(options) => scenarios::show(&options),
+        Command::Import(options) => import::import(&options),
+        Command::Export(options) => export::export(&options),
         Command::Schema(options) => scenarios::schema(&options),
         Command::Systems { json: false } => print(&systems::page()).map(|()| ExitCode::SUCCESS),
         Command::Systems { json: true } => {

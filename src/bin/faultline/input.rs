@@ -126,6 +126,7 @@ fn saved(path: &Path) -> Result<Saved, Unusable> {
         FileKind::Address(link) if !link.starts_with('/') || link.starts_with(BY_HAND) => {
             Ok(Saved::Run(Box::new(ShareLink::decode_as_made(&link))))
         }
+        FileKind::Compose => Err(Unusable::NotImported { path: path.to_path_buf() }),
         _ if bytes.len() > TEXT_BYTES_MAX => {
             let bytes = path.metadata().map_or(bytes.len(), |metadata| metadata.len() as usize);
             Err(Unusable::Scenario { path: path.to_path_buf(), error: ScenarioError::TooLarge { bytes } })

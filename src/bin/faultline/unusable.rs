@@ -30,6 +30,10 @@ pub enum Unusable {
     Unreadable { path: PathBuf, error: io::Error },
     #[error("{}: {error}", path.display())]
     Scenario { path: PathBuf, error: ScenarioError },
+    #[error("{}: {error}", path.display())]
+    Compose { path: PathBuf, error: faultline::compose::ImportError },
+    #[error("{file}: this is a Docker Compose file; make a scenario of it first: faultline import {file}", file = path.display())]
+    NotImported { path: PathBuf },
     #[error("nothing on this board runs yet: {why}")]
     NothingRuns { why: String },
     #[error("{error}")]

@@ -7,6 +7,7 @@
 //! address ─────────────▶ that address
 //! lesson, interview ───▶ kept for this tab (site::bring), then its page
 //! history, hand-in ────▶ a panel above whatever is open
+//! Compose file ────────▶ a panel that says what was made of it, and leads to that scenario
 //! folder, hand-ins ────▶ the teacher's page, as does all that is opened there
 //! traffic ─────────────▶ replayed in place of the clients of the run that is open
 //! ```
@@ -17,6 +18,8 @@
 //! be used is refused before anything has changed.
 //!
 //! All of it is loaded when the first file is opened.
+
+mod imported;
 
 use super::app::{Message, Replay};
 use super::evidence::HistoryPanel;
@@ -205,6 +208,10 @@ async fn bring(file: &str, opened: Opened, send: &Callback<Message>) -> Result<M
                 text: text.into(),
                 link: first_run().await?,
             })
+        }
+        Kind::Compose => {
+            let panel = imported::panel(file, &text, send);
+            Message::ShowPanel(panel.map_err(|why| broken(text!("open.a-compose-file"), &why))?)
         }
         Kind::Progress => {
             super::progress_file::restore(&text)?;

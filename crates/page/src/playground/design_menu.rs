@@ -3,10 +3,12 @@
 use crate::app::{Message, Popup};
 use crate::board::{Order, save_drawing};
 use crate::dialog::{Anchor, Dialog};
+use crate::download::download;
 use crate::menu::{entry, list};
 use crate::name_field::{NameField, name_field};
 use crate::shared::Shared;
 use crate::view::View;
+use faultline_report::diagram::Format;
 use faultline_session::frame::Layout;
 use faultline_texts::text;
 use yew::prelude::*;
@@ -36,6 +38,16 @@ impl View for DesignMenu {
                 Message::DismissNotice
             })
         };
+        let export = |words: &'static str, format: Format| {
+            let layout = self.layout.clone();
+            entry(send, "file", words, move || {
+                let name = format!("{}.{}", layout.scenario_name, format.extension());
+                match download(&name, &format.write(&layout.clusters[usize::from(cluster)])) {
+                    Some(()) => Message::DismissNotice,
+                    None => Message::Refuse(text!("learn.not_saved").to_string()),
+                }
+            })
+        };
         let field = NameField {
             class: "board-title",
             label: text!("board.design-name").to_string(),
@@ -56,6 +68,8 @@ impl View for DesignMenu {
                 if self.layout.clusters.len() > 1 { { order("close", text!("board.design-remove", design = name), Order::RemoveDesign) } }
                 { save("save", text!("board.save-svg"), "svg") }
                 { save("picture", text!("board.save-png"), "png") }
+                { export(text!("board.save-mermaid"), Format::Mermaid) }
+                { export(text!("board.save-drawio"), Format::Drawio) }
                 { entry(send, "traffic", text!("cluster.right-size"), move || Message::RightSize(cluster)) }
                 { entry(send, "predict", text!("cluster.legend"), move || Message::OpenPopup(Popup::Legend(cluster), None)) }
             </>

@@ -236,6 +236,26 @@ fn changed(scenario: &Scenario, changes: Map<String, Value>) -> Result<Scenario,
     from_tree(&tree, None).map_err(with_advice)
 }
 
+/// Makes a scenario of a Docker Compose file. Gives its id, its link, its design, and what was guessed or left out. Only the
+/// names and numbers of services are copied.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Import {
+    /// The text of the file. Tools read no files.
+    compose: String,
+}
+
+impl Tool for Import {
+    fn call(self, work: &mut Work) -> Outcome {
+        let imported =
+            faultline::compose::import(&self.compose).map_err(|error| format!("compose: {error}"))?;
+        let mut answer = named(&run_of(from_tree(&imported.scenario, None)?), work)?;
+        answer["design"] = imported.scenario["clusters"][0]["design"].clone();
+        (answer["guessed"], answer["left_out"]) = (imported.guessed.into(), imported.left_out.into());
+        work.answer(answer)
+    }
+}
+
 /// Gives the link that opens a scenario in the browser, where the user can watch, change and break it. The link holds the whole scenario.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]

@@ -22,6 +22,7 @@ const TOOLS: &[Entry] = &[
     entry::<designs::List>("list_scenarios"),
     entry::<designs::Read>("read_scenario"),
     entry::<designs::Make>("make_design"),
+    entry::<designs::Import>("import_compose"),
     entry::<runs::Run>("run_scenario"),
     entry::<runs::PlayScript>("run_script"),
     entry::<search::FindBreak>("find_break"),

@@ -1,0 +1,258 @@
+//! Writes parts and wires as a scenario, without what keeps it from running.
+
+use crate::container::shown;
+use crate::parts::Part;
+use crate::wires::Wire;
+use crate::{ImportError, Notes};
+use faultline_board::refusal::in_words;
+use faultline_board::wire::why_not;
+use faultline_board::{Drawing, Kind};
+use faultline_scenario::ScenarioError;
+use faultline_scenario::design::Design;
+use faultline_scenario::limits::{PART_CHARS_MAX, PARTS_MAX, WIRES_MAX};
+use faultline_scenario::parse::from_tree;
+use faultline_texts::text;
+use serde_json::{Value, json};
+
+const RATE_PER_S: u32 = 200;
+const READS_PERCENT: u32 = 90;
+const DESIGN: &str = "/clusters/0/design";
+
+pub fn scenario(
+    project: Option<&str>,
+    parts: &[Part],
+    wires: &[Wire],
+    notes: &mut Notes,
+) -> Result<Value, ImportError> {
+    let Some(users) = parts.iter().position(|part| part.kind == Kind::Users) else {
+        notes.left_out.extend(parts.iter().map(|part| text!("import.unreached", service = part.name)));
+        return Err(ImportError::NothingRuns { left_out: std::mem::take(&mut notes.left_out) });
+    };
+    // A project's name may be a variable.
+    let title = project.filter(|name| !name.contains('$')).map(shown).filter(|name| !name.is_empty());
+    let title = title.unwrap_or_else(|| text!("import.title").to_string());
+    let mut design = drawn(parts, wires, users, notes);
+    design["name"] = title.as_str().into();
+    let mut scenario = json!({
+        "version": 1, "name": "imported", "title": title, "duration_ms": 30_000,
+        "workload": {"rate_per_s": RATE_PER_S, "reads": f64::from(READS_PERCENT) / 100.0, "keys": 1_000},
+        "clusters": [{"design": design}],
+    });
+    leave_out_refused(&mut scenario, notes)?;
+    let drawing = Drawing::new(scenario["clusters"][0]["design"].clone());
+    let users = drawing.parts().into_iter().filter(|part| part.kind == Kind::Users);
+    let entries: Vec<String> =
+        users.flat_map(|users| drawing.called(users.key)).map(|key| drawing.name(key)).collect();
+    notes.guessed.push(text!("import.users", entries = entries.join(", "), is_one = entries.len() == 1));
+    notes.guessed.push(text!("import.traffic", rate = RATE_PER_S, reads = READS_PERCENT));
+    Ok(scenario)
+}
+
+/// The parts that users reach, the nearest first, as far as a design has room.
+fn drawn(parts: &[Part], wires: &[Wire], users: usize, notes: &mut Notes) -> Value {
+    let mut reached = vec![users];
+    let mut next = 0;
+    while let Some(&part) = reached.get(next) {
+        next += 1;
+        for wire in wires {
+            let reads =
+                wire.to == part && parts[part].kind.is_channel() && parts[wire.from].kind == Kind::Workers;
+            let further = (wire.from == part).then_some(wire.to).or(reads.then_some(wire.from));
+            reached.extend(further.filter(|further| !reached.contains(further)));
+        }
+    }
+    let mut design = json!({"parts": {}, "wires": []});
+    let mut keys = vec![None; parts.len()];
+    for place in reached.iter().copied().take(PARTS_MAX) {
+        let key = free_key(&parts[place], &design["parts"]);
+        design["parts"][&key] = json!({parts[place].kind.name(): section(&parts[place], &key, notes)});
+        keys[place] = Some(key);
+    }
+    for (place, part) in parts.iter().enumerate().filter(|(place, _)| keys[*place].is_none()) {
+        notes.left_out.push(match reached.contains(&place) {
+            true => text!("import.no-room", service = part.name, most = PARTS_MAX),
+            false => text!("import.unreached", service = part.name),
+        });
+    }
+    // Of a circle, the wire that leads back towards the users goes.
+    for wire in reached.iter().flat_map(|from| wires.iter().filter(move |wire| wire.from == *from)) {
+        let (Some(from), Some(to)) = (&keys[wire.from], &keys[wire.to]) else { continue };
+        let drawing = Drawing::new(design.clone());
+        let is_full =
+            (drawing.wires().len() >= WIRES_MAX).then(|| text!("import.no-more-wires", most = WIRES_MAX));
+        match (is_full.or_else(|| why_not(&drawing, from, to)), &mut design["wires"]) {
+            (Some(why), _) => notes.left_out.push(text!(
+                "import.wire",
+                from = drawing.name(from),
+                to = drawing.name(to),
+                why
+            )),
+            (None, Value::Array(all)) => all.push(match wire.meaning {
+                Some(meaning) => json!({"from": from, "to": to, "as": meaning.name()}),
+                None => json!([from, to]),
+            }),
+            _ => {}
+        }
+    }
+    design
+}
+
+/// The key of the part's kind, with a number where that is taken. A part whose name is its key would be shown by its kind.
+fn free_key(part: &Part, taken: &Value) -> String {
+    let keys = (1..).map(|number| {
+        if number == 1 { part.kind.key().to_string() } else { format!("{}-{number}", part.kind.key()) }
+    });
+    let is_word = |letter: char| letter.is_ascii_lowercase() || letter.is_ascii_digit() || letter == '-';
+    let own = part.name.to_ascii_lowercase().replace(['_', '.'], "-");
+    let fits = own.starts_with(|first: char| first.is_ascii_lowercase())
+        && !own.ends_with('-')
+        && own.len() <= PART_CHARS_MAX
+        && own.chars().all(is_word);
+    fits.then_some(own).into_iter().chain(keys).find(|key| taken[key].is_null()).unwrap_or_default()
+}
+
+fn section(part: &Part, key: &str, notes: &mut Notes) -> Value {
+    let mut section = part.kind.at_first();
+    if !part.name.is_empty() {
+        // The page takes a name that only repeats the key for no name.
+        let capital = |(at, letter): (usize, char)| {
+            if at == 0 && part.name == key { letter.to_ascii_uppercase() } else { letter }
+        };
+        section["name"] = part.name.chars().enumerate().map(capital).collect::<String>().into();
+    }
+    let Some(count) = part.kind.count() else { return section };
+    let primary = u64::from(part.kind == Kind::Database);
+    let number = (part.count - primary).min(count.most);
+    if number + primary < part.count {
+        notes.left_out.push(text!("import.fewer", service = part.name, nodes = number + primary));
+    }
+    section[count.field] = number.into();
+    if let Some((field, usual)) = count.copies {
+        section[field] = number.min(usual).into();
+    }
+    match part.kind {
+        Kind::Ring if number < 3 => (section["r"], section["w"]) = (1.into(), 1.into()),
+        Kind::Database if part.has_raft && number > 0 => section["replication"] = "raft".into(),
+        _ => {}
+    }
+    section
+}
+
+/// Edits the design until it runs and users reach all of it. Where a part is blamed, a wire of it goes if that helps, and else the part.
+fn leave_out_refused(scenario: &mut Value, notes: &mut Notes) -> Result<(), ImportError> {
+    let (mut spare_store, mut given) = (None, Vec::new());
+    loop {
+        let drawing = Drawing::new(scenario["clusters"][0]["design"].clone());
+        let error = match from_tree(scenario, None) {
+            Ok(valid) => {
+                let design = Design::of(&valid.clusters[0]);
+                let reached = design.reached();
+                let Some(part) = (0..design.parts.len()).find(|part| !reached.contains(part)) else { break };
+                notes
+                    .left_out
+                    .push(text!("import.unreached", service = drawing.name(&design.parts[part].key)));
+                take_away(scenario, &design.parts[part].key, None);
+                continue;
+            }
+            Err(error) => error,
+        };
+        let why = sentence(&error, &drawing);
+        if let Some((from, to)) = blamed_wire(scenario, &drawing, &error) {
+            notes.left_out.push(text!("import.wire", from = drawing.name(from), to = drawing.name(to), why));
+            take_away(scenario, from, Some(to));
+            continue;
+        }
+        let Some(part) =
+            blamed(&error).filter(|part| drawing.kind(part).is_some_and(|kind| kind != Kind::Users))
+        else {
+            return Err(ImportError::Refused(error));
+        };
+        if give_store(scenario, part, &mut spare_store).is_some() {
+            given.push(drawing.name(part));
+        } else {
+            notes.left_out.push(why);
+            take_away(scenario, part, None);
+        }
+    }
+    notes.guessed.extend((!given.is_empty()).then(|| text!("import.no-store", services = given.join(", "))));
+    Ok(())
+}
+
+/// A simulated service answers from a store. If no service has one, those that need one share a database.
+fn give_store(scenario: &mut Value, service: &str, spare: &mut Option<String>) -> Option<()> {
+    let mut drawing = Drawing::new(scenario.pointer(DESIGN)?.clone());
+    let keeps = |(from, to): (&str, &str)| {
+        let is_store = drawing
+            .kind(to)
+            .is_some_and(|kind| kind.is_store() || matches!(kind, Kind::Cache | Kind::ObjectStore));
+        drawing.kind(from) == Some(Kind::Service) && is_store && Some(to) != spare.as_deref()
+    };
+    if drawing.kind(service) != Some(Kind::Service) || drawing.wires().into_iter().any(keeps) {
+        return None;
+    }
+    let key = spare.get_or_insert_with(|| {
+        free_key(&Part::new(String::new(), Kind::Database), &drawing.design()["parts"])
+    });
+    let mut design = drawing.design().clone();
+    design["parts"][&*key] = json!({"database": {}});
+    drawing = Drawing::new(design);
+    drawing.wire(service, key).ok().filter(|()| drawing.parts().len() <= PARTS_MAX)?;
+    *scenario.pointer_mut(DESIGN)? = drawing.design().clone();
+    Some(())
+}
+
+/// The wire that an error names, or the last one of its part without which the error is gone.
+fn blamed_wire<'d>(
+    scenario: &Value,
+    drawing: &'d Drawing,
+    error: &ScenarioError,
+) -> Option<(&'d str, &'d str)> {
+    if let Some((_, place)) = error.field()?.split_once(".wires[") {
+        return drawing.wires().get(place.split(']').next()?.parse::<usize>().ok()?).copied();
+    }
+    let blamed = blamed(error)?;
+    let helps = |(from, to): &(&str, &str)| {
+        let mut without = scenario.clone();
+        take_away(&mut without, from, Some(to));
+        from_tree(&without, None).err().is_none_or(|other| other != *error)
+    };
+    drawing
+        .wires()
+        .into_iter()
+        .rev()
+        .filter(|(from, _)| *from == blamed && drawing.called(from).len() > 1)
+        .find(helps)
+}
+
+fn blamed(error: &ScenarioError) -> Option<&str> {
+    error.field()?.split_once(".parts.")?.1.split('.').next()
+}
+
+fn sentence(error: &ScenarioError, drawing: &Drawing) -> String {
+    let said = error.to_string();
+    let problem = said.split_once(": ").map_or(&*said, |(_, problem)| problem);
+    // The advice is for somebody who draws.
+    let problem = in_words(problem.split([';', ':']).next().unwrap_or(problem), drawing, |_| None);
+    match blamed(error) {
+        Some(key) => format!("{} {problem}.", drawing.name(key)),
+        None => text!("import.it", problem),
+    }
+}
+
+/// A wire, or a part with its wires.
+fn take_away(scenario: &mut Value, part: &str, to: Option<&str>) {
+    let Some(design) = scenario.pointer_mut(DESIGN) else { return };
+    let mut drawing = Drawing::new(design.clone());
+    let wires: Vec<[String; 2]> =
+        drawing.wires().into_iter().map(|(from, to)| [from.to_string(), to.to_string()]).collect();
+    for [from, end] in wires
+        .iter()
+        .filter(|[from, end]| to.map_or(from == part || end == part, |to| from == part && end == to))
+    {
+        drawing.unwire(from, end);
+    }
+    if to.is_none() {
+        drawing.remove(part);
+    }
+    *design = drawing.design().clone();
+}

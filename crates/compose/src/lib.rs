@@ -1,0 +1,81 @@
+//! Makes a scenario of a Docker Compose file.
+//!
+//! ```text
+//! text ─ yaml ─▶ tree ─ container ─▶ containers ─ images, parts ─▶ parts ─ wires ─▶ design ─ design ─▶ scenario
+//! ```
+//!
+//! A Compose file says what runs and who knows whom, but not what they say to each other. So much is a guess, and each guess is reported.
+//! Only the names of services and their numbers reach the scenario or a message. No value of the environment, command or image does.
+//!
+//! **To recognise another image.** A word in `images.rs`. Test: `tests/suite/compose.rs`.
+
+mod container;
+mod design;
+mod images;
+mod parts;
+mod wires;
+mod yaml;
+
+use faultline_scenario::ScenarioError;
+use serde_json::Value;
+use thiserror::Error;
+
+/// The largest file that is read.
+pub const BYTES_MAX: usize = 1 << 20;
+/// The most services in a file.
+pub const SERVICES_MAX: usize = 200;
+
+/// A scenario, and how it differs from its Compose file.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Imported {
+    /// As a scenario file. It is valid.
+    pub scenario: Value,
+    /// A sentence for each.
+    pub guessed: Vec<String>,
+    pub left_out: Vec<String>,
+}
+
+/// Why there is no scenario.
+#[derive(Clone, Debug, PartialEq, Error)]
+pub enum ImportError {
+    #[error("it is larger than {} MiB, which is the limit for a Compose file", BYTES_MAX >> 20)]
+    TooLarge,
+    #[error("line {line}, column {column} is not valid YAML: {problem}")]
+    Yaml { line: usize, column: usize, problem: String },
+    #[error("line {line}: its aliases expand to more than {} MiB; write fewer aliases inside of anchors", yaml::EXPANDED_BYTES_MAX >> 20)]
+    Expansion { line: usize },
+    #[error("line {line} is nested more than {} levels deep, which no Compose file needs", yaml::DEPTH_MAX)]
+    TooDeep { line: usize },
+    #[error(
+        "it has no `services`; a Compose file lists its containers there, each with an `image` or a `build`"
+    )]
+    NoServices,
+    #[error("it is a Kubernetes manifest, and only Docker Compose files are read")]
+    Kubernetes,
+    #[error("it has {count} services, and at most {SERVICES_MAX} are read")]
+    TooMany { count: usize },
+    #[error("none of its services answers requests or stores rows; add the services that use them. {}", left_out.join(" "))]
+    NothingRuns { left_out: Vec<String> },
+    #[error("no design that runs could be made of it; add `depends_on` to say who calls whom ({0})")]
+    Refused(ScenarioError),
+}
+
+/// What is said beside the scenario.
+#[derive(Default)]
+struct Notes {
+    guessed: Vec<String>,
+    left_out: Vec<String>,
+}
+
+/// Reads a Compose file of any version.
+pub fn import(text: &str) -> Result<Imported, ImportError> {
+    if text.len() > BYTES_MAX {
+        return Err(ImportError::TooLarge);
+    }
+    let (file, mut notes) = (yaml::parse(text)?, Notes::default());
+    let containers = container::all(&file, &mut notes)?;
+    let mut parts = parts::of(&containers, &mut notes);
+    let wires = wires::of(&mut parts, &mut notes);
+    let scenario = design::scenario(file.get("name").text(), &parts, &wires, &mut notes)?;
+    Ok(Imported { scenario, guessed: notes.guessed, left_out: notes.left_out })
+}

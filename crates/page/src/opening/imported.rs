@@ -1,0 +1,43 @@
+//! What was made of a Compose file, to be read before its design is opened.
+
+use crate::app::Message;
+use crate::dialog::Dialog;
+use faultline_board::Drawing;
+use faultline_compose::{Imported, import};
+use faultline_scenario::parse::from_tree;
+use faultline_texts::text;
+use yew::prelude::*;
+
+/// The error is for users.
+pub fn panel(file: &str, compose: &str, send: &Callback<Message>) -> Result<Html, String> {
+    let Imported { scenario, guessed, left_out } = import(compose).map_err(|error| error.to_string())?;
+    let valid = from_tree(&scenario, None).map_err(|error| error.to_string())?;
+    let hash = super::address_of(valid).map_err(|error| error.to_string())?;
+    let kind = text!("open.a-compose-file");
+    let said = text!("open.opened", file, kind);
+    let drawing = Drawing::new(scenario["clusters"][0]["design"].clone());
+    let named = |part: faultline_board::Part| match (drawing.name(part.key), part.kind.title()) {
+        (name, kind) if name == kind => name,
+        (name, kind) => format!("{name} ({kind})"),
+    };
+    let parts: Vec<String> = drawing.parts().into_iter().map(named).collect();
+    let list = |title: &'static str, sentences: Vec<String>| {
+        html! {
+            if !sentences.is_empty() {
+                <h3>{ title }</h3>
+                <ul>{ for sentences.into_iter().map(|sentence| html! { <li>{ sentence }</li> }) }</ul>
+            }
+        }
+    };
+    let onclick = send.reform(move |_| Message::GoTo { hash: hash.clone(), said: said.clone() });
+    Ok(html! {
+        <Dialog title={text!("import.panel", file)} class="imported" on_close={send.reform(|()| Message::ClosePanel)}>
+            <p>{ text!("import.private") }</p>
+            <p><button class="primary" {onclick}>{ text!("import.open") }</button></p>
+            <h3>{ text!("import.parts") }</h3>
+            <p>{ parts.join(", ") }</p>
+            { list(text!("import.guessed"), guessed) }
+            { list(text!("import.left-out"), left_out) }
+        </Dialog>
+    })
+}

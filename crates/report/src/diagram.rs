@@ -1,0 +1,153 @@
+//! A design for other programs: Mermaid for READMEs, and draw.io for design reviews. Names stay text in both.
+
+use crate::markup::escape;
+use faultline_board::Kind;
+use faultline_board::layout::{room_for, tidy};
+use faultline_scenario::meaning::Meaning;
+use faultline_session::frame::ClusterLayout;
+use faultline_texts::text;
+
+/// The size of a box in draw.io, and the gaps across and down.
+const BOX: (f32, f32) = (160.0, 80.0);
+const GAPS: (f32, f32) = (130.0, 50.0);
+/// How much further apart boxes stand there than on the board, so that labels fit between them.
+const SPREAD: f32 = 1.7;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Format {
+    Mermaid,
+    Drawio,
+}
+
+impl Format {
+    pub fn extension(self) -> &'static str {
+        match self {
+            Format::Mermaid => "mmd",
+            Format::Drawio => "drawio",
+        }
+    }
+
+    pub fn write(self, design: &ClusterLayout) -> String {
+        match self {
+            Format::Mermaid => mermaid(design),
+            Format::Drawio => drawio(design),
+        }
+    }
+}
+
+#[derive(Clone, Copy)]
+enum Shape {
+    People,
+    Store,
+    Channel,
+    Process,
+}
+
+fn shape(design: &ClusterLayout, part: usize) -> Shape {
+    match Kind::of(&design.parts[part].kind) {
+        Some(Kind::Users) => Shape::People,
+        Some(Kind::Database | Kind::Ring | Kind::Cache | Kind::ObjectStore | Kind::SearchIndex) => {
+            Shape::Store
+        }
+        Some(Kind::EventLog | Kind::Queue) => Shape::Channel,
+        _ => Shape::Process,
+    }
+}
+
+fn regions_of(design: &ClusterLayout, part: usize) -> Vec<&str> {
+    let regions = design.regions.iter().filter(|(_, parts)| parts.contains(&(part as u8)));
+    regions.map(|(name, _)| name.as_str()).collect()
+}
+
+/// A part's name, and below it its kind, its number of nodes and its regions.
+fn lines(design: &ClusterLayout, place: usize) -> Vec<String> {
+    let part = &design.parts[place];
+    let Some(kind) = Kind::of(&part.kind) else { return vec![part.name.clone()] };
+    let name = kind.name_of(&part.key, &part.name);
+    let mut details = Vec::from_iter((!name.starts_with(kind.title())).then(|| kind.title().to_string()));
+    details.extend(
+        (kind != Kind::Users && part.nodes.len() > 1).then(|| text!("part.nodes", count = part.nodes.len())),
+    );
+    let lines = [name, details.join(", "), regions_of(design, place).join(", ")];
+    lines.into_iter().filter(|line| !line.is_empty()).collect()
+}
+
+/// What a wire does, unless it only asks, and the data that it names.
+fn label(design: &ClusterLayout, wire: usize) -> String {
+    let meaning =
+        design.wire_meanings.get(wire).copied().flatten().filter(|meaning| *meaning != Meaning::Asks);
+    let data = design.wire_data.get(wire).map(String::as_str).filter(|data| !data.is_empty());
+    meaning.map(|meaning| meaning.words().0).into_iter().chain(data).collect::<Vec<&str>>().join(": ")
+}
+
+fn mermaid(design: &ClusterLayout) -> String {
+    // Mermaid reads HTML, Markdown, formulas and icons inside of quotes too.
+    let plain = |text: &str| -> String {
+        let is_in_word = |at: usize| {
+            text[..at].ends_with(char::is_alphanumeric) && text[at + 1..].starts_with(char::is_alphanumeric)
+        };
+        let letter = |(at, letter): (usize, char)| match letter {
+            '_' if is_in_word(at) => letter.to_string(),
+            _ if letter.is_control() => " ".to_string(),
+            _ if letter.is_ascii_punctuation() && !",.-/".contains(letter) => {
+                format!("#{};", u32::from(letter))
+            }
+            _ => letter.to_string(),
+        };
+        text.char_indices().map(letter).collect()
+    };
+    let mut text = "flowchart LR\n".to_string();
+    for part in 0..design.parts.len() {
+        let (open, close) = match shape(design, part) {
+            Shape::People => ("([", "])"),
+            Shape::Store => ("[(", ")]"),
+            Shape::Channel => ("[[", "]]"),
+            Shape::Process => ("[", "]"),
+        };
+        let lines: Vec<String> = lines(design, part).iter().map(|line| plain(line)).collect();
+        text += &format!("  p{part}{open}\"{}\"{close}\n", lines.join("<br>"));
+    }
+    for (wire, (from, to)) in design.wires.iter().enumerate() {
+        text += &match plain(&label(design, wire)) {
+            label if label.is_empty() => format!("  p{from} --> p{to}\n"),
+            label => format!("  p{from} -->|\"{label}\"| p{to}\n"),
+        };
+    }
+    text
+}
+
+fn drawio(design: &ClusterLayout) -> String {
+    let plain = |text: &str| escape(&text.replace(char::is_control, " "));
+    let sizes = vec![BOX; design.parts.len()];
+    let placed = design.parts.iter().map(|part| part.place.map(|(x, y)| (x * SPREAD, y * SPREAD)));
+    let middles: Vec<(f32, f32)> = placed
+        .collect::<Option<_>>()
+        .unwrap_or_else(|| tidy(&sizes, &design.wires, room_for(&sizes, &design.wires, GAPS)));
+    let mut cells = String::new();
+    for (part, (x, y)) in middles.into_iter().enumerate() {
+        let style = match shape(design, part) {
+            Shape::People => "ellipse",
+            Shape::Store => "shape=cylinder3;size=10;boundedLbl=1",
+            Shape::Channel => "shape=process",
+            Shape::Process => "rounded=1",
+        };
+        let value = lines(design, part).iter().map(|line| plain(line)).collect::<Vec<String>>().join("&#10;");
+        let ((width, height), left, top) = (BOX, x - BOX.0 / 2.0, y - BOX.1 / 2.0);
+        cells += &format!(
+            "<mxCell id=\"p{part}\" value=\"{value}\" style=\"{style};whiteSpace=wrap;html=0;\" vertex=\"1\" parent=\"1\">\
+             <mxGeometry x=\"{left:.0}\" y=\"{top:.0}\" width=\"{width}\" height=\"{height}\" as=\"geometry\"/></mxCell>\n"
+        );
+    }
+    for (wire, (from, to)) in design.wires.iter().enumerate() {
+        cells += &format!(
+            "<mxCell id=\"w{wire}\" value=\"{}\" style=\"edgeStyle=orthogonalEdgeStyle;rounded=1;html=0;\" edge=\"1\" parent=\"1\" \
+             source=\"p{from}\" target=\"p{to}\"><mxGeometry relative=\"1\" as=\"geometry\"/></mxCell>\n",
+            plain(&label(design, wire))
+        );
+    }
+    format!(
+        "<mxfile host=\"Faultline\"><diagram id=\"design\" name=\"{}\"><mxGraphModel><root>\n<mxCell id=\"0\"/>\n<mxCell id=\"1\" parent=\"0\"/>\n\
+         {cells}</root></mxGraphModel></diagram></mxfile>\n",
+        plain(&design.name)
+    )
+}
