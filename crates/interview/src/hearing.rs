@@ -100,7 +100,7 @@ impl Hearing {
     pub fn hear(&self, typed: &str) -> Vec<&Topic> {
         let typed: String = typed.chars().take(TYPED_CHARS_MAX).collect();
         let mut heard: Vec<&Topic> = Vec::new();
-        for topic in clauses(&typed.to_ascii_lowercase()).iter().flat_map(|clause| self.best(clause)) {
+        for topic in clauses(&typed.to_ascii_lowercase()).iter().flat_map(|clause| self.in_clause(clause)) {
             if heard.iter().all(|other| other.name != topic.name) {
                 heard.push(topic);
             }
@@ -111,7 +111,18 @@ impl Hearing {
         if heard.len() > AT_ONCE_MAX { Vec::new() } else { heard }
     }
 
-    fn best(&self, clause: &str) -> Vec<&Topic> {
+    /// Both halves of "how many users and what budget" are heard, unless one pattern covers words of both.
+    fn in_clause(&self, clause: &str) -> Vec<&Topic> {
+        let (covered, whole) = self.best(clause);
+        let halves: Vec<_> =
+            clause.split(',').flat_map(|piece| piece.split(" and ")).map(|half| self.best(half)).collect();
+        let are_questions =
+            halves.iter().all(|(own, _)| *own > 0) && halves.iter().any(|(own, _)| *own >= covered);
+        if are_questions { halves.into_iter().flat_map(|(_, topics)| topics).collect() } else { whole }
+    }
+
+    /// The topics whose patterns cover the most words, and that number.
+    fn best(&self, clause: &str) -> (usize, Vec<&Topic>) {
         let stems: Vec<String> = words_of(clause).iter().map(|word| self.meant(word)).collect();
         let score = |(place, (topic, patterns)): (usize, &(Topic, Vec<Pattern>))| {
             let own = self.own.get(place).copied();
@@ -125,12 +136,8 @@ impl Hearing {
         };
         let scores: Vec<_> = self.topics.iter().enumerate().map(score).collect();
         let best = scores.iter().max().filter(|(covered, ..)| *covered > 0);
-        self.topics
-            .iter()
-            .zip(&scores)
-            .filter(|(_, score)| Some(*score) == best)
-            .map(|((topic, _), _)| topic)
-            .collect()
+        let topics = self.topics.iter().zip(&scores).filter(|(_, score)| Some(*score) == best);
+        (best.map_or(0, |(covered, ..)| *covered), topics.map(|((topic, _), _)| topic).collect())
     }
 
     /// The stem of a word, or of the known word that it is one slip away from.

@@ -265,15 +265,13 @@ fn defending(question: &Question, sitting: &Sitting, exam: &Exam, results: &Resu
         (0..decision.points.len() as u8).map(|point| sitting.has_ticked(&decision.name, point))
     });
     let (ticked, to_tick) = (ticks.clone().filter(|is_ticked| *is_ticked).count(), ticks.count());
-    let said = text!(
-        "skill.defending.said",
-        right = count(&points, Grade::Right),
-        all = points.len(),
-        ticked,
-        to_tick
-    );
-    // No program here reads the reasons: the candidate's own ticks count.
-    let grade = Grade::together(&points).min(Grade::of(ticked * 2 >= to_tick, true));
+    let (right, all) = (count(&points, Grade::Right), points.len());
+    let said = match ticked {
+        0 => text!("skill.defending.not-ticked", right, all),
+        _ => text!("skill.defending.said", right, all, ticked, to_tick),
+    };
+    // No program here reads the reasons: the candidate's own ticks count. In a mock interview they come after the verdict.
+    let grade = Grade::together(&points).min(Grade::of(ticked == 0 || ticked * 2 >= to_tick, true));
     Ok(Skill { title: text!("skill.defending"), grade: Some(grade), said, points })
 }
 

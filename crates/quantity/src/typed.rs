@@ -123,7 +123,12 @@ static MEASURES: &[Measure] = &[
     measure(Kind::Bandwidth, 8.0, 3, &["kB/s"]),
     measure(Kind::Bandwidth, 8.0, 6, &["MB/s", "MB per second"]),
     measure(Kind::Bandwidth, 8.0, 9, &["GB/s", "GB per second"]),
-    measure(Kind::Frequency, 1.0, 0, &["/s", "a second", "per second", "rps", "qps"]),
+    measure(
+        Kind::Frequency,
+        1.0,
+        0,
+        &["/s", "a second", "per second", "rps", "qps", "tps", "/sec", "per sec"],
+    ),
     measure(Kind::Frequency, 1.0 / 60.0, 0, &["/min", "a minute", "per minute"]),
     measure(Kind::Frequency, 1.0 / 3_600.0, 0, &["/h", "an hour", "per hour"]),
     measure(Kind::Frequency, 1.0 / 86_400.0, 0, &["/day", "a day", "per day"]),
@@ -141,6 +146,9 @@ const SIZES: [(i32, &[&str]); 4] = [
     (9, &["G", "B", "bn", "billion", "billions", "Mrd"]),
     (12, &["T", "trillion", "trillions"]),
 ];
+
+/// Words before a number that only say that it is rounded.
+const ROUGHLY: [&str; 7] = ["about", "around", "roughly", "approximately", "approx", "ca", "maybe"];
 
 impl Field {
     /// What is asked for in a unit that is written so: `ms`, `%`, `MB at most`, `0 to 1`, or `operations`, which are counted.
@@ -279,7 +287,13 @@ impl Field {
                 .said
                 .split(|letter: char| !letter.is_alphanumeric())
                 .any(|said| said == word.to_ascii_lowercase());
-        if is_said { self.units_called(rest.trim_start()) } else { Vec::new() }
+        // Whatever happens so often is called in many ways: `250 req/s`, `250 payments a second`.
+        let is_counted = self.own.is_some_and(|own| own.kind == Kind::Frequency)
+            && word.len() > 2
+            && !rest.trim().is_empty()
+            && !SIZES.iter().any(|(_, names)| names.iter().any(|size| size.eq_ignore_ascii_case(word)))
+            && measures_called(word).is_empty();
+        if is_said || is_counted { self.units_called(rest.trim_start()) } else { Vec::new() }
     }
 }
 
@@ -340,7 +354,8 @@ impl Parts<'_> {
         let (digits, behind) = rest.split_at(end);
         let (tens, behind) = exponent(behind);
         // Whoever rounds says so.
-        let before = before.trim_start_matches(['~', '≈', '=', ' ']);
+        let before = ROUGHLY.iter().find_map(|word| without(before, word)).unwrap_or(before);
+        let before = before.trim_start_matches(['~', '≈', '=', '.', ' ']);
         let before_sign = before.replace(['-', '+'], "");
         let behind = behind.trim_end_matches(['.', ',']);
         Some(Parts {

@@ -111,6 +111,9 @@ fn the_interviewer_hears_own_words_and_asks_back_where_they_are_unclear() {
         ("can we lose data if a server dies?", &["durability"]),
         ("what is the budget, and do links expire?", &["budget", "retention"]),
         ("Should I use MySQL or Cassandra?", &["solution"]),
+        ("how many users and latency target?", &["load", "latency"]),
+        ("How many requests per second, how fast?", &["load", "latency"]),
+        ("how many reads and writes per second", &["load"]),
         ("what about the thing", &[]),
         ("budget latency retention durability availability", &[]),
     ] {
@@ -213,6 +216,7 @@ fn an_estimate_is_judged_in_any_unit_and_stands_once_it_is_handed_in() {
     let storage = question.estimates.iter().find(|one| one.name == "storage").expect("an estimate");
     for (typed, grade) in [
         ("2 TB", Grade::Right),
+        ("about 2TB", Grade::Right),
         ("1.5e6 MB", Grade::Right),
         ("10,5 TB", Grade::Defensible),
         ("150 TB", Grade::Wrong),
@@ -267,4 +271,39 @@ fn a_mistake_in_a_file_is_named_with_its_line() {
         let error = Question::parse(&format!("{tree:#}")).expect_err(pointer).to_string();
         assert!(error.contains(said) && error.contains("line"), "{error}");
     }
+}
+
+#[test]
+fn a_rate_is_read_as_candidates_write_it() {
+    let field = Field::of(faultline_quantity::Unit::PerSecond, "At the peak");
+    for typed in ["~250 TPS", "Roughly 250 req/s", "ca. 250 payments per second", "15k requests a minute"] {
+        assert_eq!(field.read(typed), Reading::Number(250.0), "{typed}");
+    }
+    assert_eq!(field.read("2 million per second"), Reading::Number(2e6));
+    assert!(matches!(field.read("250 bytes a second"), Reading::Wrong(_)));
+}
+
+#[test]
+fn a_sensible_question_costs_no_minute() {
+    let question = question("rate-limiter");
+    let (hearing, mut sitting) = (Hearing::new(&question), Sitting::new(&question, true, 0));
+    for typed in ["Can I use a token bucket in Redis?", "Webhooks or polling?"] {
+        sitting.ask(&hearing, typed);
+    }
+    assert!(sitting.exchanges.iter().all(|exchange| !exchange.topics.is_empty()), "{:?}", sitting.exchanges);
+    assert_eq!(sitting.spent(), 0);
+    sitting.ask(&hearing, "which programming language?");
+    assert_eq!(sitting.spent(), 60);
+}
+
+#[test]
+fn reasons_are_not_rated_before_a_point_of_them_is_ticked() {
+    let (question, mut results) = (question("url-shortener"), Results::default());
+    let mut sitting = Candidate::Strong.sit(&question, 0, &mut results);
+    sitting.ticks.clear();
+    let mut defending =
+        |sitting: &Sitting| results.settle(|results| Verdict::of(&question, sitting, results)).defending;
+    assert_eq!(defending(&sitting).grade, Some(Grade::Right));
+    sitting.tick(&question.decisions[0].name, 0);
+    assert_eq!(defending(&sitting).grade, Some(Grade::Defensible));
 }

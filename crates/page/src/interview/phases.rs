@@ -41,7 +41,7 @@ impl Room {
                 <article>
                     <h1 tabindex="-1" ref={self.heading.clone()}>{ self.question.title.clone() }{ ": " }{ sitting.phase.title() }</h1>
                     { match sitting.phase {
-                        Phase::Ask => html! { <>{ says(self.question.opening.clone()) }{ self.talk(sitting, usize::MAX) }{ self.help(sitting) }</> },
+                        Phase::Ask => html! { <>{ says(self.question.opening.clone()) }if self.question.cells > 1.0 { { says(text!("room.cells", cells = self.question.cells)) } }{ self.talk(sitting, usize::MAX) }{ self.help(sitting) }</> },
                         Phase::Estimate => self.sheet(sitting),
                         Phase::Explain => self.reasons(sitting),
                         _ => self.judgement(sitting),
