@@ -14,6 +14,14 @@ install().catch(() => {});
 async function install() {
   workers = navigator.serviceWorker;
   const registration = await workers.register("service-worker.js");
+  const keepLanguage = async () => {
+    const language = document.documentElement.lang;
+    if (language !== "en") (await workers.ready).active.postMessage({ language });
+  };
+  keepLanguage();
+  // A lesson may speak another one, and a new version begins without any.
+  addEventListener("faultline-language", keepLanguage);
+  workers.addEventListener("controllerchange", keepLanguage);
   // One that was installed earlier, and waits until no page is open.
   if (registration.waiting) offer(registration.waiting);
   const follow = (found) =>

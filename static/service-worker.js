@@ -21,7 +21,9 @@ const ANSWER_HOLDS = 10_000;
 /** How long the host is waited for when nobody else waits, in ms. */
 const PATIENCE_MAX = 20_000;
 /** The folders whose `index.json` lists what is in them. */
-const LISTING = ["lessons", "scenarios", "interviews", "challenges", "incidents", "texts"].map((name) => `static/${name}/`);
+const LISTING = ["lessons", "scenarios", "interviews", "challenges", "incidents"].map((name) => `static/${name}/`);
+/** A language is kept only once it is spoken. English is in the program. */
+const LANGUAGES = "static/texts/";
 /** The most files that are kept because they are listed or named. */
 const LISTED_MAX = 2_000;
 
@@ -30,6 +32,7 @@ self.addEventListener("activate", (event) => event.waitUntil(takeOver()));
 self.addEventListener("message", (event) => {
   const { data, ports } = event;
   if (data === "keep what is listed") event.waitUntil(keepListed(refreshed));
+  if (typeof data?.language === "string") event.waitUntil(keepLanguage(data.language));
   // Only when it was asked for: see offline.js.
   if (data === "take over") self.skipWaiting();
   if (data === "which version") ports[0].postMessage(SITE.version);
@@ -45,12 +48,18 @@ self.addEventListener("fetch", (event) => {
 async function install() {
   const cache = await caches.open(CACHE);
   // Many hosts refuse to give out serve.py, or try to run it. No page needs it.
-  const files = SITE.files.filter(([name]) => name !== "serve.py");
+  const files = SITE.files.filter(([name]) => name !== "serve.py" && (!name.startsWith(LANGUAGES) || name.endsWith("/index.json")));
   await inTurns(files, async (file) => {
     const response = (await cache.match(file[0])) ? undefined : await right(file);
     if (response) await cache.put(file[0], response);
   });
   await keepListed(async (name) => (await cache.match(name)) ?? refreshed(name));
+}
+
+/** Keeps the texts and the lessons of a language. */
+function keepLanguage(tag) {
+  const lessons = SITE.files.map(([name]) => name).filter((name) => name.startsWith(`${LANGUAGES}${tag}/`));
+  return inTurns([`${LANGUAGES}${encodeURIComponent(tag)}.json`, ...lessons], refreshed);
 }
 
 /** Does something with each entry of a list, with a few at the same time. */

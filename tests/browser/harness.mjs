@@ -207,6 +207,9 @@ export async function openPage(browser, options = {}) {
 /** The options of a test that only `cargo xtask test --long` runs: it is slow, or it measures the site for hosts. */
 export const long = { skip: !process.env.FAULTLINE_LONG && "cargo xtask test --long site" };
 
+/** For `answers`: the site has no translations. */
+export const englishOnly = { "texts/index.json": (route) => route.fulfill({ json: ["en"] }) };
+
 /** For `prepare`: the page believes that it has this many cores. */
 export const withCores = (cores) => (page) =>
   page.addInitScript((value) => Object.defineProperty(navigator, "hardwareConcurrency", { value }), cores);

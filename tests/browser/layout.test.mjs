@@ -156,3 +156,20 @@ for (const [pixels, sizes] of Object.entries(SIZES_OF_LARGE_TEXT)) {
     }
   });
 }
+
+for (const locale of ["de-DE", "zh-CN"]) {
+  test(`nothing overlaps in ${locale}`, long, async () => {
+    for (const address of ["#/s/primary-crash", "#/build", "#/learn/replication-and-lag", ...PAGES.map(([address]) => address)]) {
+      const opened = await openPage(browser, { url: settings.url + address, locale });
+      await opened.page.locator(`html[lang=${locale.slice(0, 2)}]`).waitFor();
+      await opened.page.locator("main li a, main .picture svg, .board-start").first().waitFor();
+      // On a phone, the palette sticks to the foot of the screen, above the board.
+      await assertNothingOverlaps(opened, address, address === "#/build" ? SIZES.slice(2) : SIZES);
+      await opened.page.setViewportSize({ width: 1280, height: 720 });
+      const clipped = (buttons) => buttons.filter((one) => one.scrollWidth > one.clientWidth + 1).map((one) => one.textContent);
+      assert.deepEqual(await opened.page.locator("button:not(.asks)").evaluateAll(clipped), [], address);
+      opened.assertNoProblems();
+      await opened.close();
+    }
+  });
+}

@@ -42,7 +42,8 @@ test("everything that is kept is small, and is all of the site", async (context)
   const sizes = files.map(async ([name, bytes]) => {
     const content = await readFile(path.join(SITE, name));
     assert.equal(content.length, bytes, name);
-    return gzipSync(content).length;
+    // A language is kept only for those who speak it: see languages.test.mjs.
+    return name.startsWith("static/texts/") && !name.endsWith("/index.json") ? 0 : gzipSync(content).length;
   });
   const total = (await Promise.all(sizes)).reduce((sum, size) => sum + size, 0);
   context.diagnostic(`for use without a network: ${files.length} files, ${total} bytes, gzip`);

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
-import { launchBrowser, long, openPage, runToTheEnd, settings } from "./harness.mjs";
+import { englishOnly, launchBrowser, long, openPage, runToTheEnd, settings } from "./harness.mjs";
 
 const LESSON = String.raw`+++
 title = "Mehrheit"
@@ -66,6 +66,7 @@ function open(path, body = LESSON) {
   const answers = {
     "lessons/mine.md": (route) => route.fulfill({ contentType: "text/markdown", body }),
     "lessons/bilder/ring.svg": (route) => route.fulfill({ contentType: "image/svg+xml", body: RING }),
+    ...englishOnly,
   };
   return openPage(browser, { url: `${settings.url}#${path}`, answers, colorScheme: "dark" });
 }

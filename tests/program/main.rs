@@ -31,6 +31,7 @@ mod systems;
 mod texts;
 mod token_ring;
 mod transactions;
+mod translations;
 mod whole_numbers;
 
 #[path = "../../crates/search/tests/suite/known_designs.rs"]

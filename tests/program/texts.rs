@@ -1,4 +1,4 @@
-//! Texts of the interface that live in files: every language has those that the source asks for, and no others, and the
+//! Texts of the interface that live in files: English has those that the source asks for, and no others, and the
 //! page says nothing that is not there.
 
 use crate::checkout::{root, sources};
@@ -59,30 +59,21 @@ fn texts(language: &str) -> Map<String, Value> {
 }
 
 #[test]
-fn every_language_has_every_text_that_is_asked_for_and_no_other() {
+fn english_has_every_text_that_is_asked_for_and_no_other() {
     let english = texts("en");
     let sources = [sources("src"), sources("crates")].concat();
     let asked: BTreeSet<String> =
         sources.iter().flat_map(|(_, source)| asked_for(source)).map(|(key, _)| key.to_string()).collect();
     let numbers: BTreeSet<u32> = asked.iter().map(|key| number(key)).collect();
     assert_eq!(numbers.len(), asked.len(), "two keys have the same number: call one otherwise");
-    let languages = json("index.json");
-    let languages: Vec<&str> =
-        languages.as_array().expect("a list").iter().filter_map(Value::as_str).collect();
-    assert!(languages.contains(&"en"));
-    for language in languages {
-        let texts = texts(language);
-        let there: BTreeSet<String> = texts.keys().cloned().collect();
-        let missing: Vec<&String> = asked.difference(&there).collect();
-        let idle: Vec<&String> = there.difference(&asked).collect();
-        assert!(missing.is_empty(), "{language}.json lacks {missing:?}");
-        assert!(idle.is_empty(), "{language}.json has texts that nobody asks for: {idle:?}");
-        for (key, text) in &texts {
-            let text = text.as_str().unwrap_or_else(|| panic!("{language}.json: {key} is no text"));
-            assert!(!text.trim().is_empty(), "{language}.json: {key} is empty");
-            let original = english[key].as_str().expect("checked before");
-            assert_eq!(places(text), places(original), "{language}.json: what is filled in for {key}");
-        }
+    let there: BTreeSet<String> = english.keys().cloned().collect();
+    assert!(
+        asked == there,
+        "only one of the source and en.json has {:?}",
+        asked.symmetric_difference(&there)
+    );
+    for (key, text) in &english {
+        assert!(text.as_str().is_some_and(|text| !text.trim().is_empty()), "{key} is no text");
     }
 }
 

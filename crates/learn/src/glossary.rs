@@ -48,7 +48,7 @@ impl Glossary {
         let mut pieces = Vec::new();
         let (mut plain, mut at) = (0, 0);
         while at < text.len() {
-            let is_inside = |at: usize| text[..at].ends_with(char::is_alphanumeric);
+            let is_inside = |at: usize| text[..at].ends_with(is_of_word);
             let met = if is_inside(at) { None } else { self.longest_at(&text[at..]) };
             match met {
                 Some((length, entry)) if known.insert(&entry.term) => {
@@ -72,12 +72,17 @@ impl Glossary {
                 let length = form.len();
                 length > 1
                     && text.get(..length).is_some_and(|begin| begin.eq_ignore_ascii_case(form))
-                    && !text[length..].starts_with(char::is_alphanumeric)
+                    && !text[length..].starts_with(is_of_word)
             };
             std::iter::once(&entry.term).chain(&entry.also).filter(begins).map(String::len).max()
         };
         self.entries.iter().filter_map(|entry| Some((forms(entry)?, entry))).max_by_key(|(length, _)| *length)
     }
+}
+
+/// The scripts of East Asia have no spaces between words.
+fn is_of_word(letter: char) -> bool {
+    letter.is_alphanumeric() && letter < '\u{2E80}'
 }
 
 /// A part of a text.

@@ -36,5 +36,6 @@ pub mod score;
 pub mod scorm;
 pub mod task;
 pub mod text;
+pub mod translation;
 pub mod trial;
 mod unread;

@@ -1,17 +1,19 @@
 //! Numbers as reports write them: thousands apart, so many digits as matter.
 
+use faultline_texts::localised;
+
 /// A number with so many digits after the point.
 pub fn decimals(value: f64, places: usize) -> String {
     let text = format!("{value:.places$}");
-    match text.split_once('.') {
+    localised(match text.split_once('.') {
         Some((left, right)) => format!("{}.{right}", grouped(left)),
         None => grouped(&text),
-    }
+    })
 }
 
 /// A whole number with its thousands apart.
 pub fn whole(value: u64) -> String {
-    grouped(&value.to_string())
+    localised(grouped(&value.to_string()))
 }
 
 fn grouped(digits: &str) -> String {

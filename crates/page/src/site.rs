@@ -104,7 +104,11 @@ async fn text_of(name: String, brought: Option<String>, asked: Option<Promise>) 
     let text = JsFuture::from(response.text().map_err(failed)?).await.map_err(failed)?;
     note(&name, &text);
     // A browser reads all as UTF-8: in UTF-16 every other byte is then a zero.
-    text.as_string().filter(|text| !text.contains('\0')).ok_or_else(|| text!("page.file-no-text", name))
+    let text = text
+        .as_string()
+        .filter(|text| !text.contains('\0'))
+        .ok_or_else(|| text!("page.file-no-text", name))?;
+    Ok(super::language::in_language(&name, text))
 }
 
 /// Notes what a file said when it was first read at this address. `changes.js` asks the host whether it still says so.

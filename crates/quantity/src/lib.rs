@@ -2,6 +2,7 @@
 
 pub mod typed;
 
+use faultline_texts::{localised, text};
 use serde::Deserialize;
 
 /// What a number is of.
@@ -82,15 +83,17 @@ fn scaled(value: f64, units: &[(&str, f64)]) -> String {
 
 /// Three digits that matter, thousands set apart; from a million on in words.
 fn digits(value: f64) -> String {
-    const WORDS: [(f64, &str); 3] = [(1e12, " trillion"), (1e9, " billion"), (1e6, " million")];
     if !value.is_finite() {
         return "–".to_string();
     }
     if value < 0.0 {
         return format!("−{}", digits(-value));
     }
-    if let Some((size, word)) = WORDS.iter().find(|(size, _)| value >= *size) {
-        return format!("{}{word}", digits(value / size));
+    match value {
+        1e12.. => return text!("number.trillion", number = digits(value / 1e12)),
+        1e9.. => return text!("number.billion", number = digits(value / 1e9)),
+        1e6.. => return text!("number.million", number = digits(value / 1e6)),
+        _ => {}
     }
     let decimals = match value {
         _ if value >= 100.0 => 0,
@@ -100,7 +103,7 @@ fn digits(value: f64) -> String {
     };
     let text = format!("{value:.decimals$}");
     let text = if decimals > 0 { text.trim_end_matches('0').trim_end_matches('.') } else { &text };
-    apart(text)
+    localised(apart(text))
 }
 
 /// With a comma between thousands.

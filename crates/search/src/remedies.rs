@@ -15,7 +15,7 @@ use faultline_scenario::parse::from_tree;
 use faultline_scenario::promise::Promise;
 use faultline_scenario::requests::statement::Statement;
 use faultline_sweep::path::tree_of;
-use faultline_texts::text;
+use faultline_texts::{content, text};
 use faultline_workload::steps::Act;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
@@ -104,9 +104,9 @@ pub fn remedies(stage: &Stage, faults: &Schedule) -> Vec<Remedy> {
                     .find(|part| part.key == **key)
                     .map_or(key.as_str(), |part| part.name());
                 let label = if of_kind.len() > 1 {
-                    format!("{name}: {}", choice.label)
+                    format!("{name}: {}", content("remedies", &choice.label))
                 } else {
-                    choice.label.clone()
+                    content("remedies", &choice.label).to_string()
                 };
                 all.push(Remedy { label, change: format!("{key}: {}", settings.join(", ")), scenario });
             }

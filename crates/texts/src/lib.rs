@@ -6,33 +6,20 @@
 //! So a sentence with an end that it does not always have is one text too, and every language orders its words as it likes:
 //! `read an old version{from_cache:, from the cache|}`. Numbers come written as they are to be read.
 //!
-//! A translation is another file beside it, with the same keys; `index.json` lists them. The page takes the first language
-//! of the browser's that is there, and hands it to its workers ([`translate`]). What a translation lacks is said in English;
-//! `tests/program/texts.rs` holds that none of ours lacks anything.
+//! A [`Translation`] has other words for some of these texts, and for texts of data files ([`content`]). `docs/translating.md` says how
+//! one is made. What it lacks, or has only for an older English text, is said in English.
 //!
-//! Said in English everywhere: what is wrong with a file or a link that somebody wrote (the command line says the same), and
-//! what only the command line says. Names of nodes, roles and checks, and what stands in data files (scenarios, price sheets,
-//! effort), are said as they stand there.
+//! Said in English everywhere: what is wrong with a file or a link that somebody wrote (the command line says the same), what
+//! only the command line says, and names of nodes, roles and checks.
 
-use std::cell::Cell;
-use std::fmt::{Display, Write};
+mod numbers;
+mod translation;
+
+pub use numbers::localised;
+use std::fmt::Display;
+pub use translation::{MARKS, TAG, Translation, content, language, plain, stamp, translate};
 
 include!(concat!(env!("OUT_DIR"), "/english.rs"));
-
-/// Texts by [`number`] of their keys: the keys themselves are not downloaded with the program.
-/// Whoever speaks another language looks through all of them: that takes less code than to keep them in order.
-type Translation = Vec<(u32, String)>;
-
-thread_local! {
-    static TRANSLATION: Cell<Option<&'static [(u32, String)]>> = const { Cell::new(None) };
-}
-
-/// Says everything in another language from now on: pairs of key and text.
-pub fn translate<'a>(texts: impl IntoIterator<Item = (&'a str, &'a str)>) {
-    let texts: Translation = texts.into_iter().map(|(key, text)| (number(key), text.to_string())).collect();
-    // Once for each page and worker, as long as it lives: what was said is never copied.
-    TRANSLATION.set(Some(texts.leak()));
-}
 
 /// Of a key: FNV-1a, 32 bits. `tests/program/texts.rs` holds that no two keys have the same.
 pub const fn number(key: &str) -> u32 {
@@ -74,12 +61,6 @@ macro_rules! value {
 }
 
 /// For [`text!`].
-pub fn plain(number: u32, english: &'static str) -> &'static str {
-    let translation = TRANSLATION.get().unwrap_or_default();
-    translation.iter().find(|(other, _)| *other == number).map_or(english, |(_, text)| text)
-}
-
-/// For [`text!`].
 pub fn said(number: u32, english: &'static str, names: &str, values: &[&dyn Display]) -> String {
     filled(plain(number, english), names, values)
 }
@@ -94,16 +75,11 @@ pub fn filled(text: &str, names: &str, values: &[&dyn Display]) -> String {
         said.push_str(before);
         let (name, forms) = place.split_once(':').unwrap_or((place, ""));
         let value = names.split(',').position(|known| known == name).and_then(|at| values.get(at));
-        match (value, forms.split_once('|')) {
-            (Some(value), Some((first, second))) => {
-                let is_first = matches!(value.to_string().as_str(), "1" | "true");
-                said.push_str(if is_first { first } else { second });
-            }
-            (Some(value), None) => {
-                let _ = write!(said, "{value}");
-            }
+        match value.map(ToString::to_string) {
+            Some(value) if forms.contains('|') => said.push_str(numbers::form(forms, &value)),
+            Some(value) => said.push_str(&numbers::with_decimal_mark(value)),
             // A place that nothing is known for fails a test; a reader sees its name.
-            (None, _) => said.push_str(name),
+            None => said.push_str(name),
         }
         rest = after;
     }

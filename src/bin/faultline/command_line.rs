@@ -33,6 +33,7 @@ mod shrink;
 mod site;
 mod sweep;
 mod systems;
+mod translate;
 mod unusable;
 
 use clap::builder::TypedValueParser;
@@ -126,6 +127,8 @@ enum Command {
     Ledger(LedgerOptions),
     /// Checks a recorded history of any store: whether it is linearizable, or keeps an isolation level.
     Check(HistoryOptions),
+    /// Lists what is left to translate into a language, and takes translations in.
+    Translate(translate::TranslateOptions),
     /// Lets an assistant draw, run and break designs: the Model Context Protocol on standard input and output.
     Mcp(mcp::McpOptions),
     /// Prints the script by which a shell completes commands and options.
@@ -495,6 +498,7 @@ pub fn main() -> ExitCode {
         Command::Anomalies { json } => anomalies::anomalies(json),
         Command::Play(options) => site::play(&options),
         Command::Site(options) => site::write(&options),
+        Command::Translate(options) => translate::translate(&options),
         Command::Mcp(options) => mcp::serve(options),
         Command::Completions { shell } => manual::completions(shell),
         Command::Man { out } => manual::man(out.as_deref()),

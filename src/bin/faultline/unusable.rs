@@ -67,6 +67,8 @@ pub enum Unusable {
     NoPartFor { system: String, kind: &'static str },
     #[error("{0}")]
     Site(String),
+    #[error("{0}")]
+    Translation(String),
     #[error("cannot talk to the assistant: {problem}")]
     Assistant { problem: String },
     #[error("--twist: {unknown}")]

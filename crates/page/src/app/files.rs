@@ -99,6 +99,10 @@ impl App {
                 saving::take_picture(&link.unwrap_or_default());
                 return false;
             }
+            Then::Speak(tag) => {
+                crate::language::choose(&tag);
+                return false;
+            }
             Then::Leave => {
                 from_outside::tell_left();
                 return false;

@@ -50,6 +50,12 @@ pub(super) fn listen(send: &Callback<Message>) -> Vec<EventListener> {
             hears.emit(Message::Leave);
         }),
     ));
+    let hears = send.clone();
+    listeners.push(on(
+        &window,
+        crate::language::CHANGED,
+        Box::new(move |_| hears.emit(Message::LanguageChanged)),
+    ));
     listeners.push(on(&window, "dragover", Box::new(|event| event.prevent_default())));
     let hears = send.clone();
     listeners.push(on(
@@ -112,6 +118,7 @@ impl App {
 
     /// Goes where the address says.
     pub(super) fn go(&mut self, route: Route) -> bool {
+        crate::language::leave_lesson();
         self.popup = None;
         self.panel = None;
         self.notice = None;

@@ -64,6 +64,10 @@ pub enum Message {
     /// A key was pressed where nothing else wanted it.
     Key(KeyboardEvent),
     SystemThemeChanged,
+    /// The page speaks the language of a lesson now.
+    LanguageChanged,
+    /// Loads the page again in the language with this tag.
+    ChooseLanguage(String),
 
     /// The design that a challenge begins with is there.
     OpenChallenge {
@@ -220,6 +224,7 @@ pub enum Popup {
     /// What a cluster costs, would need and asks for.
     Bill(u8),
     Shortcuts,
+    Languages,
     /// The search for what breaks a design.
     Breaking,
     /// How recorded traffic was read.
@@ -275,6 +280,8 @@ pub enum Page {
 enum Then {
     Leave,
     TakePicture,
+    /// The page is loaded again in the language with this tag.
+    Speak(String),
     GoTo {
         hash: String,
         said: String,
@@ -442,6 +449,8 @@ impl Component for App {
             Message::ScenarioLoaded { name, text } => self.scenario_loaded(&name, text),
             Message::Leave => self.leave(),
             Message::Key(event) => self.hear_key(&event),
+            Message::LanguageChanged => true,
+            Message::ChooseLanguage(tag) => self.leave_for(Then::Speak(tag)),
             Message::SystemThemeChanged => self.follow_system_theme(),
 
             Message::OpenChallenge { name, scenario } => self.open_challenge(name, scenario),

@@ -9,8 +9,8 @@ use crate::evidence::EvidencePanel;
 use crate::faults::{AllFaults, FaultForm};
 use crate::later::later;
 use crate::playground::{
-    AllCharts, BillPanel, DesignMenu, Explained, FileMenu, Futures, Legend, MainMenu, NodeMenu, Playback,
-    RecordedReport, Shortcuts, TrafficForm, reached,
+    AllCharts, BillPanel, DesignMenu, Explained, FileMenu, Futures, Languages, Legend, MainMenu, NodeMenu,
+    Playback, RecordedReport, Shortcuts, TrafficForm, reached,
 };
 use crate::run::{ClusterNow, Run};
 use faultline_session::frame::ClusterLayout;
@@ -26,6 +26,7 @@ impl App {
                 later!(panels, MainMenu { has_run: run.is_some(), theme: self.theme, anchor, send })
             }
             (Popup::Shortcuts, _) => later!(panels, Shortcuts { send }),
+            (Popup::Languages, _) => later!(panels, Languages { send }),
             (Popup::ByHand(what, text), _) => {
                 later!(panels, ByHand { what: *what, text: text.clone(), send })
             }
@@ -42,7 +43,9 @@ impl App {
         let layout = run.layout.clone();
         let has_service = run.clusters.iter().any(|cluster| !cluster.partitions.is_empty());
         match popup {
-            Popup::Menu | Popup::Shortcuts | Popup::ByHand(..) | Popup::Designs => Html::default(),
+            Popup::Menu | Popup::Shortcuts | Popup::Languages | Popup::ByHand(..) | Popup::Designs => {
+                Html::default()
+            }
             Popup::Faults => later!(panels, AllFaults { has_service, send }),
             Popup::Charts => later!(panels, AllCharts { data: self.player.charts.clone(), send }),
             Popup::Playback => {

@@ -25,7 +25,8 @@ impl App {
             (self.is_presented && run.is_some()).then_some("presented")
         );
         html! {
-            <div {class}>
+            // Views that have not changed are not drawn again, so another language needs a new page.
+            <div {class} key={faultline_texts::language()}>
                 { draw(Header { section: self.section, send: self.send.clone() }) }
                 { match (self.page, run) {
                     (Page::Gallery, _) => later!(gallery, Gallery {}),

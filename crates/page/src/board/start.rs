@@ -7,11 +7,12 @@ use crate::app::Message;
 use crate::route::Route;
 use crate::{gallery, site};
 use faultline_board::{Drawing, Kind};
+use faultline_learn::translation::SCENARIOS;
 use faultline_scenario as scenario;
 use faultline_scenario::design::draw;
 use faultline_scenario::schema::ClusterSection;
 use faultline_session::protocol::ToWorker;
-use faultline_texts::text;
+use faultline_texts::{content, text};
 use serde_json::json;
 use web_sys::{HtmlSelectElement, MouseEvent};
 use yew::prelude::*;
@@ -118,7 +119,9 @@ impl Editor {
             let listed: Vec<_> = self
                 .scenarios
                 .iter()
-                .filter(|listed| is_alone && (listed.group == ARCHITECTURES) == is_architecture)
+                .filter(|listed| {
+                    is_alone && (listed.group == content(SCENARIOS, ARCHITECTURES)) == is_architecture
+                })
                 .collect();
             let onchange = act.reform(|event: Event| {
                 Act::Fetch(event.target_unchecked_into::<HtmlSelectElement>().value())

@@ -12,9 +12,9 @@ mod state;
 mod switch;
 
 use super::site;
-use faultline_texts::text;
+use faultline_texts::{language, text};
 use serde_json::Value;
-use std::cell::OnceCell;
+use std::cell::RefCell;
 use std::rc::Rc;
 
 pub use row::{SettingRows, focus};
@@ -26,16 +26,22 @@ const FILE: &str = "static/switches.json";
 
 /// The site's switches, in order.
 pub async fn read_switches() -> Result<Rc<Vec<Value>>, String> {
+    type Switches = Rc<Vec<Value>>;
     thread_local! {
         /// The file is large, and every board and every figure needs it.
-        static READ: OnceCell<Rc<Vec<Value>>> = const { OnceCell::new() };
+        static READ: RefCell<Option<(&'static str, Switches)>> = const { RefCell::new(None) };
     }
-    if let Some(switches) = READ.with(|read| read.get().cloned()) {
+    if let Some((_, switches)) = READ.with_borrow(Clone::clone).filter(|(read_in, _)| *read_in == language())
+    {
         return Ok(switches);
     }
     let text = site::read(FILE).await?;
     match faultline_scenario::document::parse_tree(&text) {
-        Ok(Value::Array(switches)) => Ok(READ.with(|read| read.get_or_init(|| Rc::new(switches)).clone())),
+        Ok(Value::Array(switches)) => {
+            let switches = Rc::new(switches);
+            READ.set(Some((language(), switches.clone())));
+            Ok(switches)
+        }
         _ => Err(text!("design.no-switches", file = FILE)),
     }
 }

@@ -149,7 +149,7 @@ impl SettingRows {
         let on_typed = self.send.reform(move |typed| Change::Type(place, typed));
         html! {
             <NumberField {id} field={Field::called(unit).whole(is_whole)} value={typed} {on_typed} {described_by} {is_refused}
-                unit={unit.to_string()} step={switch.entry["step"].as_f64().unwrap_or(1.0)} />
+                unit={switch.unit().to_string()} step={switch.entry["step"].as_f64().unwrap_or(1.0)} />
         }
     }
 }

@@ -14,9 +14,10 @@
 //! An object of several fields stands for those fields only: others beside them are left as they are.
 
 use super::scope::Scope;
+use faultline_learn::translation::SETTINGS;
 use faultline_quantity::typed::Typed;
 use faultline_scenario::document::fits;
-use faultline_texts::text;
+use faultline_texts::{content, text};
 use serde_json::Value;
 
 /// A scope and an entry of the file, by number: unique on the page.
@@ -34,6 +35,11 @@ impl<'a> Switch<'a> {
     /// A field of the entry that is text; empty where there is none.
     pub fn text(&self, field: &str) -> &'a str {
         self.entry[field].as_str().unwrap_or_default()
+    }
+
+    /// Its unit as people read it.
+    pub fn unit(&self) -> &'a str {
+        content(SETTINGS, self.text("unit"))
     }
 
     /// From its scope to its value.
@@ -98,7 +104,7 @@ impl<'a> Switch<'a> {
             }
             // Beside a control stands what it may be: `0 to 1` is no unit.
             _ if self.text("unit").starts_with(|first: char| first.is_ascii_digit()) => number(value),
-            _ => format!("{} {}", number(value), self.text("unit")),
+            _ => format!("{} {}", number(value), self.unit()),
         }
     }
 

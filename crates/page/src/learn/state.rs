@@ -16,6 +16,7 @@ use faultline_learn::lesson::Lesson;
 use faultline_learn::mistake::Mistake;
 use faultline_learn::prediction::Predicted;
 use faultline_learn::task::Attempt;
+use faultline_learn::translation::lesson_file;
 use faultline_scenario::document::{parse_tree, read};
 use faultline_texts::text;
 use serde::Deserialize;
@@ -317,6 +318,9 @@ impl Learn {
             Err(why) => Reading::Failed(why),
             Ok(Err(mistakes)) => Reading::Wrong(mistakes),
             Ok(Ok(lesson)) => {
+                if let Some(tag) = lesson.language.clone() {
+                    yew::platform::spawn_local(crate::language::follow_lesson(tag));
+                }
                 gallery::set_title(&lesson.title);
                 self.read_cards(name, &lesson);
                 Reading::Open(Box::new(Open::new(name, lesson, &self.send)))
@@ -385,5 +389,9 @@ async fn read_lesson(name: &str) -> Result<String, String> {
     if !gallery::is_name(name) {
         return Err(text!("learn.no_lesson", name));
     }
-    site::read(&format!("{FOLDER}/{name}.md")).await
+    let english = site::read(&format!("{FOLDER}/{name}.md")).await?;
+    match lesson_file(name, &english) {
+        Some(file) => Ok(site::read(&file).await.unwrap_or(english)),
+        None => Ok(english),
+    }
 }

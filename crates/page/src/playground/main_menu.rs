@@ -1,4 +1,4 @@
-//! What *Menu* opens: files, the presentation, the keyboard and the theme.
+//! What *Menu* opens: files, the presentation, the keyboard, the language and the theme.
 
 use crate::app::{Message, Popup};
 use crate::dialog::{Anchor, Dialog};
@@ -33,6 +33,7 @@ impl View for MainMenu {
                 }
                 { entry(send, "gallery", text!("designs.title"), || Message::OpenPopup(Popup::Designs, None)) }
                 { entry(send, "keyboard", text!("header.shortcuts"), || Message::OpenPopup(Popup::Shortcuts, None)) }
+                { entry(send, "language", text!("language.title"), || Message::OpenPopup(Popup::Languages, None)) }
                 { entry(send, "theme", other_theme, || Message::SwitchTheme) }
             </>
         };

@@ -1,0 +1,183 @@
+//! Which texts of a site can be translated, and how they get into its data files. `docs/translating.md` has the format.
+
+use crate::lesson::Lesson;
+use faultline_scenario::document::parse_tree;
+use faultline_texts::{content, stamp};
+use serde_json::Value;
+use std::collections::BTreeSet;
+
+/// Where a site has its translations.
+pub const FOLDER: &str = "static/texts";
+/// The area of the texts in `en.json`, which have keys of their own.
+pub const INTERFACE: &str = "interface";
+pub const SETTINGS: &str = "settings";
+pub const SCENARIOS: &str = "scenarios";
+const GLOSSARY: &str = "glossary";
+const FIRST_MINUTE: &str = "first-minute";
+const OF_FIRST_MINUTE: &str = "static/scenarios/first-minute.json";
+
+/// How the paths of data files begin, their area, and the fields whose texts people read. Names of designs and parts are
+/// not among them, because expressions and hand-ins refer to those.
+const FILES: [(&str, &str, &[&str]); 7] = [
+    ("static/switches.json", SETTINGS, &["label", "help", "part"]),
+    ("static/glossary.json", GLOSSARY, &["term", "means", "products"]),
+    ("static/first-minute.json", FIRST_MINUTE, &["say", "ask", "press", "meanwhile", "note", "design"]),
+    ("static/scenarios/", SCENARIOS, &["title", "question", "try", "group", "level"]),
+    ("static/lessons/index.json", "lessons", &["title", "about"]),
+    ("static/topics.json", "topics", &["title", "about"]),
+    ("static/remedies.json", "remedies", &["label"]),
+];
+
+/// One English text.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Source {
+    pub area: &'static str,
+    /// Its key in a translation's file, with its stamp.
+    pub key: String,
+    pub english: String,
+}
+
+impl Source {
+    fn new(area: &'static str, key: &str, english: &str) -> Source {
+        Source { area, key: format!("{key}#{:08x}", stamp(english)), english: english.to_string() }
+    }
+
+    /// A lesson as a whole. Its translation is the path of a file below [`FOLDER`].
+    pub fn of_lesson(name: &str, english: &str) -> Source {
+        Source::new("lesson files", &lesson_key(name), english)
+    }
+
+    /// The name of the lesson that it is.
+    pub fn lesson(&self) -> Option<&str> {
+        self.key.split('#').next()?.strip_prefix("lesson-file.")
+    }
+}
+
+fn lesson_key(name: &str) -> String {
+    format!("lesson-file.{name}")
+}
+
+/// The file with a lesson in the language that is spoken, if one was made of this English text.
+pub fn lesson_file(name: &str, english: &str) -> Option<String> {
+    let file = content(&lesson_key(name), english);
+    (file != english).then(|| format!("{FOLDER}/{file}"))
+}
+
+/// Visits each text of a data file with its area.
+fn each_text(path: &str, file: &mut Value, visit: &mut dyn FnMut(&'static str, &mut String)) {
+    fn below(value: &mut Value, fields: &[&str], is_read: bool, visit: &mut dyn FnMut(&mut String)) {
+        match value {
+            Value::String(text) if is_read && !text.trim().is_empty() => visit(text),
+            Value::Array(items) => items.iter_mut().for_each(|item| below(item, fields, is_read, visit)),
+            // These hold settings and steps, whatever their fields are called.
+            Value::Object(all) => all
+                .iter_mut()
+                .filter(|(field, _)| {
+                    !["clusters", "script", "draft", "value", "set"].contains(&field.as_str())
+                })
+                .for_each(|(field, value)| {
+                    below(value, fields, is_read || fields.contains(&field.as_str()), visit)
+                }),
+            _ => {}
+        }
+    }
+    for (_, area, fields) in FILES.iter().filter(|(begin, ..)| path.starts_with(begin)) {
+        below(file, fields, false, &mut |text| visit(area, text));
+    }
+    if path == OF_FIRST_MINUTE
+        && let Some(designs) = file.get_mut("clusters")
+    {
+        below(designs, &["name"], false, &mut |text| visit(FIRST_MINUTE, text));
+    }
+}
+
+/// A file of the site in the language that is spoken. Other files, and broken ones, stay as they are.
+pub fn localise(path: &str, text: String) -> String {
+    let is_data = FILES.iter().any(|(begin, ..)| path.starts_with(begin));
+    let Some(english) = is_data.then(|| parse_tree(&text).ok()).flatten() else { return text };
+    let mut file = english.clone();
+    each_text(path, &mut file, &mut |area, text| *text = content(area, text).to_string());
+    if file == english {
+        return text;
+    }
+    if let (Value::Array(entries), Value::Array(before), true) = (&mut file, &english, path == FILES[1].0) {
+        // Lessons and the page ask for an entry by its English term.
+        for (entry, before) in
+            entries.iter_mut().zip(before).filter(|(entry, before)| entry["term"] != before["term"])
+        {
+            let also = before["also"].as_array().into_iter().flatten();
+            entry["also"] = [&before["term"]].into_iter().chain(also).cloned().collect();
+        }
+        entries.sort_by_key(|entry| entry["term"].as_str().map(str::to_ascii_lowercase));
+    }
+    file.to_string()
+}
+
+/// Every text of a site, each once. `read` gives one of its files by its path.
+pub fn sources(read: &dyn Fn(&str) -> Option<String>) -> Vec<Source> {
+    let tree = |path: &str| read(path).and_then(|text| parse_tree(&text).ok()).unwrap_or_default();
+    let listed = |folder: &str| -> Vec<String> {
+        let index = tree(&format!("static/{folder}/index.json"));
+        index
+            .as_array()
+            .into_iter()
+            .flatten()
+            .filter_map(|entry| Some(entry["file"].as_str()?.to_string()))
+            .collect()
+    };
+    let interface = tree(&format!("{FOLDER}/en.json"));
+    let interface = interface.as_object().into_iter().flatten();
+    let mut all: Vec<Source> =
+        interface.filter_map(|(key, text)| Some(Source::new(INTERFACE, key, text.as_str()?))).collect();
+    let scenarios = ["index.json".to_string()]
+        .into_iter()
+        .chain(listed("scenarios"))
+        .map(|file| format!("static/scenarios/{file}"));
+    for path in
+        FILES.iter().map(|(path, ..)| path.to_string()).filter(|path| !path.ends_with('/')).chain(scenarios)
+    {
+        each_text(&path, &mut tree(&path), &mut |area, text| all.push(Source::new(area, area, text)));
+    }
+    // A unit stays English in its file, since typed numbers are read by it. It is translated where it is shown.
+    let switches = tree(FILES[0].0);
+    let units = switches.as_array().into_iter().flatten().filter_map(|switch| switch["unit"].as_str());
+    all.extend(units.map(|unit| Source::new(SETTINGS, SETTINGS, unit)));
+    for file in listed("lessons") {
+        let english = read(&format!("static/lessons/{file}"));
+        all.extend(english.map(|english| Source::of_lesson(file.trim_end_matches(".md"), &english)));
+    }
+    let mut seen = BTreeSet::new();
+    all.retain(|source| seen.insert(source.key.clone()));
+    all
+}
+
+/// Why a text cannot stand for an English one. A language may do without a choice of forms, but not without a value.
+pub fn problem(english: &str, translated: &str) -> Option<String> {
+    fn places(text: &str) -> impl Iterator<Item = (&str, bool)> + Clone {
+        let places = text.split('{').skip(1).filter_map(|rest| Some(rest.split_once('}')?.0));
+        places.map(|place| place.split_once(':').map_or((place, false), |(name, _)| (name, true)))
+    }
+    if let Some((name, _)) =
+        places(translated).find(|(name, _)| places(english).all(|(known, _)| known != *name))
+    {
+        return Some(format!("it has {{{name}}}, and the English text has no such place"));
+    }
+    let lacks = |place: &(&str, bool)| !place.1 && places(translated).all(|other| other != *place);
+    places(english).find(lacks).map(|(name, _)| format!("it lacks {{{name}}}"))
+}
+
+/// Why a lesson cannot stand for an English one: hand-ins of both are graded against the English one.
+pub fn problem_of_lesson(english: &str, translated: &str, language: &str) -> Option<String> {
+    let translated = match Lesson::parse(translated) {
+        Ok(lesson) => lesson,
+        Err(mistakes) => return mistakes.first().map(ToString::to_string),
+    };
+    if translated.language.as_deref() != Some(language) {
+        return Some(format!("its front matter needs the line language = \"{language}\""));
+    }
+    let is_other = Lesson::parse(english).is_ok_and(|english| english.asks != translated.asks);
+    is_other.then(|| {
+        "it has other runs, tasks or predictions than the English lesson; translate only the words"
+            .to_string()
+    })
+}

@@ -1,0 +1,46 @@
+//! Numbers and plurals follow the language.
+
+use crate::translation::{SPOKEN, language};
+
+/// A number that was written as in English, `1,234.5`, with the marks of the language that is spoken.
+pub fn localised(english: String) -> String {
+    let Some((decimal, thousands)) = SPOKEN.get().marks else { return english };
+    let mark = |letter: char| match letter {
+        '.' => decimal,
+        ',' => thousands,
+        _ => letter,
+    };
+    english.chars().map(mark).collect()
+}
+
+/// The same for a value of a text that is a fraction with at most a short unit: `2.5`, `0.31 ms`. What may be [`localised`]
+/// already, as `1.234` is in German, stays.
+pub(crate) fn with_decimal_mark(value: String) -> String {
+    let Some((whole, rest)) = value.split_once('.') else { return value };
+    let unit = rest.trim_start_matches(|letter: char| letter.is_ascii_digit());
+    let is_whole = !whole.is_empty() && whole.bytes().all(|byte| byte.is_ascii_digit());
+    let decimals = rest.len() - unit.len();
+    let is_unit = unit.trim_start().len() <= 2 && !unit.contains(['.', ',']);
+    if is_whole && is_unit && decimals > 0 && (decimals != 3 || whole == "0") {
+        localised(value)
+    } else {
+        value
+    }
+}
+
+/// One of the forms between `|`. A flag takes the first if it holds and else the last. A count follows the plural rules of
+/// CLDR for whole numbers: one, then few where a language has three forms, then the rest.
+pub(crate) fn form<'f>(forms: &'f str, value: &str) -> &'f str {
+    let count: u64 = value.parse().unwrap_or(u64::MAX);
+    let (tens, ones) = (count / 10 % 10, count % 10);
+    let is_few = (2..=4).contains(&ones) && tens != 1;
+    let place = match language().split('-').next().unwrap_or_default() {
+        _ if count == 1 || value == "true" => Some(0),
+        "fr" | "pt" | "hi" if count == 0 => Some(0),
+        "ru" | "uk" | "hr" | "sr" if ones == 1 && tens != 1 => Some(0),
+        "ru" | "uk" | "hr" | "sr" | "pl" if is_few => Some(1),
+        "cs" | "sk" if (2..=4).contains(&count) => Some(1),
+        _ => None,
+    };
+    place.and_then(|place| forms.split('|').nth(place)).or(forms.rsplit('|').next()).unwrap_or_default()
+}

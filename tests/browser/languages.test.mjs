@@ -1,0 +1,77 @@
+// The page speaks German and Chinese to those who want them, and loads neither for anybody else.
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { after, before, test } from "node:test";
+
+import { fromMenu, traceOf } from "./controls.mjs";
+import { launchBrowser, long, openPage, settings } from "./harness.mjs";
+import { serve } from "./host.mjs";
+
+let browser;
+before(async () => (browser = await launchBrowser()));
+after(() => browser.close());
+
+const button = (page, name) => page.getByRole("button", { name, exact: true });
+const speaks = (page, tag) => page.locator(`html[lang=${tag}]`).waitFor();
+
+test("a language is chosen in the menu, and the run stays the same", async () => {
+  const opened = await openPage(browser, { url: `${settings.url}#/s/first-minute` });
+  const { page } = opened;
+  const isOver = () => page.waitForFunction(() => /^60\D000\D+60\b/.test(document.querySelector(".slider[role=slider]")?.ariaValueText));
+  await button(page, "Run to the end").click();
+  await isOver();
+  const trace = await traceOf(page);
+  await fromMenu(page, "Language");
+  await page.getByRole("button", { name: /^Deutsch/ }).click();
+  await button(page, "Teilen").waitFor();
+  await page.goto(`${settings.url}#/s/first-minute`);
+  await button(page, "Bis zum Ende").click();
+  await isOver();
+  assert.equal(await traceOf(page), trace);
+  assert.match(await page.locator(".questions").innerText(), /\d,\d+ ms/);
+  await opened.close();
+});
+
+test("a lesson's language is the page's while it is open", async () => {
+  const german = await readFile(new URL("../../static/texts/de/latency-and-queues.md", import.meta.url), "utf8");
+  const answers = { "lessons/mine.md": (route) => route.fulfill({ body: german }) };
+  const opened = await openPage(browser, { url: `${settings.url}#/learn/mine`, answers });
+  const { page } = opened;
+  await button(page, "Menü").waitFor();
+  await page.locator(".lesson .picture svg").first().waitFor();
+  await page.goto(`${settings.url}#/learn/quorums`);
+  await button(page, "Menu").waitFor();
+  await speaks(page, "en");
+  opened.assertNoProblems();
+  await opened.close();
+});
+
+test("a lesson is translated until its English text changes", long, async () => {
+  const english = await readFile(new URL("../../static/lessons/latency-and-queues.md", import.meta.url), "utf8");
+  for (const [body, title] of [[english, /\p{Script=Han}/u], [`${english}\nOne more sentence.\n`, /How busy/]]) {
+    const answers = { "lessons/latency-and-queues.md": (route) => route.fulfill({ body }) };
+    const opened = await openPage(browser, { url: `${settings.url}?lang=zh#/learn/latency-and-queues`, answers });
+    await opened.page.getByRole("heading", { name: title, level: 1 }).waitFor();
+    await speaks(opened.page, "zh");
+    opened.assertNoProblems();
+    await opened.close();
+  }
+});
+
+test("only the language that is spoken is loaded, and it works without a network", long, async () => {
+  const host = await serve({ dated: {} });
+  const opened = await openPage(browser, { url: `${host.url}#/learn`, locale: "de-AT", keepsSite: true });
+  const { page } = opened;
+  await page.evaluate(async () => {
+    const isKept = (name) => caches.match(`static/texts/${name}`);
+    while (!navigator.serviceWorker.controller || !(await isKept("de.json")) || !(await isKept("de/latency-and-queues.md"))) {
+      await new Promise((resolve) => setTimeout(resolve, 100));
+    }
+  });
+  assert.deepEqual(host.answers.filter((answer) => /texts\/(zh|en)/.test(answer)), []);
+  await host.stop();
+  await page.goto(`${host.url}?again#/learn/latency-and-queues`);
+  await page.locator("main.lesson[lang=de]").waitFor();
+  await opened.close();
+});

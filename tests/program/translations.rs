@@ -1,0 +1,125 @@
+//! Translations: what is missing or outdated is said in English, and what is there fits its English text.
+
+use crate::checkout::root;
+use crate::command_line::{Scratch, error, faultline, json_of, refused};
+use faultline::learn::first_minute::FirstMinute;
+use faultline::learn::glossary::Glossary;
+use faultline::learn::translation::{FOLDER, localise, problem, problem_of_lesson, sources};
+use faultline::quantity::Unit;
+use faultline::texts::{MARKS, TAG, content, filled, number, plain, stamp, translate};
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+use std::fs;
+
+fn read(path: &str) -> Option<String> {
+    fs::read_to_string(root().join(path)).ok()
+}
+
+#[test]
+fn a_text_is_translated_only_while_its_english_stays_the_same() {
+    let key = format!("a#{:08x}", stamp("Old\r\n"));
+    translate([(&*key, "Alt"), ("without-stamp", "Immer"), ("empty", "")]);
+    assert_eq!(
+        [plain(number("a"), "Old\n"), plain(number("a"), "New"), content("b", "Old\n")],
+        ["Alt", "New", "Old\n"]
+    );
+    assert_eq!([plain(number("without-stamp"), "Any"), plain(number("empty"), "Any")], ["Immer", "Any"]);
+}
+
+#[test]
+fn numbers_and_plurals_follow_the_language() {
+    translate([(TAG, "de"), (MARKS, ",.")]);
+    let values = [
+        Unit::Ms.written(25.5),
+        Unit::Count.written(1_234.0),
+        "0.31 ms".into(),
+        "10.0.0.1".into(),
+        "2.0 Billing".into(),
+    ];
+    assert_eq!(
+        values.map(|value| filled("{a}", "a", &[&value])),
+        ["25,5 ms", "1.234", "0,31 ms", "10.0.0.1", "2.0 Billing"]
+    );
+    let forms = |tag: &str| {
+        translate([(TAG, tag)]);
+        ["0", "1", "2", "5", "12", "21", "22", "true", "false"]
+            .map(|count| filled("{n:a|b|c}", "n", &[&count]))
+            .concat()
+    };
+    assert_eq!(
+        ["de", "fr", "ru", "pl", "cs"].map(forms),
+        ["cacccccac", "aacccccac", "cabccabac", "cabcccbac", "cabccccac"]
+    );
+}
+
+#[test]
+fn what_is_shipped_fits_its_english_text_and_leaves_the_files_readable() {
+    let sources = sources(&read);
+    let index: Vec<Value> = serde_json::from_str(&read("static/texts/index.json").unwrap()).unwrap();
+    for tag in index.iter().filter_map(|entry| entry["name"].as_str()) {
+        let texts: BTreeMap<String, String> =
+            serde_json::from_str(&read(&format!("{FOLDER}/{tag}.json")).unwrap()).unwrap();
+        assert!(sources.iter().any(|source| texts.contains_key(&source.key)), "nothing of {tag} is used");
+        for (source, text) in sources.iter().filter_map(|source| Some((source, texts.get(&source.key)?))) {
+            let found = match source.lesson() {
+                Some(_) => {
+                    problem_of_lesson(&source.english, &read(&format!("{FOLDER}/{text}")).unwrap(), tag)
+                }
+                None => problem(&source.english, text),
+            };
+            assert_eq!(found, None, "{tag}: {}", source.key);
+        }
+        translate(texts.iter().map(|(key, text)| (key.as_str(), text.as_str())));
+        let local = |path: &str| localise(path, read(path).unwrap());
+        let glossary = Glossary::parse(&local("static/glossary.json")).unwrap();
+        for english in Glossary::parse(&read("static/glossary.json").unwrap()).unwrap().entries {
+            assert_eq!(
+                glossary.find(&english.term).unwrap().means,
+                content("glossary", &english.means),
+                "{tag}"
+            );
+        }
+        let scenario = faultline::scenario::parse(&local("static/scenarios/first-minute.json")).unwrap();
+        for (step, design) in FirstMinute::parse(&local("static/first-minute.json"))
+            .unwrap()
+            .steps
+            .iter()
+            .zip(&scenario.clusters)
+        {
+            assert_eq!(step.design, design.name(), "{tag}");
+        }
+    }
+}
+
+#[test]
+fn a_translator_is_told_what_is_left_and_what_cannot_be_taken() {
+    let scratch = Scratch::new("translate");
+    fs::create_dir_all(scratch.0.join(FOLDER)).unwrap();
+    scratch.file("static/texts/index.json", r#"["en"]"#);
+    scratch
+        .file("static/texts/en.json", json!({"a": "{n} {n:row|rows}", "b": "Play", "c": "Stop"}).to_string());
+    let (site, to_do) = (scratch.path(""), scratch.path("todo.json"));
+    let left =
+        || json_of(&["translate", "fr", "--site", &site, "--json"])["texts"].as_object().unwrap().clone();
+    let mut texts = left();
+    texts
+        .values_mut()
+        .zip(["des lignes", "Lire", ""])
+        .for_each(|(text, words)| text["translation"] = words.into());
+    scratch.file("todo.json", Value::from(texts).to_string());
+    let taken = faultline(&["translate", "fr", "--site", &site, "--take", &to_do]);
+    assert!(taken.status.code() == Some(1) && error(&taken).contains("it lacks {n}"), "{}", error(&taken));
+    assert_eq!(
+        left().values().map(|text| text["english"].clone()).collect::<Value>(),
+        json!(["{n} {n:row|rows}", "Stop"])
+    );
+    assert!(fs::read_to_string(scratch.path("static/texts/index.json")).unwrap().contains("\"fr\""));
+
+    scratch.file("static/texts/en.json", json!({"b": "Play on"}).to_string());
+    assert_eq!(
+        left().values().collect::<Vec<_>>(),
+        [&json!({"english": "Play on", "outdated": "Lire", "translation": ""})]
+    );
+    refused(&["translate", "fr", "--site", &site, "--out", &to_do], &["it exists"]);
+    refused(&["translate", "../fr", "--site", &site], &["such as de"]);
+}
