@@ -33,11 +33,13 @@ impl Checkpoints {
         Checkpoints { kept: vec![Rc::new(first)], most: CHECKPOINTS_MAX, worker_bytes: worker_bytes() }
     }
 
-    /// Keeps a state of a time that has none yet.
-    pub fn keep(&mut self, state: State) {
-        let (now, size) = (state.now, state.unshared_bytes());
-        self.kept.insert(self.count_until(now), Rc::new(state));
-        self.thin((BYTES_MAX / size.max(1)).min(self.most).max(CHECKPOINTS_MIN), now);
+    /// Keeps a copy of a state of a time that has none yet. Room is made first, so that the copy can take the memory of one that goes.
+    pub fn keep(&mut self, state: &State) {
+        let most = (BYTES_MAX / state.unshared_bytes().max(1)).min(self.most).max(CHECKPOINTS_MIN);
+        while self.kept.len() >= most {
+            self.kept.remove(self.least_felt(state.now));
+        }
+        self.kept.insert(self.count_until(state.now), Rc::new(state.clone()));
     }
 
     /// Whether the worker's memory has grown beyond its limit since this was last asked.
@@ -61,13 +63,14 @@ impl Checkpoints {
         self.kept.truncate(1);
     }
 
-    fn thin(&mut self, most: usize, now: SimTime) {
-        while self.kept.len() > most {
-            let time = |at: usize| self.kept[at].now.0;
-            let felt = |at: usize| (time(at + 1) - time(at - 1)) as f64 / now.0.abs_diff(time(at)) as f64;
-            let least = (1..self.kept.len() - 1).min_by(|a, b| felt(*a).total_cmp(&felt(*b)));
-            self.kept.remove(least.expect("there are more than the fewest"));
-        }
+    /// The one to go if another is kept at `now`.
+    fn least_felt(&self, now: SimTime) -> usize {
+        let new = self.count_until(now);
+        let mut times: Vec<u64> = self.kept.iter().map(|state| state.now.0).collect();
+        times.insert(new, now.0);
+        let felt = |at: usize| (times[at + 1] - times[at - 1]) as f64 / now.0.abs_diff(times[at]) as f64;
+        let least = (1..times.len() - 1).filter(|at| *at != new).min_by(|a, b| felt(*a).total_cmp(&felt(*b)));
+        least.map(|at| at - usize::from(at > new)).expect("there are at least the fewest")
     }
 
     fn count_until(&self, time: SimTime) -> usize {

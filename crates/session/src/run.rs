@@ -328,7 +328,7 @@ impl Session {
                 }
             }
         }
-        self.futures[self.current].checkpoints.keep(self.state.clone());
+        self.futures[self.current].checkpoints.keep(&self.state);
     }
 
     /// Makes a future the current one.
