@@ -5,7 +5,7 @@ import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 
-import { launchBrowser, long, openPage, runCommandLine, runToTheEnd, screens, settings } from "./harness.mjs";
+import { englishOnly, launchBrowser, long, openPage, runCommandLine, runToTheEnd, screens, settings } from "./harness.mjs";
 
 let browser;
 before(async () => (browser = await launchBrowser()));
@@ -71,7 +71,7 @@ const PUZZLES = fileURLToPath(new URL("../released/3/cache.md", import.meta.url)
 
 async function openPuzzles(sheet = "", options = {}) {
   const body = await readFile(PUZZLES, "utf8");
-  const answers = { "lessons/cache.md": (route) => route.fulfill({ contentType: "text/markdown", body }) };
+  const answers = { ...englishOnly, "lessons/cache.md": (route) => route.fulfill({ contentType: "text/markdown", body }) };
   return open(`#/learn/cache${sheet}`, { answers, ...options });
 }
 

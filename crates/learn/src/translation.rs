@@ -143,7 +143,13 @@ pub fn sources(read: &dyn Fn(&str) -> Option<String>) -> Vec<Source> {
     let units = switches.as_array().into_iter().flatten().filter_map(|switch| switch["unit"].as_str());
     all.extend(units.map(|unit| Source::new(SETTINGS, SETTINGS, unit)));
     for file in listed("lessons") {
-        let english = read(&format!("static/lessons/{file}"));
+        let is_english = |text: &String| {
+            Lesson::parse(text)
+                .ok()
+                .and_then(|lesson| lesson.language)
+                .is_none_or(|tag| tag.starts_with("en"))
+        };
+        let english = read(&format!("static/lessons/{file}")).filter(is_english);
         all.extend(english.map(|english| Source::of_lesson(file.trim_end_matches(".md"), &english)));
     }
     let mut seen = BTreeSet::new();

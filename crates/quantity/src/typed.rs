@@ -453,5 +453,5 @@ fn exactly(number: f64) -> String {
         }
         apart.push(letter);
     }
-    apart
+    faultline_texts::localised(apart)
 }
