@@ -8,6 +8,7 @@ use super::work::{Results, Work};
 use faultline_quantity::Unit;
 use faultline_report::expression::Expression;
 use faultline_scenario::Scenario;
+use faultline_scenario::promise::Promise;
 use faultline_search::words::zone_hit;
 use faultline_search::{Attack, Finding, Quest, Search};
 use faultline_texts::text;
@@ -15,6 +16,8 @@ use serde_json::Value;
 
 /// Figures that differ by less than this factor are close.
 const CLOSE: f64 = 1.15;
+/// A share of answers under faults is nearly kept with half as many failures again, and at most this many percentage points.
+const NEAR_POINTS_MAX: f64 = 3.0;
 
 /// One requirement, judged.
 #[derive(Clone, Debug, PartialEq)]
@@ -25,6 +28,33 @@ pub struct Examined {
     pub search: Option<(Quest, Finding)>,
     /// The run at full load, if that judges it.
     pub run: Option<Scenario>,
+    /// Whether it is defensible only because little was missing.
+    pub is_near_miss: bool,
+}
+
+impl Examined {
+    /// Whether the design loses or corrupts what it has confirmed.
+    pub fn loses_data(&self) -> bool {
+        use Promise::{
+            EachEffectOnce, EveryViewCountedOnce, NeverNegative, NoAcknowledgedWriteLost, Serializable,
+            TotalUnchanged,
+        };
+        let is_about_data = match &self.requirement.survives {
+            Some(attack) => matches!(
+                attack.promise,
+                NoAcknowledgedWriteLost
+                    | EveryViewCountedOnce
+                    | EachEffectOnce
+                    | Serializable
+                    | TotalUnchanged
+                    | NeverNegative
+            ),
+            None => {
+                self.requirement.figure().is_some_and(|figure| figure.contains("lost_acknowledged_writes"))
+            }
+        };
+        is_about_data && self.point.grade != Grade::Right
+    }
 }
 
 /// Every requirement that a design is held against, or why the drawing cannot run.
@@ -51,7 +81,9 @@ impl Exam {
                     }
                 }
             };
-            if let (Grade::Defensible, Some(weaker)) = (examined.point.grade, &requirement.defensible) {
+            if let (Grade::Defensible, Some(weaker)) = (examined.point.grade, &requirement.defensible)
+                && !examined.is_near_miss
+            {
                 examined.point.said =
                     text!("exam.defensible", said = examined.point.said, condition = weaker.condition);
             }
@@ -92,6 +124,7 @@ fn examined(requirement: &Requirement, grade: Grade, said: String, address: Opti
         point: Point { grade, title: requirement.label.clone(), said, address },
         search: None,
         run: None,
+        is_near_miss: false,
     }
 }
 
@@ -108,20 +141,37 @@ fn attacked(
     };
     let finding = results.finding(&quest)?;
     let weaker = requirement.defensible.as_ref().and_then(|weaker| weaker.survives.as_ref());
-    let weaker = weaker.map(|attack| Quest { shrinks: false, ..attack.on(at_quiet_hour(scenario), 0) });
-    let is_defensible = match weaker.filter(|quest| !finding.has_held() && Search::new(quest.clone()).is_ok())
-    {
-        Some(quest) => results.finding(&quest)?.has_held(),
-        None => false,
+    let holds = |attack: &Attack| {
+        let quest = Quest { shrinks: false, ..attack.on(at_quiet_hour(scenario), 0) };
+        Ok(!finding.has_held() && Search::new(quest.clone()).is_ok() && results.finding(&quest)?.has_held())
+    };
+    let is_defensible = weaker.map_or(Ok(false), holds)?;
+    // The search shrinks a fault until it only just breaks the promise, so its figure does not say how near the design came.
+    let near = match nearly(attack).filter(|_| !is_defensible) {
+        Some((attack, percent)) if holds(&attack)? => Some(Unit::Share.written(percent / 100.0)),
+        _ => None,
     };
     let address = match &finding.broken {
         Some(broken) => broken.address.clone(),
         None => finding.closest.as_ref().and_then(|closest| closest.address.clone()),
     };
-    let grade = Grade::of(finding.has_held(), is_defensible);
+    let grade = Grade::of(finding.has_held(), is_defensible || near.is_some());
     let zone = finding.broken.as_ref().and_then(|broken| zone_hit(search.stage(), &broken.faults));
     let said = zone.iter().fold(finding.sentence(), |said, zone| format!("{said} {zone}"));
-    Ok(Examined { search: Some((quest, finding.clone())), ..examined(requirement, grade, said, address) })
+    let said = near.iter().fold(said, |said, share| text!("exam.near-miss", said, share));
+    let (search, is_near_miss) = (Some((quest, finding.clone())), near.is_some());
+    Ok(Examined { search, is_near_miss, ..examined(requirement, grade, said, address) })
+}
+
+/// The same attack on a slightly lower share of answers, and that share in percent. Lost data is never a near miss.
+fn nearly(attack: &Attack) -> Option<(Attack, f64)> {
+    let mut near = attack.clone();
+    let (Promise::Answered { percent } | Promise::Available { percent }) = &mut near.promise else {
+        return None;
+    };
+    *percent -= ((100.0 - *percent) / 2.0).min(NEAR_POINTS_MAX);
+    let percent = *percent;
+    Some((near, percent))
 }
 
 fn measured(requirement: &Requirement, facts: &Value) -> (Grade, String) {

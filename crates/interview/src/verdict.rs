@@ -64,7 +64,7 @@ impl Verdict {
             decisions: sitting.decisions(question).iter().filter_map(decided).collect(),
             practise: Vec::new(),
         };
-        verdict.decisive = verdict.decisive(question, sitting, &exam);
+        verdict.decisive = verdict.decisive(question, sitting, &exam, changed.as_ref());
         verdict.choose_practice(&exam, changed.as_ref());
         Ok(verdict)
     }
@@ -73,9 +73,21 @@ impl Verdict {
         [&self.asking, &self.estimating, &self.designing, &self.defending, &self.reacting, &self.time]
     }
 
-    fn decisive(&self, question: &Question, sitting: &Sitting, exam: &Exam) -> String {
+    fn decisive(
+        &self,
+        question: &Question,
+        sitting: &Sitting,
+        exam: &Exam,
+        changed: Option<&Exam>,
+    ) -> String {
         if exam.0.is_err() {
             return text!("verdict.no-design").to_string();
+        }
+        // Losing what the interviewer said must not be lost outweighs every other miss.
+        let is_stated = |one: &&Examined| one.loses_data() && sitting.knows(question, &one.requirement.name);
+        if let Some(lost) = exam.all().iter().chain(changed.into_iter().flat_map(Exam::all)).find(is_stated) {
+            let is_repaired = changed.is_some_and(|changed| is_repaired(lost, changed));
+            return text!("verdict.data-lost", label = lost.point.title, said = lost.point.said, is_repaired);
         }
         for grade in [Grade::Wrong, Grade::Defensible] {
             // Authors list the requirements that matter most first.
@@ -231,6 +243,12 @@ fn of_design(title: &'static str, exam: &Exam, mut points: Vec<Point>) -> Skill 
     Skill { title, grade: Some(grade), said, points }
 }
 
+/// Whether a requirement was missed, and the changed design keeps it as it was.
+fn is_repaired(before: &Examined, after: &Exam) -> bool {
+    let is_kept = |one: &Examined| one.requirement == before.requirement && one.point.grade == Grade::Right;
+    before.point.grade != Grade::Right && after.all().iter().any(is_kept)
+}
+
 /// The change is the whole task here: a new miss is wrong. An old miss weighs as it did before.
 fn reacting(before: &Exam, after: &Exam) -> Skill {
     let is_new = |one: &&Examined| {
@@ -242,6 +260,9 @@ fn reacting(before: &Exam, after: &Exam) -> Skill {
     let new: Vec<Grade> = after.all().iter().filter(is_new).map(|one| one.point.grade).collect();
     if !new.is_empty() {
         skill.said = text!("skill.reacting.new", said = skill.said, count = new.len());
+    }
+    for repaired in before.all().iter().filter(|one| is_repaired(one, after)) {
+        skill.said = text!("skill.reacting.repaired", said = skill.said, label = repaired.point.title);
     }
     skill.grade = new.into_iter().chain(skill.grade).min();
     skill

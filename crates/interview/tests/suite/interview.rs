@@ -307,3 +307,32 @@ fn reasons_are_not_rated_before_a_point_of_them_is_ticked() {
     sitting.tick(&question.decisions[0].name, 0);
     assert_eq!(defending(&sitting).grade, Some(Grade::Defensible));
 }
+
+#[test]
+#[ignore = "cargo xtask test --long content"]
+fn all_content_lost_payments_outweigh_a_near_miss_and_their_repair_is_named() {
+    let (question, mut results) = (question("payment"), Results::default());
+    let mut sitting = Candidate::Strong.sit(&question, 0, &mut results);
+    sitting.drawn = Some(Candidate::Middling.drawing(&question));
+    let mut verdict = |interval_ms: u32| {
+        let check = json!({"interval_ms": interval_ms, "timeout_ms": 150, "threshold": 3});
+        sitting.redrawn = Some(merged(
+            &question.candidates.strong,
+            &json!({"parts": {"db": {"database": {"health_check": check}}}}),
+        ));
+        results.settle(|results| Verdict::of(&question, &sitting, results))
+    };
+    let near = verdict(200);
+    assert!(
+        near.decisive.contains("No confirmed payment is lost") && near.decisive.contains("repaired"),
+        "{}",
+        near.decisive
+    );
+    assert!(near.reacting.points[0].said.starts_with("A near miss"), "{:?}", near.reacting);
+    assert!(
+        near.reacting.grade == Some(Grade::Defensible) && near.reacting.said.contains("You repaired"),
+        "{:?}",
+        near.reacting
+    );
+    assert_eq!(verdict(2_000).reacting.grade, Some(Grade::Wrong));
+}
