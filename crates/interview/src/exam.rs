@@ -28,8 +28,6 @@ pub struct Examined {
     pub search: Option<(Quest, Finding)>,
     /// The run at full load, if that judges it.
     pub run: Option<Scenario>,
-    /// Whether it is defensible only because little was missing.
-    pub is_near_miss: bool,
 }
 
 impl Examined {
@@ -71,22 +69,17 @@ impl Exam {
         let facts = facts(brief, &scenario, report);
         let mut all = Vec::new();
         for requirement in brief.requirements.iter().filter(|requirement| requirement.is_judged()) {
-            let mut examined = match &requirement.survives {
+            let examined = match &requirement.survives {
                 Some(attack) => attacked(requirement, attack, &scenario, results)?,
                 None => {
                     let (grade, said) = measured(requirement, &facts);
+                    let said = with_weaker_form(said, requirement, grade == Grade::Defensible);
                     Examined {
                         run: Some(scenario.clone()),
                         ..examined(requirement, grade, said, report["address"].as_str().map(String::from))
                     }
                 }
             };
-            if let (Grade::Defensible, Some(weaker)) = (examined.point.grade, &requirement.defensible)
-                && !examined.is_near_miss
-            {
-                examined.point.said =
-                    text!("exam.defensible", said = examined.point.said, condition = weaker.condition);
-            }
             all.push(examined);
         }
         Ok(Exam(Ok(all)))
@@ -124,7 +117,6 @@ fn examined(requirement: &Requirement, grade: Grade, said: String, address: Opti
         point: Point { grade, title: requirement.label.clone(), said, address },
         search: None,
         run: None,
-        is_near_miss: false,
     }
 }
 
@@ -159,8 +151,16 @@ fn attacked(
     let zone = finding.broken.as_ref().and_then(|broken| zone_hit(search.stage(), &broken.faults));
     let said = zone.iter().fold(finding.sentence(), |said, zone| format!("{said} {zone}"));
     let said = near.iter().fold(said, |said, share| text!("exam.near-miss", said, share));
-    let (search, is_near_miss) = (Some((quest, finding.clone())), near.is_some());
-    Ok(Examined { search, is_near_miss, ..examined(requirement, grade, said, address) })
+    let said = with_weaker_form(said, requirement, is_defensible);
+    Ok(Examined { search: Some((quest, finding.clone())), ..examined(requirement, grade, said, address) })
+}
+
+/// Adds the weaker form of a requirement, if that is what the design keeps.
+fn with_weaker_form(said: String, requirement: &Requirement, is_kept: bool) -> String {
+    match requirement.defensible.as_ref().filter(|_| is_kept) {
+        Some(weaker) => text!("exam.defensible", said, condition = weaker.condition),
+        None => said,
+    }
 }
 
 /// The same attack on a slightly lower share of answers, and that share in percent. Lost data is never a near miss.

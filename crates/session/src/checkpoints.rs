@@ -33,13 +33,18 @@ impl Checkpoints {
         Checkpoints { kept: vec![Rc::new(first)], most: CHECKPOINTS_MAX, worker_bytes: worker_bytes() }
     }
 
-    /// Keeps a copy of a state of a time that has none yet. Room is made first, so that the copy can take the memory of one that goes.
-    pub fn keep(&mut self, state: &State) {
+    /// Keeps a state of a time that has none yet.
+    pub fn keep(&mut self, state: State) {
+        self.evict_for(&state);
+        self.kept.insert(self.count_until(state.now), Rc::new(state));
+    }
+
+    /// Drops the checkpoints that this state will displace. A copy that is made afterwards can take their memory.
+    pub(crate) fn evict_for(&mut self, state: &State) {
         let most = (BYTES_MAX / state.unshared_bytes().max(1)).min(self.most).max(CHECKPOINTS_MIN);
         while self.kept.len() >= most {
             self.kept.remove(self.least_felt(state.now));
         }
-        self.kept.insert(self.count_until(state.now), Rc::new(state.clone()));
     }
 
     /// Whether the worker's memory has grown beyond its limit since this was last asked.

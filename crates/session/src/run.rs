@@ -328,7 +328,9 @@ impl Session {
                 }
             }
         }
-        self.futures[self.current].checkpoints.keep(&self.state);
+        let checkpoints = &mut self.futures[self.current].checkpoints;
+        checkpoints.evict_for(&self.state);
+        checkpoints.keep(self.state.clone());
     }
 
     /// Makes a future the current one.
