@@ -52,6 +52,19 @@ fn with_names(text: &str, drawing: &Drawing) -> String {
     words.collect::<Vec<String>>().join(" ")
 }
 
+/// The cluster and the part that a field belongs to: `clusters[0].design.parts.db.database.replicas`.
+pub fn part_of(field: &str) -> Option<(u8, &str)> {
+    let (number, rest) = field.strip_prefix("clusters[")?.split_once(']')?;
+    let key = rest.strip_prefix(".design.parts.").and_then(|rest| rest.split('.').next());
+    Some((number.parse().ok()?, key.unwrap_or_default()))
+}
+
+/// The wire that a field belongs to: `clusters[0].design.wires[2]`.
+pub fn wire_of<'d>(field: &str, drawing: &'d Drawing) -> Option<(&'d str, &'d str)> {
+    let (place, _) = field.split_once(".design.wires[")?.1.split_once(']')?;
+    drawing.wires().get(place.parse::<usize>().ok()?).copied()
+}
+
 /// An edit that one press makes.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Fix {

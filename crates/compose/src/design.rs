@@ -4,7 +4,7 @@ use crate::container::shown;
 use crate::parts::Part;
 use crate::wires::Wire;
 use crate::{ImportError, Notes};
-use faultline_board::refusal::in_words;
+use faultline_board::refusal::{in_words, part_of, wire_of};
 use faultline_board::wire::why_not;
 use faultline_board::{Drawing, Kind};
 use faultline_scenario::ScenarioError;
@@ -207,8 +207,8 @@ fn blamed_wire<'d>(
     drawing: &'d Drawing,
     error: &ScenarioError,
 ) -> Option<(&'d str, &'d str)> {
-    if let Some((_, place)) = error.field()?.split_once(".wires[") {
-        return drawing.wires().get(place.split(']').next()?.parse::<usize>().ok()?).copied();
+    if let Some(wire) = wire_of(error.field()?, drawing) {
+        return Some(wire);
     }
     let blamed = blamed(error)?;
     let helps = |(from, to): &(&str, &str)| {
@@ -225,7 +225,7 @@ fn blamed_wire<'d>(
 }
 
 fn blamed(error: &ScenarioError) -> Option<&str> {
-    error.field()?.split_once(".parts.")?.1.split('.').next()
+    part_of(error.field()?).map(|(_, key)| key).filter(|key| !key.is_empty())
 }
 
 fn sentence(error: &ScenarioError, drawing: &Drawing) -> String {

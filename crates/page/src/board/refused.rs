@@ -7,7 +7,7 @@ use super::selection::Selected;
 use super::state::{Editor, designs};
 use super::{BoardEditor, BoardEditors};
 use crate::design::{Change, Switch};
-use faultline_board::refusal::{Fix, fixes, in_words};
+use faultline_board::refusal::{Fix, fixes, in_words, part_of, wire_of};
 use faultline_board::{Drawing, Kind};
 use faultline_scenario::document::parse_tree;
 use faultline_texts::text;
@@ -125,17 +125,4 @@ pub fn in_board_words(error: &str, scenario: &str) -> String {
         None if key.is_empty() => text!("board.cannot-run", problem),
         None => format!("{part} {problem}."),
     }
-}
-
-/// The cluster and the part that a field belongs to: `clusters[0].design.parts.db.database.replicas`.
-fn part_of(field: &str) -> Option<(u8, &str)> {
-    let (number, rest) = field.strip_prefix("clusters[")?.split_once(']')?;
-    let key = rest.strip_prefix(".design.parts.").and_then(|rest| rest.split('.').next());
-    Some((number.parse().ok()?, key.unwrap_or_default()))
-}
-
-/// The wire that a field belongs to: `clusters[0].design.wires[2]`.
-fn wire_of<'d>(field: &str, drawing: &'d Drawing) -> Option<(&'d str, &'d str)> {
-    let (place, _) = field.split_once(".design.wires[")?.1.split_once(']')?;
-    drawing.wires().get(place.parse::<usize>().ok()?).copied()
 }

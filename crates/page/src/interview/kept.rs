@@ -3,10 +3,10 @@
 //! The clock has an entry of its own. A tab learns late of what another one has stored, so a tick that wrote the whole
 //! interview could undo what was just drawn there.
 
+use faultline_engine::random::bytes_hash;
 use faultline_interview::sitting::Sitting;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
-use std::hash::{DefaultHasher, Hasher};
 use web_sys::Storage;
 
 thread_local! {
@@ -25,9 +25,7 @@ fn clock_key(question: &str) -> String {
 
 /// What a clock's entry begins with: it counts only for the state of the interview that it ticked in.
 fn stamp(json: &str) -> String {
-    let mut hasher = DefaultHasher::new();
-    hasher.write(json.as_bytes());
-    format!("{:x} ", hasher.finish())
+    format!("{:x} ", bytes_hash(json.as_bytes()))
 }
 
 fn stored(key: &str) -> Option<String> {
