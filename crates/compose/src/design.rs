@@ -97,7 +97,7 @@ fn drawn(parts: &[Part], wires: &[Wire], users: usize, notes: &mut Notes) -> Val
     design
 }
 
-/// The key of the part's kind, with a number where that is taken. A part whose name is its key would be shown by its kind.
+/// The part's name if that can be a key, and else the key of its kind, with a number where that is taken.
 fn free_key(part: &Part, taken: &Value) -> String {
     let keys = (1..).map(|number| {
         if number == 1 { part.kind.key().to_string() } else { format!("{}-{number}", part.kind.key()) }
@@ -233,10 +233,8 @@ fn sentence(error: &ScenarioError, drawing: &Drawing) -> String {
     let problem = said.split_once(": ").map_or(&*said, |(_, problem)| problem);
     // The advice is for somebody who draws.
     let problem = in_words(problem.split([';', ':']).next().unwrap_or(problem), drawing, |_| None);
-    match blamed(error) {
-        Some(key) => format!("{} {problem}.", drawing.name(key)),
-        None => text!("import.it", problem),
-    }
+    // Refusals are English in every language.
+    format!("{} {problem}.", blamed(error).map_or_else(|| "It".to_string(), |key| drawing.name(key)))
 }
 
 /// A wire, or a part with its wires.

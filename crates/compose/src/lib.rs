@@ -7,6 +7,9 @@
 //! A Compose file says what runs and who knows whom, but not what they say to each other. So much is a guess, and each guess is reported.
 //! Only the names of services and their numbers reach the scenario or a message. No value of the environment, command or image does.
 //!
+//! Left out: other files (`.env`, `env_file`, `include`, a proxy's configuration), which networks keep services apart, volumes, health
+//! checks and resource limits.
+//!
 //! **To recognise another image.** A word in `images.rs`. Test: `tests/suite/compose.rs`.
 
 mod container;

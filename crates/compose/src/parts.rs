@@ -24,14 +24,14 @@ pub struct Part {
     /// Whether some of what it knows is a guess.
     pub has_guessed_wires: bool,
     /// The parts that it names, by their places.
-    pub knows: Vec<usize>,
+    pub dependencies: Vec<usize>,
     /// Those of them that it names only as brokers of jobs.
     pub brokers: Vec<usize>,
 }
 
 impl Part {
     pub fn new(name: String, kind: Kind) -> Part {
-        let (knows, brokers) = (Vec::new(), Vec::new());
+        let (dependencies, brokers) = (Vec::new(), Vec::new());
         Part {
             name,
             kind,
@@ -42,7 +42,7 @@ impl Part {
             has_hidden_addresses: false,
             is_called_worker: false,
             has_guessed_wires: false,
-            knows,
+            dependencies,
             brokers,
         }
     }
@@ -112,8 +112,8 @@ pub fn of(containers: &[Container], notes: &mut Notes) -> Vec<Part> {
                 let mut are_brokers = variables
                     .map(|other| BROKER_WORDS.iter().any(|word| other.variable.contains(word)))
                     .peekable();
-                if !parts[at].knows.contains(&to) {
-                    parts[at].knows.push(to);
+                if !parts[at].dependencies.contains(&to) {
+                    parts[at].dependencies.push(to);
                     parts[at]
                         .brokers
                         .extend((are_brokers.peek().is_some() && are_brokers.all(|is| is)).then_some(to));

@@ -20,9 +20,9 @@ pub struct Wire {
 
 /// Adds users, and the parts that others cannot run without.
 pub fn of(parts: &mut Vec<Part>, notes: &mut Notes) -> Vec<Wire> {
-    turn_proxies_round(parts);
+    put_services_behind_proxies(parts);
     put_cdns_first(parts);
-    forget_mere_waiting(parts);
+    drop_startup_dependencies(parts);
     connect_unnamed(parts, notes);
     connect_workers(parts, notes);
     find_workers(parts, notes);
@@ -30,7 +30,7 @@ pub fn of(parts: &mut Vec<Part>, notes: &mut Notes) -> Vec<Wire> {
     add_users(parts);
     let mut wires = Vec::new();
     for from in 0..parts.len() {
-        let mut called = parts[from].knows.clone();
+        let mut called = parts[from].dependencies.clone();
         // The first store answers reads, and workers read the first channel.
         called.sort_by_key(|to| (!parts[*to].kind.is_store(), parts[*to].kind == Kind::ObjectStore));
         for (place, to) in called.iter().copied().enumerate() {
@@ -56,7 +56,7 @@ fn of_kind(parts: &[Part], is_wanted: impl Fn(Kind) -> bool) -> Vec<usize> {
 }
 
 fn is_called(parts: &[Part], place: usize, by: impl Fn(Kind) -> bool) -> bool {
-    parts.iter().any(|part| by(part.kind) && part.knows.contains(&place))
+    parts.iter().any(|part| by(part.kind) && part.dependencies.contains(&place))
 }
 
 fn names(parts: &[Part], places: &[usize]) -> String {
@@ -64,14 +64,14 @@ fn names(parts: &[Part], places: &[usize]) -> String {
 }
 
 /// A service that waits for a reverse proxy stands behind it, unless that proxy leads to other services only.
-fn turn_proxies_round(parts: &mut [Part]) {
+fn put_services_behind_proxies(parts: &mut [Part]) {
     for proxy in of_kind(parts, |kind| matches!(kind, Kind::LoadBalancer | Kind::Cdn)) {
         for service in of_kind(parts, |kind| kind == Kind::Service) {
             let is_behind = parts[service].is_routed
-                || parts[proxy].knows.is_empty()
-                || parts[proxy].knows.contains(&service);
-            if is_behind && parts[service].knows.contains(&proxy) {
-                parts[service].knows.retain(|known| *known != proxy);
+                || parts[proxy].dependencies.is_empty()
+                || parts[proxy].dependencies.contains(&service);
+            if is_behind && parts[service].dependencies.contains(&proxy) {
+                parts[service].dependencies.retain(|known| *known != proxy);
                 parts[service].is_routed = true;
             }
         }
@@ -82,20 +82,21 @@ fn turn_proxies_round(parts: &mut [Part]) {
 fn put_cdns_first(parts: &mut [Part]) {
     for cdn in of_kind(parts, |kind| kind == Kind::Cdn) {
         if let Some(balancer) =
-            parts.iter().position(|part| part.kind == Kind::LoadBalancer && part.knows.contains(&cdn))
+            parts.iter().position(|part| part.kind == Kind::LoadBalancer && part.dependencies.contains(&cdn))
         {
-            let mut backends = std::mem::replace(&mut parts[cdn].knows, vec![balancer]);
-            backends.retain(|backend| *backend != balancer && !parts[balancer].knows.contains(backend));
-            parts[balancer].knows.extend(backends);
+            let mut backends = std::mem::replace(&mut parts[cdn].dependencies, vec![balancer]);
+            backends
+                .retain(|backend| *backend != balancer && !parts[balancer].dependencies.contains(backend));
+            parts[balancer].dependencies.extend(backends);
         }
     }
 }
 
 /// Stores and proxies wait for containers that they send no requests to.
-fn forget_mere_waiting(parts: &mut [Part]) {
+fn drop_startup_dependencies(parts: &mut [Part]) {
     let kinds: Vec<Kind> = parts.iter().map(|part| part.kind).collect();
-    for Part { kind, knows, .. } in parts {
-        knows.retain(|to| {
+    for Part { kind, dependencies, .. } in parts {
+        dependencies.retain(|to| {
             may_call(*kind, kinds[*to])
                 && (*kind == Kind::Service || kind.is_router() && takes_requests(kinds[*to]))
         });
@@ -108,7 +109,7 @@ fn connect_unnamed(parts: &mut [Part], notes: &mut Notes) {
     let services = of_kind(parts, |kind| kind == Kind::Service);
     let mut silent = services.clone();
     silent.retain(|place| {
-        services.len() == 1 || parts[*place].knows.is_empty() || parts[*place].has_hidden_addresses
+        services.len() == 1 || parts[*place].dependencies.is_empty() || parts[*place].has_hidden_addresses
     });
     for store in of_kind(parts, |kind| !takes_requests(kind)) {
         let owner = services
@@ -124,7 +125,7 @@ fn connect_unnamed(parts: &mut [Part], notes: &mut Notes) {
                 callers = names(parts, &callers)
             ));
             for caller in callers {
-                parts[caller].knows.push(store);
+                parts[caller].dependencies.push(store);
                 parts[caller].has_guessed_wires = true;
             }
         }
@@ -140,7 +141,7 @@ fn connect_workers(parts: &mut [Part], notes: &mut Notes) {
     };
     for worker in of_kind(parts, |kind| kind == Kind::Service) {
         let knows = |is_wanted: fn(Kind) -> bool| {
-            parts[worker].knows.iter().any(|other| is_wanted(parts[*other].kind))
+            parts[worker].dependencies.iter().any(|other| is_wanted(parts[*other].kind))
         };
         if !parts[worker].is_called_worker || knows(|kind| kind.is_channel() || kind == Kind::Cache) {
             continue;
@@ -154,7 +155,7 @@ fn connect_workers(parts: &mut [Part], notes: &mut Notes) {
             .extend(store.map(|store| {
                 text!("import.results", service = parts[worker].name, part = parts[store].name)
             }));
-        parts[worker].knows.extend([broker].into_iter().chain(store));
+        parts[worker].dependencies.extend([broker].into_iter().chain(store));
     }
 }
 
@@ -163,8 +164,9 @@ fn find_workers(parts: &mut Vec<Part>, notes: &mut Notes) {
     let mut queues: Vec<(usize, usize)> = Vec::new();
     for place in of_kind(parts, |kind| kind == Kind::Service) {
         let part = &parts[place];
-        let known =
-            |is_wanted: &dyn Fn(usize) -> bool| part.knows.iter().copied().find(|other| is_wanted(*other));
+        let known = |is_wanted: &dyn Fn(usize) -> bool| {
+            part.dependencies.iter().copied().find(|other| is_wanted(*other))
+        };
         let is_cache = |other: usize| parts[other].kind == Kind::Cache;
         let cache = known(&|other| is_cache(other) && part.brokers.contains(&other)).or(known(&is_cache));
         let Some(source) =
@@ -178,7 +180,7 @@ fn find_workers(parts: &mut Vec<Part>, notes: &mut Notes) {
         // Of services that nobody reaches, the first one publishes.
         let publishes = |other: usize| {
             other != place
-                && parts[other].knows.contains(&source)
+                && parts[other].dependencies.contains(&source)
                 && (part.is_called_worker || other < place || is_reached(other))
         };
         let has_publisher = of_kind(parts, |kind| kind == Kind::Service).into_iter().any(publishes);
@@ -192,7 +194,7 @@ fn find_workers(parts: &mut Vec<Part>, notes: &mut Notes) {
         }
         // Workers wait for the service whose image or tables they share. Nobody calls them.
         let is_service: Vec<bool> = parts.iter().map(|part| part.kind == Kind::Service).collect();
-        parts[place].knows.retain(|other| !is_service[*other]);
+        parts[place].dependencies.retain(|other| !is_service[*other]);
     }
     for cache in of_kind(parts, |kind| kind == Kind::Cache) {
         let readers: Vec<usize> =
@@ -206,9 +208,9 @@ fn find_workers(parts: &mut Vec<Part>, notes: &mut Notes) {
 /// A Redis that holds jobs is a queue. For services that have a store, it stays a cache as well.
 fn split_queue_off(parts: &mut Vec<Part>, cache: usize, readers: &[usize], notes: &mut Notes) {
     let caches = |part: &Part| {
-        let has_store = part.knows.iter().any(|other| parts[*other].kind.is_store());
+        let has_store = part.dependencies.iter().any(|other| parts[*other].kind.is_store());
         part.kind == Kind::Service
-            && part.knows.contains(&cache)
+            && part.dependencies.contains(&cache)
             && has_store
             && !part.brokers.contains(&cache)
     };
@@ -220,9 +222,9 @@ fn split_queue_off(parts: &mut Vec<Part>, cache: usize, readers: &[usize], notes
     notes.guessed.push(text!("import.cache-and-queue", service = parts[cache].name));
     let queue = parts.len();
     for (place, part) in parts.iter_mut().enumerate() {
-        if part.knows.contains(&cache) && (part.kind == Kind::Service || readers.contains(&place)) {
-            part.knows.retain(|other| *other != cache || cached[place]);
-            part.knows.push(queue);
+        if part.dependencies.contains(&cache) && (part.kind == Kind::Service || readers.contains(&place)) {
+            part.dependencies.retain(|other| *other != cache || cached[place]);
+            part.dependencies.push(queue);
         }
     }
     parts.push(Part::new(text!("import.jobs", service = parts[cache].name), Kind::Queue));
@@ -232,7 +234,7 @@ fn split_queue_off(parts: &mut Vec<Part>, cache: usize, readers: &[usize], notes
 fn find_backends(parts: &mut [Part], notes: &mut Notes) {
     for proxy in of_kind(parts, |kind| matches!(kind, Kind::LoadBalancer | Kind::Cdn)) {
         let mut backends = of_kind(parts, |kind| kind == Kind::Service);
-        let has_backend = parts[proxy].knows.iter().any(|other| takes_requests(parts[*other].kind));
+        let has_backend = parts[proxy].dependencies.iter().any(|other| takes_requests(parts[*other].kind));
         let has_routes = backends.iter().any(|service| parts[*service].is_routed);
         backends.retain(|service| match &parts[*service] {
             part if part.is_routed => !is_called(parts, *service, Kind::is_router),
@@ -247,7 +249,7 @@ fn find_backends(parts: &mut [Part], notes: &mut Notes) {
                 service = parts[proxy].name,
                 backends = names(parts, &backends)
             ));
-            parts[proxy].knows.extend(backends);
+            parts[proxy].dependencies.extend(backends);
         }
     }
 }
@@ -255,10 +257,9 @@ fn find_backends(parts: &mut [Part], notes: &mut Notes) {
 fn add_users(parts: &mut Vec<Part>) {
     let mut entries = of_kind(parts, takes_requests);
     let mut serving = of_kind(parts, |kind| kind == Kind::Service);
-    while let Some(proxy) = entries
-        .iter()
-        .find(|place| !serving.contains(place) && parts[**place].knows.iter().any(|to| serving.contains(to)))
-    {
+    while let Some(proxy) = entries.iter().find(|place| {
+        !serving.contains(place) && parts[**place].dependencies.iter().any(|to| serving.contains(to))
+    }) {
         serving.push(*proxy);
     }
     entries.retain(|place| serving.contains(place));
@@ -277,7 +278,7 @@ fn add_users(parts: &mut Vec<Part>) {
         );
     }
     if !entries.is_empty() {
-        parts.push(Part { knows: entries, ..Part::new(String::new(), Kind::Users) });
+        parts.push(Part { dependencies: entries, ..Part::new(String::new(), Kind::Users) });
     }
 }
 

@@ -14,13 +14,15 @@ pub const SETTINGS: &str = "settings";
 pub const SCENARIOS: &str = "scenarios";
 const GLOSSARY: &str = "glossary";
 const FIRST_MINUTE: &str = "first-minute";
+const OF_SETTINGS: &str = "static/switches.json";
+const OF_GLOSSARY: &str = "static/glossary.json";
 const OF_FIRST_MINUTE: &str = "static/scenarios/first-minute.json";
 
 /// How the paths of data files begin, their area, and the fields whose texts people read. Names of designs and parts are
 /// not among them, because expressions and hand-ins refer to those.
 const FILES: [(&str, &str, &[&str]); 7] = [
-    ("static/switches.json", SETTINGS, &["label", "help", "part"]),
-    ("static/glossary.json", GLOSSARY, &["term", "means", "products"]),
+    (OF_SETTINGS, SETTINGS, &["label", "help", "part"]),
+    (OF_GLOSSARY, GLOSSARY, &["term", "means", "products"]),
     ("static/first-minute.json", FIRST_MINUTE, &["say", "ask", "press", "meanwhile", "note", "design"]),
     ("static/scenarios/", SCENARIOS, &["title", "question", "try", "group", "level"]),
     ("static/lessons/index.json", "lessons", &["title", "about"]),
@@ -100,7 +102,7 @@ pub fn localise(path: &str, text: String) -> String {
     if file == english {
         return text;
     }
-    if let (Value::Array(entries), Value::Array(before), true) = (&mut file, &english, path == FILES[1].0) {
+    if let (Value::Array(entries), Value::Array(before), true) = (&mut file, &english, path == OF_GLOSSARY) {
         // Lessons and the page ask for an entry by its English term.
         for (entry, before) in
             entries.iter_mut().zip(before).filter(|(entry, before)| entry["term"] != before["term"])
@@ -139,7 +141,7 @@ pub fn sources(read: &dyn Fn(&str) -> Option<String>) -> Vec<Source> {
         each_text(&path, &mut tree(&path), &mut |area, text| all.push(Source::new(area, area, text)));
     }
     // A unit stays English in its file, since typed numbers are read by it. It is translated where it is shown.
-    let switches = tree(FILES[0].0);
+    let switches = tree(OF_SETTINGS);
     let units = switches.as_array().into_iter().flatten().filter_map(|switch| switch["unit"].as_str());
     all.extend(units.map(|unit| Source::new(SETTINGS, SETTINGS, unit)));
     for file in listed("lessons") {
