@@ -4,7 +4,7 @@ use crate::checkout::root;
 use crate::command_line::{Scratch, error, faultline, json_of, refused};
 use faultline::learn::first_minute::FirstMinute;
 use faultline::learn::glossary::Glossary;
-use faultline::learn::translation::{FOLDER, localise, problem, problem_of_lesson, sources};
+use faultline::learn::translation::{FOLDER, lesson_file, localise, problem, problem_of_lesson, sources};
 use faultline::quantity::Unit;
 use faultline::texts::{MARKS, TAG, content, filled, number, plain, stamp, translate};
 use serde_json::{Value, json};
@@ -122,4 +122,20 @@ fn a_translator_is_told_what_is_left_and_what_cannot_be_taken() {
     );
     refused(&["translate", "fr", "--site", &site, "--out", &to_do], &["it exists"]);
     refused(&["translate", "../fr", "--site", &site], &["such as de"]);
+}
+
+#[test]
+fn a_released_translation_is_still_understood() {
+    let texts: BTreeMap<String, String> =
+        serde_json::from_str(&read("tests/released/3/translation.json").unwrap()).unwrap();
+    translate(texts.iter().map(|(key, text)| (key.as_str(), text.as_str())));
+    assert_eq!(
+        [plain(number("header.menu"), "Menu"), plain(number("header.share"), "Share")],
+        ["Menü", "Teilen"]
+    );
+    assert_eq!(
+        localise("static/switches.json", r#"[{"label":"Load"}]"#.to_string()),
+        r#"[{"label":"Last"}]"#
+    );
+    assert_eq!(lesson_file("first", "A lesson.").as_deref(), Some("static/texts/de/first.md"));
 }
