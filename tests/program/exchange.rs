@@ -31,14 +31,14 @@ fn an_imported_file_runs_and_every_part_has_work() {
 
 #[test]
 fn names_stay_text_in_both_diagrams() {
-    let name = "\"]:::x <b>&`a`#;|%%$$";
+    let name = "\"]:::x <b>&`a`#;|%%$$ fa:fa-car";
     let parts = json!({"people": {"users": {}}, "end": {"service": {"name": name, "nodes": 2}}, "log": {"queue": {}}, "w": {"workers": {}}, "db": {"database": {}}});
     let design = json!({"name": name, "parts": parts, "wires": [["people", "end"], ["end", "db"], ["db", "log"], ["w", "log"], ["w", "db"]]});
     let scenario = json!({"version": 1, "name": "a", "title": "A", "duration_ms": 1000, "workload": {"rate_per_s": 1}, "clusters": [{"design": design}]});
     let scratch = Scratch::new("export");
     let file = scratch.file("a.json", scenario.to_string());
     let mermaid = out(&faultline(&["export", &file]));
-    let escaped = "[\"#34;#93;#58;#58;#58;x #60;b#62;#38;#96;a#96;#35;#59;#124;#37;#37;#36;#8203;#36;#8203;<br>Service, 2 nodes\"]";
+    let escaped = "[\"#34;#93;#58;#58;#58;x #60;b#62;#38;#96;a#96;#35;#59;#124;#37;#37;#36;#8203;#36;#8203; fa#58;#8203;fa-car<br>Service, 2 nodes\"]";
     assert!(mermaid.starts_with("flowchart LR\n") && mermaid.contains(escaped), "{mermaid}");
     assert_eq!(
         (mermaid.matches("-->").count(), mermaid.matches("-->|\"reads\"|").count()),

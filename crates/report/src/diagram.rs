@@ -88,8 +88,9 @@ fn mermaid(design: &ClusterLayout) -> String {
         };
         let letter = |(at, letter): (usize, char)| match letter {
             '_' if is_in_word(at) => letter.to_string(),
-            // Two of them begin a formula, also as entities, unless a space of no width parts them.
+            // `$$` begins a formula and `fa:fa-` an icon, also as entities, unless a zero-width space parts them.
             '$' => "#36;#8203;".to_string(),
+            ':' if text[at..].starts_with(":fa-") => "#58;#8203;".to_string(),
             _ if letter.is_control() => " ".to_string(),
             _ if letter.is_ascii_punctuation() && !",.-/".contains(letter) => {
                 format!("#{};", u32::from(letter))
