@@ -18,6 +18,7 @@ const FOLDERS: [(&str, &str); 5] = [
 fn main() {
     let root = Path::new(&env::var("CARGO_MANIFEST_DIR").expect("cargo sets it")).join("../../static");
     let macros: String = FOLDERS.iter().map(|(folder, extension)| list(&root, folder, extension)).collect();
+    let macros = macros + &former_interviews(&root);
     let out = Path::new(&env::var("OUT_DIR").expect("cargo sets it")).join("lists.rs");
     fs::write(out, macros).expect("cargo's folder can be written to");
 }
@@ -40,5 +41,23 @@ fn list(root: &Path, folder: &str, extension: &str) -> String {
     }
     format!(
         "/// The files of `static/{folder}/`.\n#[macro_export]\nmacro_rules! {folder} {{ ($each:ident) => {{ &[{calls}] }}; }}\n"
+    )
+}
+
+/// Earlier editions of questions are in no list.
+fn former_interviews(root: &Path) -> String {
+    let folder = root.join("interviews/former");
+    println!("cargo::rerun-if-changed={}", folder.display());
+    let entries = fs::read_dir(&folder).expect("static/interviews/former is a folder");
+    let mut files: Vec<_> = entries.map(|entry| entry.expect("it can be listed").path()).collect();
+    files.retain(|file| file.extension().is_some_and(|extension| extension == "json"));
+    files.sort();
+    let mut calls = String::new();
+    for file in &files {
+        let name = file.file_stem().expect("it has a name");
+        writeln!(calls, "$each!({name:?}, include_str!({file:?})),").expect("a string takes everything");
+    }
+    format!(
+        "/// The files of `static/interviews/former/`.\n#[macro_export]\nmacro_rules! former_interviews {{ ($each:ident) => {{ &[{calls}] }}; }}\n"
     )
 }

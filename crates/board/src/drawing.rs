@@ -427,8 +427,10 @@ impl Drawing {
                 self.push_wire(new, there);
             }
             let users = users.ok_or_else(|| text!("board.cdn-alone").to_string())?;
-            let can_be_origin =
-                |asked: &&str| self.kind(asked).is_some_and(|asked| may_call(Kind::Cdn, asked));
+            let can_be_origin = |asked: &&str| {
+                self.kind(asked)
+                    .is_some_and(|asked| may_call(Kind::Cdn, asked) || go_together(asked, Kind::Cdn))
+            };
             return if self.called(&users).iter().all(can_be_origin) {
                 self.wire(&users, new)
             } else {
@@ -526,7 +528,9 @@ impl Drawing {
         let mut wires: Vec<(String, String)> = Vec::new();
         for key in gone {
             for caller in self.callers(key, |_| true).into_iter().filter(|caller| stays(&caller.as_str())) {
-                let is_left = !self.called(&caller).iter().any(stays);
+                let serves_instead =
+                    |other: &&str| stays(other) && self.kind(other) != Some(Kind::Collectors);
+                let is_left = !self.called(&caller).iter().any(serves_instead);
                 let may = |next: &&str| {
                     self.kind(&caller).zip(self.kind(next)).is_some_and(|(caller, next)| {
                         is_basic(caller, next) || caller == Kind::Cdn && may_call(caller, next)

@@ -12,6 +12,7 @@ mod clipping;
 pub mod data;
 mod designs;
 mod drawing;
+mod fitting;
 mod history;
 pub mod layout;
 pub mod load;

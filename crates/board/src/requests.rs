@@ -83,7 +83,7 @@ fn step(written: &str) -> String {
 }
 
 /// Each kind of request by its name, with the steps that can be read.
-fn statements(scenario: &Value) -> impl Iterator<Item = (&String, Vec<Statement>)> {
+pub(super) fn statements(scenario: &Value) -> impl Iterator<Item = (&String, Vec<Statement>)> {
     scenario["workload"]["requests"].as_object().into_iter().flatten().map(|(name, kind)| {
         let steps = kind["steps"].as_array().into_iter().flatten().filter_map(Value::as_str);
         (name, steps.filter_map(|step| Statement::parse(step).ok()).collect())

@@ -6,9 +6,10 @@ pub use faultline_scenario::kind::may_call;
 use faultline_texts::text;
 
 /// Whether users may have both of these wires. They ask in one place, but for a counting service: there they report views to
-/// collectors, and ask readers.
+/// collectors, and ask readers or a CDN before them.
 pub fn go_together(one: Kind, other: Kind) -> bool {
-    matches!((one, other), (Kind::Collectors, Kind::Readers) | (Kind::Readers, Kind::Collectors))
+    use Kind::{Cdn, Collectors, Readers};
+    matches!((one, other), (Collectors, Readers | Cdn) | (Readers | Cdn, Collectors))
 }
 
 /// Whether a wire is drawn from an event log or a queue to workers, as events go: it is the workers that ask.

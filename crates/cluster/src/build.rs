@@ -95,7 +95,9 @@ pub fn traffic(scenario: &Scenario, recording: Option<Rc<Recording>>) -> Rc<Traf
     };
     let derived = if scenario.clusters.iter().any(derives) { DERIVED_ROWS } else { 0 };
     let name = |row: u32| format!("{}-derived-{row}", char::from(b'A' + (row % 26) as u8));
-    let (keys, data) = with_keys_of(scenario, keys, Kinds::new(&shares), (0..derived).map(name).collect());
+    let kinds = Kinds::new(&shares);
+    let keys = with_shard_key(keys, workload, &kinds);
+    let (keys, data) = with_keys_of(scenario, keys, kinds, (0..derived).map(name).collect());
     let mut sizes: Vec<Option<u32>> = workload.data.values().map(|data| data.bytes).collect();
     if sizes.iter().all(Option::is_none) {
         sizes.clear();
@@ -110,6 +112,16 @@ pub fn traffic(scenario: &Scenario, recording: Option<Rc<Recording>>) -> Rc<Traf
         sizes,
         derived,
     })
+}
+
+/// Gives rows the values of the workload's shard key. A row has the same value in every run.
+fn with_shard_key(keys: KeySpace, workload: &WorkloadSection, kinds: &Kinds) -> KeySpace {
+    let Some(shard_key) = &workload.shard_key else { return keys };
+    let has_it = |data: &str| shard_key.data.is_empty() || shard_key.data.iter().any(|named| named == data);
+    let by_kind: Vec<bool> = workload.kinds_of_data().map(has_it).collect();
+    let sizes = Zipf::new(shard_key.values, shard_key.zipf_theta);
+    let mut stream = Stream::named(0, Purpose::Key, "shard key");
+    keys.with_shard_key(|key| by_kind[kinds.of(key)].then(|| sizes.sample(&mut stream) - 1))
 }
 
 /// The traffic of one client: that of all, but with the rate and the mix of its group.
@@ -282,7 +294,7 @@ fn set_up(plan: &Plan) -> Vec<Setup> {
     let callers = contents().map(|(part, content)| match content {
         Content::Users(_) => Some(Setup::Users(client_settings(plan, part, &stores, counting.as_deref()))),
         Content::Database(_) | Content::Ring(_) => None,
-        Content::LoadBalancer(_) | Content::Service(_) | Content::Cache(_) => {
+        Content::LoadBalancer(_) | Content::Service(_) | Content::Cache(_) | Content::Cdn(_) => {
             callers::set_up(plan, part, &stores)
         }
         _ => match &counting {

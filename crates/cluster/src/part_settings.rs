@@ -2,7 +2,7 @@
 
 use super::build::Plan;
 use super::front_settings::ms;
-use super::ways::{callers, shards, takers, to_nearest};
+use super::ways::{callers, shards, takers, to_any, to_nearest};
 use faultline_call::limiter::{Algorithm, Limit};
 use faultline_event_log::settings::Sync;
 use faultline_front::autoscaler::AutoscalerSettings;
@@ -13,14 +13,17 @@ use faultline_front::search_index::IndexSettings;
 use faultline_front::third_party::ThirdPartySettings;
 use faultline_scenario::design::Content;
 use faultline_scenario::kind::Kind;
+use faultline_scenario::names::Post;
 use faultline_scenario::schema::{
     AppSection, CachePartSection, CdnSection, QueueSection, SearchIndexSection, SyncPolicy, ThirdPartySection,
 };
 use std::rc::Rc;
 
 pub(super) fn edge_settings(plan: &Plan, part: usize, cdn: &CdnSection) -> EdgeSettings {
+    let readers = plan.all(|post| matches!(post, Post::Reader(_)));
     EdgeSettings {
-        origin: Rc::new(to_nearest(plan, part)),
+        queries_from: (!readers.is_empty()).then(|| plan.traffic.keys.len() as u32),
+        origin: Rc::new(if readers.is_empty() { to_nearest(plan, part) } else { to_any(readers) }),
         entries: cdn.entries,
         ttl: ms(cdn.ttl_ms),
         stale: ms(cdn.stale_ms),

@@ -25,6 +25,10 @@ pub(super) fn service_settings(plan: &Plan, service: &ServiceSection) -> Service
         None => Vec::new(),
     };
     let database = if ring_nodes.is_empty() { query_proxies.clone() } else { ring_nodes };
+    let tables = |sizes| match plan.scenario.workload.shard_key {
+        Some(_) => Tables::of_videos(sizes, &plan.traffic.keys),
+        None => Tables::new(sizes),
+    };
     let is_apart = service.metadata.is_some();
     let is_normalized = service.model == ModelMode::Normalized || is_apart;
     ServiceSettings {
@@ -88,8 +92,8 @@ pub(super) fn service_settings(plan: &Plan, service: &ServiceSection) -> Service
             timeout: ms(service.readers.timeout_ms),
         },
         object_store: Rc::new(speed(&service.object_store)),
-        tables: Tables::new(counts),
-        metadata_tables: Tables::new(metadata),
+        tables: tables(counts),
+        metadata_tables: tables(metadata),
     }
 }
 

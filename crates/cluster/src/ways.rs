@@ -25,11 +25,9 @@ pub(super) fn client_settings(
     counting: Option<&ServiceSettings>,
 ) -> Rc<ClientSettings> {
     let called = plan.design.called_by(part).next().map(|wire| wire.to);
-    let calls_counting = called.is_some_and(|called| {
-        matches!(plan.design.parts[called].content, Content::Collectors(_) | Content::Readers(_))
-    });
+    let calls_counting = plan.design.called_by(part).any(|wire| plan.design.kind_of(wire.to).counts_views());
     if let Some(service) = counting.filter(|_| calls_counting) {
-        return viewers(plan, service);
+        return viewers(plan, part, service);
     }
     let Some(called) = called else { return settings(plan, Way::default(), false, Updates::Direct) };
     let has_choice = plan.design.called_by(part).count() > 1 || plan.design.kind_of(called) == Kind::Cdn;
@@ -118,7 +116,7 @@ pub(super) fn way_to(plan: &Plan, called: usize, stores: &[Option<Setup>]) -> Wa
 }
 
 /// Any of some nodes is asked for everything.
-fn to_any(endpoints: Vec<NodeId>) -> Way {
+pub(super) fn to_any(endpoints: Vec<NodeId>) -> Way {
     Way { topology: Rc::new(Topology::any_of(endpoints.len())), endpoints, ..Way::default() }
 }
 
@@ -144,10 +142,12 @@ fn to_database(plan: &Plan, called: usize, sql: &SqlSection, settings: &SqlSetti
     Way { endpoints: driver::endpoints(settings), topology: Rc::new(topology), ..Way::default() }
 }
 
-/// Viewers: views go to collectors, questions to readers.
-fn viewers(plan: &Plan, service: &ServiceSettings) -> Rc<ClientSettings> {
+/// Viewers: views go to collectors, questions to readers or to any edge of a CDN before them.
+fn viewers(plan: &Plan, part: usize, service: &ServiceSettings) -> Rc<ClientSettings> {
     let writers = service.nodes.collectors.len() as u16;
-    let endpoints = [service.nodes.collectors.as_slice(), &service.nodes.readers].concat();
+    let cdn = plan.design.called_by(part).find(|wire| plan.design.kind_of(wire.to) == Kind::Cdn);
+    let asked = cdn.map_or_else(|| service.nodes.readers.clone(), |wire| takers(plan, wire.to));
+    let endpoints = [service.nodes.collectors.clone(), asked].concat();
     let settings = settings(plan, to_any(endpoints), false, Updates::Direct);
     let sizes = service.tables.sizes;
     let service = ServiceEndpoints {

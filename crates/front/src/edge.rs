@@ -10,6 +10,9 @@
 //! Writes and requests of several steps are passed on. With purging, a write that passes an edge removes its row from all edges. Workers
 //! can purge too. An answer that is on its way during a purge is not kept.
 //!
+//! Before the readers of a counting service, viewers ask any edge. A read of another range of time has a copy of its own, as an
+//! address with another query string has.
+//!
 //! Simplified: the size counts rows, not bytes. Reads are joined for rows that have expired too, which nginx does not do.
 //!
 //! Left out: a second tier of caches (origin shield), conditional requests, ranges of large files.
@@ -23,6 +26,7 @@ use faultline_workload::operation::{
 };
 use faultline_workload::route::{Route, Way};
 use faultline_workload::steps::{Stepped, Steps};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// Requests on their way to the origin, and reads that wait for one of them, at most.
@@ -39,6 +43,8 @@ pub struct EdgeSettings {
     /// All edges, if a write purges them.
     pub purged: Vec<NodeId>,
     pub timeout: SimDuration,
+    /// If reads can name a range of time: the first number that is no key. Such reads are kept from there on.
+    pub queries_from: Option<KeyId>,
 }
 
 /// A request on its way to the origin.
@@ -85,6 +91,8 @@ pub struct Edge {
     passed: Table<Passed>,
     /// By key: the read whose answer will be kept.
     fetching: Table<OperationId>,
+    /// By key and range of time: the number under which such a read is kept.
+    queries: BTreeMap<(KeyId, u64), KeyId>,
     calls: PendingTable<OperationId>,
     pub counts: EdgeCounts,
 }
@@ -101,6 +109,7 @@ impl Edge {
             route: Route::new(Rc::clone(&settings.origin), seed, (name, zone)),
             passed: Table::default(),
             fetching: Table::default(),
+            queries: BTreeMap::new(),
             calls: PendingTable::new(settings.timeout, PASSED_MAX),
             counts: EdgeCounts::default(),
             settings,
@@ -132,7 +141,7 @@ impl Edge {
         (request, steps): (Request, Option<Steps>),
         ctx: &mut Context<P>,
     ) {
-        let (Request { id, key, .. }, now) = (request, ctx.monotonic());
+        let (id, now) = (request.id, ctx.monotonic());
         if self.passed.contains(id.0) {
             return;
         }
@@ -140,6 +149,7 @@ impl Edge {
         if steps.is_some() || request.kind != OperationKind::Read || request.transaction.is_some() {
             return self.pass(request, steps, vec![(from, id)], ctx);
         }
+        let key = self.cache_key(&request);
         let fetching = self.fetching.get(key.into()).copied();
         if let Some(cell) = self.rows.get(key, now) {
             self.counts.hits += 1;
@@ -166,6 +176,12 @@ impl Edge {
         }
     }
 
+    fn cache_key(&mut self, read: &Request) -> KeyId {
+        let Some(first) = self.settings.queries_from.filter(|_| read.after > 0) else { return read.key };
+        let next = first + self.queries.len() as KeyId;
+        *self.queries.entry((read.key, read.after)).or_insert(next)
+    }
+
     fn fetch<P: FrontHost>(
         &mut self,
         read: Request,
@@ -174,7 +190,8 @@ impl Edge {
     ) {
         self.pass(read, None, waiting, ctx);
         if self.passed.contains(read.id.0) {
-            self.fetching.entry(read.key.into(), || read.id);
+            let key = self.cache_key(&read);
+            self.fetching.entry(key.into(), || read.id);
         }
     }
 
@@ -233,11 +250,12 @@ impl Edge {
 
     pub fn on_response<P: FrontHost>(&mut self, response: Response, ctx: &mut Context<P>) {
         let Some(Passed { request, waiting, .. }) = self.close(response.id, ctx) else { return };
-        if self.fetching.get(request.key.into()) == Some(&response.id) {
-            self.fetching.remove(request.key.into());
+        let key = self.cache_key(&request);
+        if self.fetching.get(key.into()) == Some(&response.id) {
+            self.fetching.remove(key.into());
             if response.outcome.is_ok() && response.served_by.has_row() {
                 let cell = Cell { content: response.result, bytes: response.bytes, count: 0 };
-                self.rows.put(request.key, cell, ctx.monotonic());
+                self.rows.put(key, cell, ctx.monotonic());
             }
         }
         self.counts.bytes += u64::from(response.bytes) * waiting.len() as u64;

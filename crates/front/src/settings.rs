@@ -234,7 +234,7 @@ impl CacheNodes {
     }
 
     fn place_of(&self, key: KeyId) -> u16 {
-        let at = self.points.partition_point(|(place, _)| *place < self.keys.hash_point(key));
+        let at = self.points.partition_point(|(place, _)| *place < self.keys.row_point(key));
         self.points[at % self.points.len()].1
     }
 

@@ -1,7 +1,7 @@
 //! The requirements at one moment of an interview, and the scenario that they make of a drawing.
 //!
-//! A drawing is a design as JSON. Beside `parts` and `wires` it can have the workload's `requests`: the candidate may make
-//! a write conditional, or publish what is appended. All other traffic is the question's.
+//! A drawing is a design as JSON. Beside `parts` and `wires` it can have `choices`, whose options change the traffic, and the
+//! workload's `requests`: the candidate may make a write conditional, or publish what is appended. All other traffic is the question's.
 
 use super::question::{Question, Requirement, Twist};
 use faultline_challenge::rules::Rules;
@@ -92,7 +92,9 @@ impl<'a> Brief<'a> {
         drawing: &Value,
         make: fn(&Rules, &Value) -> Result<Scenario, ScenarioError>,
     ) -> Result<Scenario, ScenarioError> {
-        let mut world = self.world.clone();
+        let differences =
+            self.question.chosen(drawing)?.into_iter().filter_map(|option| option.world.as_ref());
+        let mut world = differences.fold(self.world.clone(), |world, difference| merged(&world, difference));
         self.calculate(&mut world).map_err(|problem| ScenarioError::wrong("world", problem))?;
         let requests = world.pointer_mut("/workload/requests").and_then(Value::as_object_mut);
         for (name, request) in requests.into_iter().flatten() {
@@ -107,7 +109,7 @@ impl<'a> Brief<'a> {
         let Question { name, title, passes, .. } = self.question;
         let world = world.as_object().cloned().unwrap_or_default();
         let rules = Rules { name, title, world: &world, facts: &BTreeMap::new(), passes: passes.as_deref() };
-        make(&rules, &merged(drawing, &json!({"requests": null})))
+        make(&rules, &design_of(drawing))
     }
 
     fn calculate(&self, tree: &mut Value) -> Result<(), String> {
@@ -123,6 +125,16 @@ impl<'a> Brief<'a> {
             _ => Ok(()),
         }
     }
+}
+
+/// A drawing without what it says of the traffic.
+pub(super) fn design_of(drawing: &Value) -> Value {
+    merged(drawing, &json!({"requests": null, "choices": null}))
+}
+
+/// The drawing with another option of a choice. Its own steps go, because the option may bring others.
+pub fn with_option(drawing: &Value, choice: &str, option: &str) -> Value {
+    merged(drawing, &json!({"requests": null, "choices": {choice: option}}))
 }
 
 /// The same design at a quiet hour, in a run that is long enough for a fault and its end.

@@ -41,9 +41,10 @@ impl Candidate {
     /// Sits a mock interview up to its verdict.
     pub fn sit(self, question: &Question, round: u32, results: &mut Results) -> Sitting {
         let mut sitting = Sitting::new(question, true, round);
-        for (phase, minutes) in Phase::TIMED {
+        for phase in sitting.phases() {
             self.act(phase, question, &mut sitting, results);
-            sitting.spend(minutes * 50);
+            let timed = Phase::TIMED.iter().find(|(timed, _)| *timed == phase);
+            sitting.spend(timed.map_or(0, |(_, minutes)| minutes * 50));
             sitting.go_on();
         }
         sitting
@@ -73,9 +74,12 @@ impl Candidate {
                 }
             }
             Phase::Draw => sitting.draw(self.drawing(question)),
-            Phase::Explain => {
-                for (_, decision) in
-                    sitting.decisions(question).iter().enumerate().filter(|(number, _)| self.knows(*number))
+            Phase::Model | Phase::Explain => {
+                for (_, decision) in sitting
+                    .decisions_now(question)
+                    .iter()
+                    .enumerate()
+                    .filter(|(number, _)| self.knows(*number))
                 {
                     sitting.explain(&decision.name, &decision.strong);
                     (0..decision.points.len() as u8).for_each(|point| sitting.tick(&decision.name, point));

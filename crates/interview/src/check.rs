@@ -1,12 +1,12 @@
 //! Says what is wrong with a question's file: first what can be seen in it, then what three candidates find.
 
-use super::brief::Brief;
+use super::brief::{Brief, with_option};
 use super::candidates::Candidate;
 use super::exam::Exam;
 use super::facts::facts;
 use super::grade::Grade;
 use super::hearing::Hearing;
-use super::question::{Question, Requirement, named_in};
+use super::question::{ChoiceOption, Question, Requirement, Twist, named_in};
 use super::sitting::Sitting;
 use super::verdict::Verdict;
 use super::work::Results;
@@ -37,6 +37,7 @@ pub fn mistakes(question: &Question, text: &str) -> Vec<ScenarioError> {
         checker.requirements();
         checker.topics();
         checker.estimates();
+        checker.choices();
         checker.decisions();
         checker.twists();
     }
@@ -48,6 +49,7 @@ pub fn disproved(question: &Question, text: &str, results: &mut Results) -> Vec<
     let mut checker = Checker { question, file: FileChecker::new(text), found: Vec::new() };
     checker.examples();
     checker.play(results);
+    checker.options(results);
     checker.found
 }
 
@@ -83,7 +85,7 @@ impl Checker<'_> {
             ("requirements", requirements.iter().map(|one| &one.name).collect(), 30),
             ("topics", topics.iter().map(|one| &one.name).collect(), 40),
             ("estimates", estimates.iter().map(|one| &one.name).collect(), 6),
-            ("decisions", decisions.iter().map(|one| &one.name).collect(), 8),
+            ("decisions", decisions.iter().map(|one| &one.name).collect(), 10),
             ("twists", twists.iter().map(|one| &one.name).collect(), 8),
         ];
         for (field, names, most) in lists {
@@ -96,6 +98,8 @@ impl Checker<'_> {
                 );
             }
         }
+        self.must(self.question.edition >= 1, "edition", "must be 1 or more");
+        self.found.extend(self.file.count("choices", self.question.choices.len(), 0, 4).err());
         self.must((1.0..=1e6).contains(&self.question.cells), "cells", "must be from 1 to 1000000");
         self.must(
             self.question.candidates.also_right.len() <= 8,
@@ -106,7 +110,12 @@ impl Checker<'_> {
 
     fn requirements(&mut self) {
         let question = self.question;
-        let world = question.world.to_string();
+        let options = question.choices.iter().flat_map(|choice| &choice.options);
+        let world: String = options
+            .filter_map(|option| option.world.as_ref())
+            .chain([&question.world])
+            .map(Value::to_string)
+            .collect();
         for (at, one) in question.requirements.iter().enumerate() {
             let field = format!("requirements[{at}]");
             self.form(&field, one);
@@ -214,12 +223,35 @@ impl Checker<'_> {
         }
     }
 
+    fn choices(&mut self) {
+        let question = self.question;
+        let (brief, strong) = (Brief::new(question, None), &question.candidates.strong);
+        for (at, choice) in question.choices.iter().enumerate() {
+            let field = format!("choices[{at}]");
+            let is_first = question.choices[..at].iter().all(|other| other.name != choice.name);
+            self.must(is_first, &field, "needs a `name` of its own");
+            self.must((2..=6).contains(&choice.options.len()), &field, "must have from 2 to 6 `options`");
+            let is_strong =
+                |option: &ChoiceOption| option.sound && strong["choices"][&choice.name] == option.name;
+            let problem = "needs a `sound` option that `candidates.strong.choices` names";
+            self.must(choice.options.iter().any(is_strong), &field, problem);
+            for (place, option) in choice.options.iter().enumerate().take(6) {
+                let field = format!("{field}.options[{place}]");
+                let is_first = choice.options[..place].iter().all(|other| other.name != option.name);
+                self.must(is_first, &field, "needs a `name` of its own");
+                option.drop.iter().for_each(|name| self.requirement(&field, name, Requirement::is_judged));
+                self.usable(&field, brief.scenario(&with_option(strong, &choice.name, &option.name)));
+            }
+        }
+    }
+
     fn decisions(&mut self) {
         for (at, decision) in self.question.decisions.iter().enumerate() {
             let field = format!("decisions[{at}]");
             self.must((1..=5).contains(&decision.points.len()), &field, "must have from 1 to 5 `points`");
             decision.rests_on.iter().for_each(|name| self.requirement(&field, name, Requirement::is_judged));
             if let Some(kind) = &decision.only_with {
+                self.must(!decision.before_drawing, &field, "cannot have `only_with`: nothing is drawn yet");
                 self.among(
                     &field,
                     "kind of part",
@@ -299,6 +331,38 @@ impl Checker<'_> {
                 &field,
                 "asks for no change: the strong design keeps it as it is",
             );
+        }
+    }
+
+    /// Some right design has each sound option. Any other option spoils the strong design, before or after a twist.
+    fn options(&mut self, results: &mut Results) {
+        let (question, strong) = (self.question, &self.question.candidates.strong);
+        let twisted = question.twists.iter().map(|twist| (Some(twist), merged(strong, &twist.solution)));
+        let stages: Vec<_> = [(None, strong.clone())].into_iter().chain(twisted).collect();
+        let others = question.candidates.also_right.iter().map(|other| merged(strong, other));
+        let right: Vec<Value> = stages.iter().map(|(_, drawing)| drawing.clone()).chain(others).collect();
+        for (at, choice) in question.choices.iter().enumerate() {
+            for (place, option) in choice.options.iter().enumerate() {
+                let field = format!("choices[{at}].options[{place}]");
+                if option.sound {
+                    let is_shown =
+                        right.iter().any(|drawing| drawing["choices"][&choice.name] == option.name);
+                    self.must(
+                        is_shown,
+                        &field,
+                        "is `sound`, and no right design has it; add one to `candidates.also_right`",
+                    );
+                    continue;
+                }
+                let spoils = |(twist, drawing): &(Option<&Twist>, Value)| {
+                    let (brief, drawing) =
+                        (Brief::new(question, *twist), with_option(drawing, &choice.name, &option.name));
+                    results.settle(|results| Exam::of(&brief, &drawing, results)).grade() != Grade::Right
+                };
+                let problem = "does no harm: the strong design keeps every requirement with it, also after each twist; \
+                               make it `sound`, or give it a `world` that acts on the run";
+                self.must(stages.iter().any(spoils), &field, problem);
+            }
         }
     }
 

@@ -19,6 +19,10 @@ const CLOSE: f64 = 1.15;
 /// A share of answers under faults is nearly kept with half as many failures again, and at most this many percentage points.
 const NEAR_POINTS_MAX: f64 = 3.0;
 
+/// The figures of a run that count lost or corrupted data.
+const DATA_FIGURES: [&str; 5] =
+    ["lost_acknowledged_writes", "providers.twice", "providers.missing", "repeated_effects", "total_change"];
+
 /// One requirement, judged.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Examined {
@@ -48,7 +52,8 @@ impl Examined {
                     | NeverNegative
             ),
             None => {
-                self.requirement.figure().is_some_and(|figure| figure.contains("lost_acknowledged_writes"))
+                let figure = self.requirement.figure().unwrap_or_default();
+                DATA_FIGURES.iter().any(|name| figure.contains(name))
             }
         };
         is_about_data && self.point.grade != Grade::Right
@@ -68,7 +73,9 @@ impl Exam {
         let report = results.report(&scenario)?;
         let facts = facts(brief, &scenario, report);
         let mut all = Vec::new();
-        for requirement in brief.requirements.iter().filter(|requirement| requirement.is_judged()) {
+        let chosen = brief.question.chosen(drawing).unwrap_or_default();
+        let applies = |one: &&Requirement| chosen.iter().all(|option| !option.drop.contains(&one.name));
+        for requirement in brief.requirements.iter().filter(|one| one.is_judged()).filter(applies) {
             let examined = match &requirement.survives {
                 Some(attack) => attacked(requirement, attack, &scenario, results)?,
                 None => {
@@ -102,7 +109,7 @@ impl Exam {
 /// The run of a drawing at full load, or why it has none, in words for the candidate.
 pub fn admitted(brief: &Brief, drawing: &Value) -> Result<Scenario, String> {
     let has = |kind| super::brief::has_part(drawing, kind);
-    if !has("users") || !["database", "ring", "object_store"].into_iter().any(has) {
+    if !has("users") || !["database", "ring", "object_store", "cache"].into_iter().any(has) {
         return Err(text!("exam.empty").to_string());
     }
     if let Some(kind) = brief.question.passes.as_deref().filter(|kind| !has(kind)) {
@@ -129,7 +136,10 @@ fn attacked(
     let quest = attack.on(at_quiet_hour(scenario), 0);
     let search = match Search::new(quest.clone()) {
         Ok(search) => search,
-        Err(error) => return Ok(examined(requirement, Grade::Wrong, error.to_string(), None)),
+        Err(error) => {
+            let said = requirement.otherwise.clone().unwrap_or_else(|| error.to_string());
+            return Ok(examined(requirement, Grade::Wrong, said, None));
+        }
     };
     let finding = results.finding(&quest)?;
     let weaker = requirement.defensible.as_ref().and_then(|weaker| weaker.survives.as_ref());
@@ -179,10 +189,12 @@ fn measured(requirement: &Requirement, facts: &Value) -> (Grade, String) {
     let figure = Expression::parse(written);
     let Some(bound) = requirement.bound().filter(|_| requirement.holds.is_none()) else {
         let holds = figure.and_then(|figure| figure.holds(facts)) == Ok(true);
-        return (Grade::of(holds, requirement.defensible.is_some()), text!("exam.holds", holds));
+        let said = requirement.otherwise.clone().filter(|_| !holds);
+        let said = said.unwrap_or_else(|| text!("exam.holds", holds));
+        return (Grade::of(holds, requirement.defensible.is_some()), said);
     };
     let Ok(Some(found)) = figure.and_then(|figure| figure.number(facts)) else {
-        return (Grade::Wrong, text!("exam.nothing").to_string());
+        return (Grade::Wrong, requirement.otherwise.as_deref().unwrap_or(text!("exam.nothing")).to_string());
     };
     let (is_most, unit, limit) = (requirement.at_most.is_some(), requirement.unit, bound.limit());
     let is_met = bound.is_met_by(found);

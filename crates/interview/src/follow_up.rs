@@ -134,13 +134,14 @@ fn promised(promise: Promise, found: &Value) -> Option<Probe> {
     let time = Unit::Ms.written(found);
     Some(match promise {
         Promise::Answered { .. } | Promise::Available { .. } => return None,
-        Promise::Serializable
-        | Promise::SnapshotIsolation
-        | Promise::TotalUnchanged
-        | Promise::NeverNegative
-        | Promise::EachEffectOnce => {
-            return None;
+        Promise::Serializable | Promise::SnapshotIsolation => {
+            whether(text!("follow-up.isolated"), text!("follow-up.isolated-found", count))
         }
+        Promise::TotalUnchanged => whether(text!("follow-up.total"), text!("follow-up.total-found", count)),
+        Promise::NeverNegative => {
+            whether(text!("follow-up.negative"), text!("follow-up.negative-found", count))
+        }
+        Promise::EachEffectOnce => whether(text!("follow-up.once"), text!("follow-up.once-found", count)),
         Promise::NoAcknowledgedWriteLost => {
             whether(text!("follow-up.lost"), text!("promise.found.lost", count))
         }

@@ -12,6 +12,7 @@
 pub mod brief;
 pub mod candidates;
 pub mod check;
+mod choices;
 pub mod exam;
 pub mod export;
 pub mod facts;

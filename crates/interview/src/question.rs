@@ -20,6 +20,9 @@ pub struct Question {
     pub version: u32,
     /// Lower-case words joined by hyphens, as its file is called.
     pub name: String,
+    /// It is raised when a question changes so much that an interview which has begun could not go on with it.
+    #[serde(default = "first_edition")]
+    pub edition: u32,
     pub title: String,
     /// One sentence for the list, which gives nothing away.
     pub about: String,
@@ -44,6 +47,8 @@ pub struct Question {
     pub passes: Option<String>,
     #[serde(default)]
     pub keeps: Vec<Kept>,
+    #[serde(default)]
+    pub choices: Vec<Choice>,
     pub decisions: Vec<Decision>,
     pub twists: Vec<Twist>,
     pub candidates: Candidates,
@@ -73,6 +78,8 @@ pub struct Requirement {
     pub holds: Option<String>,
     pub survives: Option<Attack>,
     pub defensible: Option<Defensible>,
+    /// What is said if the run lacks its figure, if `holds` is false, or if the design cannot make its promise.
+    pub otherwise: Option<String>,
     /// The address of a lesson or a challenge for whoever misses it.
     pub practise: Option<String>,
 }
@@ -139,6 +146,33 @@ pub struct Kept {
     pub megabytes: String,
 }
 
+/// A decision of the API or the data model that acts on the run, such as the shard key.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Choice {
+    pub name: String,
+    pub ask: String,
+    pub options: Vec<ChoiceOption>,
+}
+
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ChoiceOption {
+    pub name: String,
+    pub label: String,
+    /// What follows from it. The verdict says this.
+    pub why: String,
+    /// Whether a strong candidate could choose it.
+    #[serde(default)]
+    pub sound: bool,
+    /// The difference from `world`.
+    #[serde(default)]
+    pub world: Option<Value>,
+    /// Requirements that make no sense with it.
+    #[serde(default)]
+    pub drop: Vec<String>,
+}
+
 /// Something of the design that the candidate gives reasons for.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -148,6 +182,9 @@ pub struct Decision {
     /// A kind of part. Only a design that has one is asked.
     #[serde(default)]
     pub only_with: Option<String>,
+    /// Whether it is about the API or the data model, and is asked before the board.
+    #[serde(default)]
+    pub before_drawing: bool,
     /// What a strong candidate says.
     pub strong: String,
     /// What the candidate ticks, if their own words had it.
@@ -180,7 +217,7 @@ pub struct Twist {
     pub solution: Value,
 }
 
-/// The designs with which `interview check` plays. Beside `parts` and `wires`, each can have the workload's `requests`.
+/// The designs with which `interview check` plays. Beside `parts` and `wires`, each can have `choices` and the workload's `requests`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Candidates {
@@ -192,12 +229,21 @@ pub struct Candidates {
     pub also_right: Vec<Value>,
 }
 
+pub(super) fn first_edition() -> u32 {
+    1
+}
+
 fn one() -> f64 {
     1.0
 }
 
 fn three() -> f64 {
     3.0
+}
+
+/// Where an earlier edition of a question stands, below the folder of questions.
+pub fn former_file(name: &str, edition: u32) -> String {
+    format!("former/{name}-{edition}.json")
 }
 
 /// Whether a file is of format version 1.
@@ -222,6 +268,35 @@ impl Question {
             return file.wrong("version", problem);
         }
         read_file(text, |_| Vec::new())
+    }
+
+    /// Whether it has the phase for the API and the data model.
+    pub fn has_model(&self) -> bool {
+        !self.choices.is_empty() || self.decisions.iter().any(|decision| decision.before_drawing)
+    }
+
+    /// The option that a drawing names for each choice. Where it names none, that of the strong candidate counts.
+    pub fn chosen<'a>(&'a self, drawing: &Value) -> Result<Vec<&'a ChoiceOption>, ScenarioError> {
+        let unknown =
+            |field: String, what, name: &str, known| ScenarioError::unknown(field, what, name, known);
+        let named = &drawing["choices"];
+        if !named.is_null() && !named.is_object() {
+            return Err(ScenarioError::wrong("choices", r#"must be an object, such as {"key": "order"}"#));
+        }
+        let is_known = |name: &&String| self.choices.iter().any(|choice| choice.name == **name);
+        if let Some(name) = named.as_object().and_then(|named| named.keys().find(|name| !is_known(name))) {
+            let known = self.choices.iter().map(|choice| choice.name.clone()).collect();
+            return Err(unknown("choices".to_string(), "choice", name, known));
+        }
+        let option = |choice: &'a Choice| {
+            let name = named.get(&choice.name).unwrap_or(&self.candidates.strong["choices"][&choice.name]);
+            choice.options.iter().find(|option| *name == option.name).ok_or_else(|| {
+                let known = choice.options.iter().map(|option| option.name.clone()).collect();
+                let name = name.as_str().map_or_else(|| name.to_string(), String::from);
+                unknown(format!("choices.{}", choice.name), "option", &name, known)
+            })
+        };
+        self.choices.iter().map(option).collect()
     }
 
     /// The topics whose answers matter to the design.

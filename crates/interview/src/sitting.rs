@@ -2,9 +2,9 @@
 //!
 //! An interview only goes forward. What was handed in cannot be changed, so no answer is corrected after its judgement.
 
-use super::brief::{Brief, drawing_in, has_part};
+use super::brief::{Brief, design_of, drawing_in, has_part, with_option};
 use super::hearing::{Hearing, TYPED_CHARS_MAX};
-use super::question::{Decision, Question, Twist};
+use super::question::{Choice, Decision, Question, Twist, first_edition};
 use faultline_challenge::rules::merged;
 use faultline_scenario::document::{parse_tree, read};
 use faultline_scenario::draft::as_on_board;
@@ -31,6 +31,8 @@ pub enum Phase {
     #[default]
     Ask,
     Estimate,
+    /// The API and the data model. It shares its time with [`Phase::Draw`], and only some questions have it.
+    Model,
     Draw,
     Explain,
     Defend,
@@ -53,12 +55,18 @@ impl Phase {
         match self {
             Phase::Ask => text!("phase.ask"),
             Phase::Estimate => text!("phase.estimate"),
+            Phase::Model => text!("phase.model"),
             Phase::Draw => text!("phase.draw"),
             Phase::Explain => text!("phase.explain"),
             Phase::Defend => text!("phase.defend"),
             Phase::React => text!("phase.react"),
             Phase::Verdict => text!("phase.verdict"),
         }
+    }
+
+    /// Its place in [`Phase::TIMED`] and in [`Sitting::seconds`]; that of the verdict lies behind both.
+    pub fn slot(self) -> usize {
+        self as usize - usize::from(self > Phase::Model)
     }
 
     pub fn is_at_board(self) -> bool {
@@ -77,6 +85,12 @@ pub struct Exchange {
 #[serde(default)]
 pub struct Sitting {
     pub question: String,
+    /// The edition of the question on which it was begun; none stands for the first. See [`Sitting::edition`].
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub edition: Option<u32>,
+    /// Whether it has [`Phase::Model`].
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub has_model: bool,
     /// A mock interview shows no judgement before the verdict, and ends when the time is up.
     pub is_mock: bool,
     /// How many interviews on this question came before. It chooses the twist.
@@ -107,7 +121,22 @@ pub struct Sitting {
 
 impl Sitting {
     pub fn new(question: &Question, is_mock: bool, round: u32) -> Sitting {
-        Sitting { question: question.name.clone(), is_mock, round, ..Sitting::default() }
+        let (edition, has_model) = (Some(question.edition), question.has_model());
+        Sitting { question: question.name.clone(), edition, has_model, is_mock, round, ..Sitting::default() }
+    }
+
+    /// It goes on with this edition of its question, whatever comes later.
+    pub fn edition(&self) -> u32 {
+        self.edition.unwrap_or_else(first_edition)
+    }
+
+    /// Its phases before the verdict, in order.
+    pub fn phases(&self) -> Vec<Phase> {
+        let mut phases = Phase::TIMED.map(|(phase, _)| phase).to_vec();
+        if self.has_model {
+            phases.insert(Phase::Model.slot(), Phase::Model);
+        }
+        phases
     }
 
     /// Questions are answered until the first design is handed in.
@@ -181,28 +210,62 @@ impl Sitting {
 
     pub fn draw(&mut self, drawing: Value) {
         match self.phase {
-            Phase::Draw => self.drawn = Some(drawing),
+            Phase::Model | Phase::Draw => self.drawn = Some(drawing),
             Phase::React => self.redrawn = Some(drawing),
             _ => {}
+        }
+    }
+
+    /// A choice is made before the board, and can be changed there.
+    pub fn choose(&mut self, choice: &str, option: &str) {
+        if self.is_open(Phase::Model) || self.phase.is_at_board() {
+            self.draw(with_option(&self.last_drawing(), choice, option));
+            self.forget_traffic();
+        }
+    }
+
+    /// The name of the option that is chosen now.
+    pub fn option(&self, choice: &Choice) -> Option<&str> {
+        self.redrawn.as_ref().or(self.drawn.as_ref())?["choices"][&choice.name].as_str()
+    }
+
+    /// Lets the board take its requests from the question again.
+    fn forget_traffic(&mut self) {
+        for place in ["", "/draft"] {
+            if let Some(Value::Object(fields)) =
+                self.board.as_mut().and_then(|board| board.pointer_mut(place))
+            {
+                fields.remove("workload");
+            }
         }
     }
 
     /// Takes all that is on the board, as a scenario (JSON). The first design that runs there is the drawing.
     pub fn keep_board(&mut self, scenario: Value) {
         let Some(drawing) = drawing_in(&scenario).filter(|_| self.phase.is_at_board()) else { return };
+        let drawing = self.with_choices(&drawing);
         if drawing != self.last_drawing() {
             self.draw(drawing);
         }
         self.board = Some(scenario);
     }
 
+    fn with_choices(&self, drawing: &Value) -> Value {
+        merged(drawing, &json!({"choices": self.last_drawing()["choices"]}))
+    }
+
+    /// The board with no part on it.
+    pub fn empty_board(&self, question: &Question) -> Result<Scenario, ScenarioError> {
+        self.told(question).board(&self.with_choices(&Sitting::default().first_drawing()))
+    }
+
     /// The board as it was left, under the requirements that are known now. A twist can make a design impossible, and so can a
     /// question's file that has changed: such a design stays on the board as a draft.
     pub fn on_board(&self, question: &Question) -> Result<Scenario, ScenarioError> {
         let (brief, drawing) = (self.told(question), self.last_drawing());
-        let first = brief.board(&drawing).or_else(|_| brief.board(&Sitting::default().first_drawing()))?;
+        let first = brief.board(&drawing).or_else(|_| self.empty_board(question))?;
         let world = tree_of(&first);
-        let alone = || json!({"clusters": [{"design": merged(&drawing, &json!({"requests": null}))}]});
+        let alone = || json!({"clusters": [{"design": design_of(&drawing)}]});
         let left = self.board.clone().unwrap_or_else(alone);
         let drawn = in_world(&as_on_board(&left), &world);
         let runs = |scenario: &Value| from_tree(scenario, None);
@@ -236,8 +299,15 @@ impl Sitting {
             .collect()
     }
 
+    /// Those that are asked in this phase.
+    pub fn decisions_now<'a>(&self, question: &'a Question) -> Vec<&'a Decision> {
+        let mut decisions = self.decisions(question);
+        decisions.retain(|decision| decision.before_drawing == (self.phase == Phase::Model));
+        decisions
+    }
+
     pub fn explain(&mut self, decision: &str, words: &str) {
-        if self.is_open(Phase::Explain) {
+        if self.is_open(Phase::Model) || self.is_open(Phase::Explain) {
             self.reasons.insert(decision.to_string(), words.chars().take(REASON_CHARS_MAX).collect());
         }
     }
@@ -270,21 +340,20 @@ impl Sitting {
         self.phase == phase && !self.is_handed_in
     }
 
-    /// Ends the phase. In practice, estimates and reasons are first handed in and compared.
+    /// Ends the phase. In practice, estimates, the data model and reasons are first handed in and compared.
     pub fn go_on(&mut self) {
         // A twist may bring other requests.
-        if let Some(Value::Object(board)) = &mut self.board {
-            board.remove("workload");
-        }
-        self.is_handed_in = !self.is_mock && (self.is_open(Phase::Estimate) || self.is_open(Phase::Explain));
+        self.forget_traffic();
+        let compared = [Phase::Estimate, Phase::Model, Phase::Explain];
+        self.is_handed_in = !self.is_mock && compared.into_iter().any(|phase| self.is_open(phase));
         if !self.is_handed_in {
-            self.phase = Phase::TIMED.get(self.phase as usize + 1).map_or(Phase::Verdict, |(next, _)| *next);
+            self.phase = self.phases().into_iter().find(|next| *next > self.phase).unwrap_or(Phase::Verdict);
         }
     }
 
     pub fn spend(&mut self, seconds: u32) {
         let left = if self.is_mock { SECONDS.saturating_sub(self.spent()) } else { u32::MAX };
-        let Some(spent) = self.seconds.get_mut(self.phase as usize) else { return };
+        let Some(spent) = self.seconds.get_mut(self.phase.slot()) else { return };
         *spent = spent.saturating_add(seconds.min(left));
         if self.is_mock && seconds >= left {
             (self.cut_off_in, self.phase) = (Some(self.phase), Phase::Verdict);
@@ -298,8 +367,8 @@ impl Sitting {
     /// Whether this phase has taken longer than planned.
     pub fn runs_over(&self) -> bool {
         Phase::TIMED
-            .get(self.phase as usize)
-            .is_some_and(|(_, minutes)| self.seconds[self.phase as usize] > minutes * 60)
+            .get(self.phase.slot())
+            .is_some_and(|(_, minutes)| self.seconds[self.phase.slot()] > minutes * 60)
     }
 
     pub fn to_json(&self) -> String {

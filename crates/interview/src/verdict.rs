@@ -1,6 +1,7 @@
 //! The verdict on a sitting: six skills with their evidence, what would have decided it, and what to practise.
 
 use super::brief::Brief;
+use super::choices::{self, HandedIn};
 use super::exam::{Exam, Examined};
 use super::follow_up::follow_ups;
 use super::grade::{Grade, Point};
@@ -47,9 +48,12 @@ impl Verdict {
         let brief = Brief::new(question, None);
         let exam = Exam::of(&brief, &sitting.first_drawing(), results)?;
         let twist = sitting.twist(question);
-        let changed = twist
-            .map(|twist| Exam::of(&Brief::new(question, Some(twist)), &sitting.last_drawing(), results))
-            .transpose()?;
+        let twisted = Brief::new(question, twist);
+        let changed = twist.map(|_| Exam::of(&twisted, &sitting.last_drawing(), results)).transpose()?;
+        let first = HandedIn { brief: &brief, drawing: sitting.first_drawing(), exam: &exam };
+        let last =
+            changed.as_ref().map(|exam| HandedIn { brief: &twisted, drawing: sitting.last_drawing(), exam });
+        let choices = choices::judged(&[first].into_iter().chain(last).collect::<Vec<_>>(), results)?;
         let decided = |decision: &&Decision| Some((decision.name.clone(), decided(decision, &exam)?));
         let mut verdict = Verdict {
             decisive: String::new(),
@@ -65,6 +69,7 @@ impl Verdict {
             practise: Vec::new(),
         };
         verdict.decisive = verdict.decisive(question, sitting, &exam, changed.as_ref());
+        verdict.designing.points.extend(choices);
         verdict.choose_practice(&exam, changed.as_ref());
         Ok(verdict)
     }
@@ -226,7 +231,18 @@ fn designing(question: &Question, sitting: &Sitting, exam: &Exam) -> Skill {
             Point { title: text!("skill.designing.never", label = one.point.title), ..one.point.clone() }
         }
     };
-    of_design(text!("skill.designing"), exam, exam.all().iter().map(point).collect())
+    let mut skill = of_design(text!("skill.designing"), exam, exam.all().iter().map(point).collect());
+    // To lose data that was said to be safe is no flaw among others.
+    let is_grave = |one: &&Examined| {
+        one.loses_data()
+            && one.point.grade == Grade::Wrong
+            && sitting.has_asked_for(question, &one.requirement.name)
+    };
+    if let Some(lost) = exam.all().iter().find(is_grave) {
+        skill.grade = Some(Grade::Wrong);
+        skill.said = text!("skill.designing.grave", said = skill.said, label = lost.point.title);
+    }
+    skill
 }
 
 fn of_design(title: &'static str, exam: &Exam, mut points: Vec<Point>) -> Skill {

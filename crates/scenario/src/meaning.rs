@@ -144,7 +144,9 @@ pub fn meanings(from: Kind, to: Kind) -> &'static [Meaning] {
         (Database, Database | Ring | ObjectStore) => &[Replicates],
         (LoadBalancer, Cache) => &[Counts],
         (Cache, Database | Ring) => &[WritesBehind],
-        (Users, Cdn) | (Cdn, LoadBalancer | Service | ObjectStore) | (LoadBalancer, LoadBalancer) => &[Asks],
+        (Users, Cdn)
+        | (Cdn, LoadBalancer | Service | ObjectStore | Readers)
+        | (LoadBalancer, LoadBalancer) => &[Asks],
         _ if is_basic(from, to) => &[Asks],
         _ => &[],
     }

@@ -282,6 +282,10 @@ pub struct WorkloadSection {
     /// Groups of users, each with its part of the load, its mix and its region. A `users` part says which group it is.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub groups: BTreeMap<String, GroupSection>,
+    /// Rows that have the same value in one column, such as a shop or a day, stand in the same shard and on the same nodes of a ring.
+    #[setting(label = "Rows share a shard key")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub shard_key: Option<ShardKeySection>,
     /// The load starts low, and rises evenly until it is full.
     #[setting(label = "Load ramps up")]
     #[serde(default, skip_serializing_if = "Option::is_none")]

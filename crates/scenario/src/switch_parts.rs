@@ -163,6 +163,7 @@ pub const PARTS: &[(&str, &str, &[&str])] = &[
             "workload.clients",
             "workload.keys",
             "workload.zipf_theta",
+            "workload.shard_key",
             "workload.contention",
             "workload.payload_bytes",
             "workload.timeout_ms",

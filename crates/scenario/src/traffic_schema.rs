@@ -107,3 +107,19 @@ pub struct AutoscalingSection {
     #[setting(default = 10_000.0, range = PAUSE_MS, label = "Time to boot")]
     pub boot_ms: f64,
 }
+
+/// A column that decides where a row is stored, in place of the row's own key.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub struct ShardKeySection {
+    /// How many values of the shard key are in use at one time; a date has only one.
+    #[setting(default = 10, range = 1..=KEYS_MAX, label = "Values of the shard key")]
+    pub values: u32,
+    /// At 0 all values have equally many rows; at 1 the first has twice as many as the second.
+    #[setting(default = 1.0, range = 0.0..=2.0, label = "Skew of the shard key", unit = "Zipf", step = 0.01)]
+    pub zipf_theta: f64,
+    /// The kinds of `workload.data` that have this shard key. Without any, all rows have it.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub data: Vec<String>,
+}

@@ -75,22 +75,25 @@ impl TableSizes {
 
 impl Tables {
     pub fn new(sizes: TableSizes) -> Tables {
+        Tables::of_videos(sizes, &KeySpace::generated(sizes.videos))
+    }
+
+    /// The rows of each video are placed as its key among `names` is.
+    pub fn of_videos(sizes: TableSizes, names: &KeySpace) -> Tables {
         let videos = sizes.videos;
         let raw = videos * sizes.counts_per_video();
         let first_video = raw + videos * sizes.windows * sizes.raw_slots;
         let (metadata, channels) = if sizes.has_metadata { (videos, sizes.channels()) } else { (0, 0) };
-        let names = KeySpace::generated(videos);
         let of_videos = |table: &'static str, rows: u32| {
-            let names = names.clone();
             let shown = if rows > 0 { videos } else { 0 };
-            (0..shown).map(move |video| (format!("{}/{table}", names.name(video)), rows))
+            (0..shown).map(move |video| (format!("{}/{table}", names.placing_name(video)), rows))
         };
         let groups = of_videos("counts", sizes.counts_per_video())
             .chain(of_videos("raw", sizes.windows * sizes.raw_slots))
             .chain(of_videos("video", u32::from(metadata > 0)))
-            .chain((0..channels).map(|channel| (format!("{}/channel", names.name(channel)), 1)))
+            .chain((0..channels).map(|channel| (format!("{}/channel", names.placing_name(channel)), 1)))
             .chain((0..sizes.partitions * u32::from(sizes.ranks > 0)).map(|partition| {
-                (format!("{}/top", names.name(partition % videos)), sizes.windows * sizes.ranks)
+                (format!("{}/top", names.placing_name(partition % videos)), sizes.windows * sizes.ranks)
             }));
         let keys = KeySpace::grouped(groups);
         Tables {

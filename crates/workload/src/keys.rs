@@ -15,6 +15,8 @@ pub struct KeySpace {
     names: Names,
     /// The names of the last keys, which only a script uses.
     scripted: Rc<[String]>,
+    /// By key: the value of its shard key, which places it as its name would. Empty if no key has one.
+    shard_values: Rc<[Option<u32>]>,
     /// By key: the beginning of its name, by which it is ordered.
     prefixes: Rc<[u64]>,
     tokens: Rc<[i64]>,
@@ -64,14 +66,20 @@ impl KeySpace {
 
     /// The same keys, and after them more with these names.
     pub fn with_scripted(&self, scripted: Vec<String>) -> KeySpace {
-        KeySpace::of(self.names.clone(), self.drawn(), scripted)
+        KeySpace::of(self.names.clone(), self.drawn(), scripted, Rc::clone(&self.shard_values))
+    }
+
+    /// The same keys, where those with the same value of a shard key stand together. Grouped keys stay in their groups.
+    pub fn with_shard_key(&self, value_of: impl FnMut(KeyId) -> Option<u32>) -> KeySpace {
+        let values = (0..self.drawn() as KeyId).map(value_of).collect();
+        KeySpace::of(self.names.clone(), self.drawn(), self.scripted.to_vec(), values)
     }
 
     fn new(names: Names, count: usize) -> KeySpace {
-        KeySpace::of(names, count, Vec::new())
+        KeySpace::of(names, count, Vec::new(), Rc::default())
     }
 
-    fn of(names: Names, count: usize, scripted: Vec<String>) -> KeySpace {
+    fn of(names: Names, count: usize, scripted: Vec<String>, shard_values: Rc<[Option<u32>]>) -> KeySpace {
         let mut prefixes = Vec::with_capacity(count);
         let mut tokens = Vec::with_capacity(count);
         let mut stand = |name: &str, rows: usize| {
@@ -80,7 +88,7 @@ impl KeySpace {
         };
         match &names {
             Names::Grouped(groups) => groups.iter().for_each(|group| stand(&group.name, group.rows as usize)),
-            names => (0..count as u32).for_each(|key| stand(&name_of(names, key), 1)),
+            names => (0..count as u32).for_each(|key| stand(&placing_name(names, &shard_values, key), 1)),
         }
         scripted.iter().for_each(|name| stand(name, 1));
         let count = prefixes.len();
@@ -92,6 +100,7 @@ impl KeySpace {
         KeySpace {
             names,
             scripted: scripted.into(),
+            shard_values,
             prefixes: prefixes.into(),
             tokens: tokens.into(),
             order: order.into(),
@@ -130,6 +139,11 @@ impl KeySpace {
         }
     }
 
+    /// The name by which a drawn key is placed: that of its shard key's value, or else its own.
+    pub fn placing_name(&self, key: KeyId) -> String {
+        placing_name(&self.names, &self.shard_values, key)
+    }
+
     /// The key with this name.
     pub fn find(&self, name: &str) -> Option<KeyId> {
         let drawn = match &self.names {
@@ -154,6 +168,12 @@ impl KeySpace {
         (self.tokens[key as usize] as u64 >> 32) as u32
     }
 
+    /// A hash of the row's own key, for caches, which know no shard key.
+    #[inline]
+    pub fn row_point(&self, key: KeyId) -> u32 {
+        if self.shard_values.is_empty() { self.hash_point(key) } else { (mix(key.into()) >> 32) as u32 }
+    }
+
     /// The key's place on a token ring.
     #[inline]
     pub fn token(&self, key: KeyId) -> i64 {
@@ -169,6 +189,13 @@ impl KeySpace {
     #[inline]
     pub fn rank(&self, key: KeyId) -> u32 {
         self.ranks[key as usize]
+    }
+}
+
+fn placing_name(names: &Names, shard_values: &[Option<u32>], key: KeyId) -> String {
+    match shard_values.get(key as usize) {
+        Some(Some(value)) => name_of(&Names::Generated, *value),
+        _ => name_of(names, key),
     }
 }
 

@@ -8,6 +8,7 @@ use super::{VIOLATED, guided_interview, print, questions};
 use clap::Subcommand;
 use clap::builder::PossibleValuesParser;
 use faultline::challenge::attempt::design_in;
+use faultline::challenge::rules::merged;
 use faultline::interview::brief::{Brief, drawing_in};
 use faultline::interview::candidates::Candidate;
 use faultline::interview::check::{disproved, mistakes};
@@ -70,6 +71,9 @@ pub enum InterviewCommand {
         /// The requirements after this twist.
         #[arg(long, value_name = "NAME")]
         twist: Option<String>,
+        /// An option of one of the question's choices, such as its shard key. Without it, the strong candidate's counts.
+        #[arg(long = "choice", value_name = "CHOICE=OPTION", value_parser = choice)]
+        choices: Vec<(String, String)>,
         /// Prints one JSON object in place of text.
         #[arg(long)]
         json: bool,
@@ -83,11 +87,16 @@ pub fn run(command: &InterviewCommand) -> Result<ExitCode, Unusable> {
         InterviewCommand::Show { file, source: true, .. } => print(&questions::text(file)?).map(|()| true)?,
         InterviewCommand::Show { file, candidate, json, .. } => show(file, candidate, *json)?,
         InterviewCommand::Ask { file, questions, json } => ask(&read(file)?, questions, Answers::new(*json))?,
-        InterviewCommand::Try { file, design, twist, json } => {
-            attempt(&read(file)?, design, twist.as_deref(), *json)?
+        InterviewCommand::Try { file, design, twist, choices, json } => {
+            attempt(&read(file)?, design, twist.as_deref(), choices, *json)?
         }
     };
     Ok(if is_good { ExitCode::SUCCESS } else { ExitCode::from(VIOLATED) })
+}
+
+fn choice(written: &str) -> Result<(String, String), &'static str> {
+    let (choice, option) = written.split_once('=').ok_or("write it as CHOICE=OPTION, such as key=order")?;
+    Ok((choice.to_string(), option.to_string()))
 }
 
 fn read(file: &Path) -> Result<Question, Unusable> {
@@ -160,7 +169,13 @@ fn ask(question: &Question, questions: &[String], mut answers: Answers) -> Resul
     answers.finish().map(|()| true)
 }
 
-fn attempt(question: &Question, design: &Path, twist: Option<&str>, json: bool) -> Result<bool, Unusable> {
+fn attempt(
+    question: &Question,
+    design: &Path,
+    twist: Option<&str>,
+    choices: &[(String, String)],
+    json: bool,
+) -> Result<bool, Unusable> {
     let unusable = |error| Unusable::Scenario { path: design.to_path_buf(), error };
     let text = input::design_text(design)?;
     let drawing = parse_tree(&text)
@@ -169,6 +184,9 @@ fn attempt(question: &Question, design: &Path, twist: Option<&str>, json: bool) 
         .and_then(drawing_in)
         .map_or_else(|| design_in(&text), Ok)
         .map_err(unusable)?;
+    let drawing = choices
+        .iter()
+        .fold(drawing, |drawing, (choice, option)| merged(&drawing, &json!({"choices": {choice: option}})));
     let named = |name: &str| {
         let names = question.twists.iter().map(|twist| twist.name.clone()).collect();
         let found = question.twists.iter().find(|twist| twist.name == name);

@@ -15,6 +15,9 @@ macro_rules! pair {
 /// The name and the text of each.
 const QUESTIONS: &[(&str, &str)] = faultline_content::interviews!(pair);
 
+/// Their earlier editions, with names such as `payment-1`.
+const FORMER: &[(&str, &str)] = faultline_content::former_interviews!(pair);
+
 /// The entries of the site's list, easy questions first.
 pub fn entries() -> Vec<Value> {
     serde_json::from_str(include_str!("../../../static/interviews/index.json")).expect("the list is JSON")
@@ -23,7 +26,7 @@ pub fn entries() -> Vec<Value> {
 /// The text of a question from a file, or else by name.
 pub fn text(asked: &Path) -> Result<String, Unusable> {
     let name = asked.to_string_lossy();
-    match QUESTIONS.iter().find(|(own, _)| *own == name) {
+    match QUESTIONS.iter().chain(FORMER).find(|(own, _)| *own == name) {
         Some((_, text)) if !asked.is_file() => Ok(text.to_string()),
         _ if input::exists(asked) || asked.extension().is_some() => input::text(asked),
         _ => {

@@ -3,6 +3,7 @@
 use super::BoardEditor;
 use super::act::Act;
 use super::state::Editor;
+use crate::route::Route;
 use crate::view::{View, draw};
 use faultline_board::ready_made::ReadyMade;
 use faultline_board::requests::{requests_of, sql_of, write_requests};
@@ -38,7 +39,10 @@ impl View for Requests {
         html! {
             <details class="board-asked" open={self.is_open || !self.written.is_empty()}>
                 <summary>{ text!("board.steps") }</summary>
-                <div class="board-ways" role="group" aria-label={text!("board.ready")}>{ for ReadyMade::ALL.map(ready) }</div>
+                // An interviewer takes no other requests.
+                if !matches!(Route::current(), Route::Interview(_)) {
+                    <div class="board-ways" role="group" aria-label={text!("board.ready")}>{ for ReadyMade::ALL.map(ready) }</div>
+                }
                 <p id="asked-about">{ text!("board.steps-about") }</p>
                 <textarea rows={rows.to_string()} spellcheck="false" aria-label={text!("board.steps")} aria-describedby="asked-about"
                     placeholder={text!("board.steps-such-as")} value={self.written.clone()} onchange={self.act.reform(move |event| Act::WriteRequests(typed(event)))} />

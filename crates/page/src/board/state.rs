@@ -242,9 +242,10 @@ impl Editor {
 
     /// Puts a part on the board, and selects it.
     pub fn add(&mut self, props: &BoardEditor, kind: Kind, beside: Option<String>, at: Option<Place>) {
-        let mut added = None;
+        let (mut added, scenario) = (None, self.design.draft.clone());
         self.draw(props, "", |drawing| {
             let new = drawing.add(kind, beside.as_deref(), at)?;
+            drawing.fit(&new.key, &scenario);
             let what = text!("board.added", part = drawing.name(&new.key));
             added = Some(new);
             Ok(what)

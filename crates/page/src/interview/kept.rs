@@ -38,7 +38,7 @@ pub fn read(question: &str) -> Option<Sitting> {
     let mut sitting = Sitting::from_json(&json).ok()?;
     let clock = stored(&clock_key(question)).unwrap_or_default();
     let ticked = clock.strip_prefix(&stamp(&json)).and_then(|seconds| seconds.parse().ok());
-    if let (Some(spent), Some(ticked)) = (sitting.seconds.get_mut(sitting.phase as usize), ticked) {
+    if let (Some(spent), Some(ticked)) = (sitting.seconds.get_mut(sitting.phase.slot()), ticked) {
         *spent = ticked;
     }
     Some(sitting)
@@ -46,7 +46,7 @@ pub fn read(question: &str) -> Option<Sitting> {
 
 /// Keeps the time spent in this phase. False if more than that has changed, or the browser refuses.
 fn keep_clock(sitting: &Sitting) -> bool {
-    let (phase, Some(json)) = (sitting.phase as usize, stored(&key(&sitting.question))) else { return false };
+    let (phase, Some(json)) = (sitting.phase.slot(), stored(&key(&sitting.question))) else { return false };
     let (Ok(mut kept), Some(spent)) = (Sitting::from_json(&json), sitting.seconds.get(phase)) else {
         return false;
     };

@@ -7,7 +7,7 @@ use crate::gallery::{is_name, set_title};
 use crate::later::later;
 use crate::shared::Shared;
 use crate::site;
-use faultline_interview::question::{Level, Question, is_guided};
+use faultline_interview::question::{Level, Question, former_file, is_guided};
 use faultline_interview::sitting::{Phase, SHARED, Sitting};
 use faultline_scenario::parse::read_file;
 use faultline_texts::text;
@@ -30,7 +30,12 @@ pub struct Entry {
 pub enum Loaded {
     /// With the reason why the address led no further.
     List(Vec<Entry>, Option<String>),
-    Question(Shared<Question>, Option<Shared<Sitting>>),
+    Question {
+        latest: Shared<Question>,
+        /// The earlier edition on which the interview that is shown was begun.
+        former: Option<Shared<Question>>,
+        shared: Option<Shared<Sitting>>,
+    },
     Guided(AttrValue),
 }
 
@@ -67,8 +72,8 @@ impl Component for Lobby {
     fn update(&mut self, context: &Context<Self>, (path, loaded): (AttrValue, Loaded)) -> bool {
         // Somebody may have gone elsewhere meanwhile.
         if path == context.props().path {
-            set_title(if let Loaded::Question(question, _) = &loaded {
-                &question.title
+            set_title(if let Loaded::Question { latest, .. } = &loaded {
+                &latest.title
             } else {
                 text!("interview.title")
             });
@@ -82,8 +87,8 @@ impl Component for Lobby {
         match &self.0 {
             None => html! { <p class="notice loads" role="status">{ text!("page.loading") }</p> },
             Some(Loaded::List(entries, failure)) => listed(entries, failure),
-            Some(Loaded::Question(question, shared)) => {
-                html! { <Room question={question.clone()} shared={shared.clone()} {board} {send} /> }
+            Some(Loaded::Question { latest, former, shared }) => {
+                html! { <Room latest={latest.clone()} former={former.clone()} shared={shared.clone()} {board} {send} /> }
             }
             Some(Loaded::Guided(text)) => later!(guided, Guided { text: text.clone(), path }),
         }
@@ -114,12 +119,22 @@ async fn question(path: &str) -> Result<Loaded, String> {
     if is_step(step) {
         return Ok(Loaded::Guided(site::read(&format!("{FOLDER}/guided/{name}.json")).await?.into()));
     }
-    let question =
-        Question::parse(&text).map_err(|error| text!("interview.unreadable", name = file, error))?;
+    let parsed = |file: &str, text: &str| -> Result<_, String> {
+        let question =
+            Question::parse(text).map_err(|error| text!("interview.unreadable", name = file, error))?;
+        Ok(Shared::new(Question { name: name.to_string(), ..question }))
+    };
+    let latest = parsed(&file, &text)?;
     let shared =
         (step == SHARED).then(|| Sitting::decode(link)).transpose().map_err(|error| error.to_string())?;
+    let begun_on = shared.clone().or_else(|| kept::read(name)).map(|sitting| sitting.edition());
+    let mut former = None;
+    if let Some(edition) = begun_on.filter(|edition| *edition < latest.edition) {
+        let file = format!("{FOLDER}/{}", former_file(name, edition));
+        former = Some(parsed(&file, &site::read(&file).await?)?);
+    }
     let shared = shared.map(|sitting| Shared::new(Sitting { phase: Phase::Verdict, ..sitting }));
-    Ok(Loaded::Question(Shared::new(Question { name: name.to_string(), ..question }), shared))
+    Ok(Loaded::Question { latest, former, shared })
 }
 
 async fn list(failure: Option<String>) -> Loaded {

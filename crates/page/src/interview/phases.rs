@@ -33,16 +33,17 @@ impl Room {
         let Some(sitting) = sitting else {
             return html! { <main class="room"><article>{ self.door() }</article></main> };
         };
-        let phase = |(phase, _): (Phase, u32)| html! { <li aria-current={(phase == sitting.phase).then_some("step")}>{ phase.title() }</li> };
+        let phase = |phase: Phase| html! { <li aria-current={(phase == sitting.phase).then_some("step")}>{ phase.title() }</li> };
         let is_over = sitting.phase == Phase::Verdict;
         html! {
             <main class={classes!("room", (!is_over).then_some("with-notes"))}>
-                if !is_over { <div class="room-head"><ol aria-label={text!("interview.steps")}>{ for Phase::TIMED.map(phase) }</ol>{ self.clock(sitting) }</div> }
+                if !is_over { <div class="room-head"><ol aria-label={text!("interview.steps")}>{ for sitting.phases().into_iter().map(phase) }</ol>{ self.clock(sitting) }</div> }
                 <article>
                     <h1 tabindex="-1" ref={self.heading.clone()}>{ self.question.title.clone() }{ ": " }{ sitting.phase.title() }</h1>
                     { match sitting.phase {
                         Phase::Ask => html! { <>{ says(self.question.opening.clone()) }if self.question.cells > 1.0 { { says(text!("room.cells", cells = self.question.cells)) } }{ self.talk(sitting, usize::MAX) }{ self.help(sitting) }</> },
                         Phase::Estimate => self.sheet(sitting),
+                        Phase::Model => self.model(sitting),
                         Phase::Explain => self.reasons(sitting),
                         _ => self.judgement(sitting),
                     } }
@@ -100,8 +101,9 @@ impl Room {
             |all: &[FollowUp]| all.iter().all(|one| sitting.predictions.contains_key(&one.key));
         let words = match (sitting.phase, &self.judged) {
             (Phase::Ask, _) => text!("room.to-estimate"),
-            (Phase::Estimate | Phase::Explain, _) if hands_in => text!("room.hand-in"),
-            (Phase::Estimate, _) => text!("room.to-draw"),
+            (Phase::Estimate | Phase::Model | Phase::Explain, _) if hands_in => text!("room.hand-in"),
+            (Phase::Estimate, _) if sitting.has_model => text!("room.to-model"),
+            (Phase::Estimate | Phase::Model, _) => text!("room.to-draw"),
             (Phase::Draw | Phase::React, _) => text!("room.hand-in-design"),
             (Phase::Explain, _) => text!("room.to-defend"),
             (_, Judged::FollowUps(all)) if is_predicted(all) => text!("room.to-react"),
@@ -177,6 +179,7 @@ impl Room {
                         if let Some(prices) = &self.prices { <p>{ prices.clone() }</p> }
                         <p>{ text!("room.rules") }</p>
                     </details>
+                    if !question.choices.is_empty() { <details><summary>{ text!("room.choices") }</summary>{ self.choices(sitting) }</details> }
                     <details><summary>{ text!("room.notes") }</summary>{ self.notes(sitting) }{ self.button(text!("room.anew"), "more", Act::Anew(true)) }</details>
                     if sitting.may_ask() { <details><summary>{ text!("room.ask-more") }</summary>{ self.talk(sitting, 1) }</details> }
                 </div>
@@ -201,7 +204,7 @@ impl Room {
         html! { <><h2>{ text!("room.design") }</h2><ul class="told-notes">{ for design.parts.iter().enumerate().map(part) }</ul></> }
     }
 
-    fn reasons(&self, sitting: &Sitting) -> Html {
+    pub fn reasons(&self, sitting: &Sitting) -> Html {
         let field = |decision: &&Decision| {
             if sitting.is_handed_in {
                 return self.compared(sitting, decision, None);
@@ -213,7 +216,9 @@ impl Room {
             });
             html! { <label class="reason"><b>{ decision.ask.clone() }</b><textarea rows="3" maxlength={REASON_CHARS_MAX.to_string()} {value} {oninput} /></label> }
         };
-        html! { <>if !sitting.is_handed_in { { says(text!("room.explain")) } }{ for sitting.decisions(&self.question).iter().map(field) }</> }
+        let opening =
+            if sitting.phase == Phase::Model { text!("room.model-opening") } else { text!("room.explain") };
+        html! { <>if !sitting.is_handed_in { { says(opening) } }{ for sitting.decisions_now(&self.question).iter().map(field) }</> }
     }
 
     /// What runs say, or that they are under way.

@@ -40,11 +40,21 @@ thread_local! {
 
 #[derive(PartialEq, Properties)]
 pub struct Props {
-    pub question: Shared<Question>,
+    /// The edition on which a new interview begins, and the earlier one of an interview that has begun.
+    pub latest: Shared<Question>,
+    pub former: Option<Shared<Question>>,
     /// A finished interview from a link. It is shown, and not kept.
     pub shared: Option<Shared<Sitting>>,
     pub board: Option<Shared<Running>>,
     pub send: Callback<Message>,
+}
+
+impl Props {
+    fn question_of(&self, sitting: Option<&Sitting>) -> &Shared<Question> {
+        let is_begun_on =
+            |former: &&Shared<Question>| sitting.is_some_and(|sitting| sitting.edition() == former.edition);
+        self.former.as_ref().filter(is_begun_on).unwrap_or(&self.latest)
+    }
 }
 
 #[derive(Clone)]
@@ -57,6 +67,8 @@ pub enum Act {
     Ask(String),
     Help,
     Estimate(String, Typed),
+    /// A choice of the API or the data model, and its option.
+    Decide(String, String),
     Explain(String, String),
     Tick(String, u8),
     /// A probe, and the option that is chosen for it.
@@ -113,7 +125,9 @@ impl Component for Room {
     type Properties = Props;
 
     fn create(context: &Context<Self>) -> Room {
-        let Props { question, shared, .. } = context.props();
+        let Props { latest, shared, .. } = context.props();
+        let sitting = shared.as_deref().cloned().or_else(|| kept::read(&latest.name));
+        let question = context.props().question_of(sitting.as_ref());
         let act = context.link().callback(|act| act);
         let tick = act.clone();
         let mut room = Room {
@@ -121,7 +135,7 @@ impl Component for Room {
             question: question.clone(),
             hearing: Hearing::new(question),
             prices: faultline_interview::facts::storage_prices(question),
-            sitting: shared.as_deref().cloned().or_else(|| kept::read(&question.name)),
+            sitting,
             begins_anew: false,
             is_shared: shared.is_some(),
             is_kept: true,
@@ -175,7 +189,8 @@ impl Component for Room {
             self.follow_other_tab(context.props());
         }
         let unchanged = self.sitting.clone();
-        let judges = matches!(act, Act::Check | Act::TryAgain | Act::Ask(_) | Act::Tick(..));
+        let judges =
+            matches!(act, Act::Check | Act::TryAgain | Act::Ask(_) | Act::Tick(..) | Act::Decide(..));
         if step(self) == before {
             self.carry_out(act, context.props());
         }
@@ -183,6 +198,7 @@ impl Component for Room {
         {
             self.is_kept = kept::keep(sitting);
         }
+        self.follow_edition(context.props());
         let has_moved = step(self) != before;
         if has_moved {
             (self.has_moved, self.is_checking, self.refusal) = (true, false, None);
@@ -216,6 +232,16 @@ impl Component for Room {
 }
 
 impl Room {
+    /// A new interview is on the latest edition, whichever the last one was on.
+    fn follow_edition(&mut self, props: &Props) {
+        let question = props.question_of(self.sitting.as_ref());
+        if question.edition != self.question.edition {
+            self.hearing = Hearing::new(question);
+            self.prices = faultline_interview::facts::storage_prices(question);
+            self.question = question.clone();
+        }
+    }
+
     /// Another tab may have gone on with the interview, or drawn on its board.
     fn follow_other_tab(&mut self, props: &Props) {
         let Some(kept) = kept::read(&self.question.name).filter(|kept| Some(kept) != self.sitting.as_ref())
@@ -241,7 +267,7 @@ impl Room {
         match (act, &mut self.sitting) {
             (Act::Begin { is_mock }, earlier) => {
                 *earlier = Some(Sitting::new(
-                    &self.question,
+                    &props.latest,
                     is_mock,
                     earlier.as_ref().map_or(0, |earlier| earlier.round.wrapping_add(1)),
                 ));
@@ -252,17 +278,12 @@ impl Room {
             }
             (Act::Anew(begins_anew), _) => (self.begins_anew, self.has_moved) = (begins_anew, true),
             (Act::Ask(typed), Some(sitting)) => {
-                let board = |sitting: &Sitting| sitting.on_board(&self.question);
-                let before = board(sitting);
-                sitting.ask(&self.hearing, &typed);
+                change_traffic(sitting, &self.question, props, |sitting| sitting.ask(&self.hearing, &typed));
                 self.has_asked = true;
-                // The board runs at the load that was just told.
-                if let Ok(scenario) = board(sitting)
-                    && props.board.is_some()
-                    && before.as_ref() != Ok(&scenario)
-                {
-                    props.send.emit(Message::Send(ToWorker::Redesign { scenario: json_of(&scenario) }));
-                }
+            }
+            (Act::Decide(choice, option), Some(sitting)) => {
+                change_traffic(sitting, &self.question, props, |sitting| sitting.choose(&choice, &option));
+                (self.refusal, self.is_checking) = (None, false);
             }
             (Act::Help, Some(sitting)) => sitting.had_help = true,
             (Act::Estimate(name, typed), Some(sitting)) => {
@@ -317,6 +338,10 @@ impl Room {
                     Err(why) => Some(why),
                 }
             }
+            None if sitting.phase == Phase::Model => {
+                let open = self.question.choices.iter().find(|choice| sitting.option(choice).is_none());
+                open.map(|choice| text!("room.not-chosen", ask = choice.ask))
+            }
             None => self
                 .typed
                 .values()
@@ -343,10 +368,9 @@ impl Room {
     fn take_place(&mut self, props: &Props) {
         match (self.sitting.as_ref().filter(|sitting| sitting.phase.is_at_board()), &props.board) {
             (Some(sitting), None) => {
-                let brief = sitting.told(&self.question);
                 let board = sitting.on_board(&self.question).or_else(|error| {
                     props.send.emit(Message::Refuse(text!("room.board-emptied", error)));
-                    brief.board(&Sitting::default().first_drawing())
+                    sitting.empty_board(&self.question)
                 });
                 match board {
                     Ok(scenario) => props.send.emit(Message::OpenInterviewBoard(json_of(&scenario))),
@@ -406,6 +430,23 @@ impl Room {
                 self.judged = Judged::Failed(why);
             }
         }
+    }
+}
+
+/// Lets the board run with the traffic that follows from an answer or a choice.
+fn change_traffic(
+    sitting: &mut Sitting,
+    question: &Question,
+    props: &Props,
+    change: impl FnOnce(&mut Sitting),
+) {
+    let before = sitting.on_board(question);
+    change(sitting);
+    if let Ok(scenario) = sitting.on_board(question)
+        && props.board.is_some()
+        && before.as_ref() != Ok(&scenario)
+    {
+        props.send.emit(Message::Send(ToWorker::Redesign { scenario: json_of(&scenario) }));
     }
 }
 

@@ -145,7 +145,7 @@ fn wires(path: &str, scenario: &Scenario, design: &DesignSection) -> Checked {
 fn who_is_called(from: &PartSection, to: &PartSection) -> Option<&'static str> {
     let right = match from.kind() {
         Kind::Users => "users call a CDN, a load balancer, a service or a store",
-        Kind::Cdn => "a CDN calls a load balancer, a service or an object store",
+        Kind::Cdn => "a CDN calls a load balancer, a service, an object store or readers",
         Kind::LoadBalancer => "a load balancer calls services",
         Kind::Service => {
             "a service calls caches, stores, logs, queues, search indexes, providers and other services"
@@ -208,9 +208,13 @@ impl<'a> Known<'a> {
     }
 
     fn users(&self, key: &str) -> Checked {
-        let called: Vec<_> = self.called_by(key).collect();
-        let counts =
-            |part: &PartSection| matches!(part, PartSection::Collectors(_) | PartSection::Readers(_));
+        // A CDN before the readers stands for them.
+        let origin = |(key, part): (&'a String, &'a PartSection)| {
+            let mut behind = self.called_by(key).filter(|_| part.kind() == Kind::Cdn);
+            behind.find(|(_, origin)| origin.kind() == Kind::Readers).unwrap_or((key, part))
+        };
+        let called: Vec<_> = self.called_by(key).map(origin).collect();
+        let counts = |part: &PartSection| part.kind().counts_views();
         match called.as_slice() {
             [] => {
                 let right = "draw a wire from them to a service or a store";
@@ -218,7 +222,7 @@ impl<'a> Known<'a> {
             }
             [(_, one)] if !counts(one) => Ok(()),
             _ if called.iter().all(|(_, part)| !counts(part) && !part.kind().is_store()) => Ok(()),
-            [(_, one), (_, other)] if counts(one) && counts(other) => Ok(()),
+            [(_, one), (_, other)] if counts(one) && counts(other) && one.kind() != other.kind() => Ok(()),
             [(only, _)] => self.wrong(
                 key,
                 format!(

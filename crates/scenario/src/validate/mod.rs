@@ -49,6 +49,7 @@ pub fn validate(scenario: &Scenario) -> Checked {
     probes(&scenario.workload)?;
     design::data(scenario)?;
     traffic::groups(&scenario.workload)?;
+    traffic::shard_key(&scenario.workload)?;
     queries(scenario)?;
     versions(scenario)?;
     let prices = money::price_sheet(scenario)?;

@@ -1,4 +1,4 @@
-//! Groups of users, regions, rate limits and autoscaling.
+//! Groups of users, shard keys, regions, rate limits and autoscaling.
 
 use super::{Checked, design, part_path};
 use crate::design::{Content, Design};
@@ -29,6 +29,19 @@ pub(super) fn groups(workload: &WorkloadSection) -> Checked {
         }
     }
     Ok(())
+}
+
+pub(super) fn shard_key(workload: &WorkloadSection) -> Checked {
+    let mut named = workload.shard_key.iter().flat_map(|key| &key.data);
+    let Some(unknown) = named.find(|data| !workload.data.contains_key(*data)) else { return Ok(()) };
+    let field = "workload.shard_key.data".to_string();
+    if workload.data.is_empty() {
+        return Err(ScenarioError::wrong(
+            field,
+            "names a kind of data, and `workload.data` has none; leave it out",
+        ));
+    }
+    Err(ScenarioError::unknown(field, "kind of data", unknown, workload.data.keys().cloned().collect()))
 }
 
 pub(super) fn check(index: usize, design: &Design, scenario: &Scenario) -> Checked {

@@ -23,9 +23,7 @@ pub(super) fn check(index: usize, design: &Design, scenario: &Scenario) -> Check
         let wrong = |problem: &str| Err(ScenarioError::wrong(part_path(index, design, part), problem));
         let kind = design.kind_of(part);
         let is = if matches!(kind, Kind::Workers | Kind::Users) { "are" } else { "is" };
-        if design.service().is_some()
-            && matches!(kind, Kind::Cdn | Kind::Queue | Kind::SearchIndex | Kind::ThirdParty)
-        {
+        if design.service().is_some() && matches!(kind, Kind::Queue | Kind::SearchIndex | Kind::ThirdParty) {
             return wrong("has no work beside a counting service: give it a design of its own");
         }
         let further = |part: usize| -> Vec<usize> {
@@ -64,6 +62,13 @@ fn wrong_with(design: &Design, wire: &Wire, scenario: &Scenario) -> Option<Strin
         |wire: &Wire| design.kind_of(wire.to) == Kind::EventLog && wire.meaning != Meaning::Reads;
     let has_own_rows = wire.fan_out.is_some() || wire.into.is_some();
     let problem = match wire.meaning {
+        _ if design.service().is_some()
+            && matches!((from, to), (Kind::Users, Kind::Cdn) | (Kind::Cdn, Kind::Readers))
+            && !has_own_rows
+            && wire.meaning == Meaning::Asks =>
+        {
+            return None;
+        }
         _ if design.service().is_some() && (!is_basic(from, to) || wire.is_stated || has_own_rows) => {
             "which has no meaning beside a counting service: take it away"
         }

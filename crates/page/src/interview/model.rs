@@ -1,0 +1,35 @@
+//! The API and the data model: what the candidate writes before the board, and the choices that act on the run.
+
+use super::room::{Act, Room};
+use faultline_interview::question::{Choice, ChoiceOption};
+use faultline_interview::sitting::{Phase, Sitting};
+use faultline_texts::text;
+use yew::prelude::*;
+
+impl Room {
+    pub fn model(&self, sitting: &Sitting) -> Html {
+        html! {
+            <>
+                { self.reasons(sitting) }
+                if !self.question.choices.is_empty() {
+                    <div class="box">{ self.choices(sitting) }<p class="hint">{ text!("room.choices-act") }</p></div>
+                }
+                <details><summary>{ text!("room.ask-more") }</summary>{ self.talk(sitting, 1) }</details>
+            </>
+        }
+    }
+
+    pub fn choices(&self, sitting: &Sitting) -> Html {
+        let disabled = sitting.phase == Phase::Model && sitting.is_handed_in;
+        let choice = |choice: &Choice| {
+            let option = |option: &ChoiceOption| {
+                let checked = sitting.option(choice) == Some(&option.name);
+                let act = Act::Decide(choice.name.clone(), option.name.clone());
+                let onchange = self.act.reform(move |_| act.clone());
+                html! { <label class="check"><input type="radio" name={format!("choice-{}", choice.name)} {checked} {onchange} />{ option.label.clone() }</label> }
+            };
+            html! { <fieldset class="choice" {disabled}><legend>{ choice.ask.clone() }</legend>{ for choice.options.iter().map(option) }</fieldset> }
+        };
+        self.question.choices.iter().map(choice).collect()
+    }
+}
