@@ -22,6 +22,9 @@ async function install() {
   // A lesson may speak another one, and a new version begins without any.
   addEventListener("faultline-language", keepLanguage);
   workers.addEventListener("controllerchange", keepLanguage);
+  const keepEditions = async () => (await workers.ready).active.postMessage({ editions: editionsBegun() });
+  keepEditions().catch(() => {});
+  workers.addEventListener("controllerchange", keepEditions);
   // One that was installed earlier, and waits until no page is open.
   if (registration.waiting) offer(registration.waiting);
   const follow = (found) =>
@@ -45,6 +48,14 @@ async function install() {
   addEventListener("online", () => {
     lookedAt = 0;
     look();
+  });
+}
+
+/** The edition of each question on which this browser has an interview. */
+function editionsBegun() {
+  return Object.keys(localStorage).flatMap((key) => {
+    const question = key.match(/^faultline-interview-(.+)/)?.[1];
+    return question ? [`${question}-${localStorage[key].match(/"edition":(\d+)/)?.[1] ?? 1}`] : [];
   });
 }
 

@@ -24,6 +24,8 @@ const PATIENCE_MAX = 20_000;
 const LISTING = ["lessons", "scenarios", "interviews", "challenges", "incidents"].map((name) => `static/${name}/`);
 /** A language is kept only once it is spoken. English is in the program. */
 const LANGUAGES = "static/texts/";
+/** An earlier edition of an interview question is kept only for somebody who has begun an interview on it. */
+const FORMER = "static/interviews/former/";
 /** The most files that are kept because they are listed or named. */
 const LISTED_MAX = 2_000;
 
@@ -33,6 +35,7 @@ self.addEventListener("message", (event) => {
   const { data, ports } = event;
   if (data === "keep what is listed") event.waitUntil(keepListed(refreshed));
   if (typeof data?.language === "string") event.waitUntil(keepLanguage(data.language));
+  if (Array.isArray(data?.editions)) event.waitUntil(keepEditions(data.editions));
   // Only when it was asked for: see offline.js.
   if (data === "take over") self.skipWaiting();
   if (data === "which version") ports[0].postMessage(SITE.version);
@@ -48,7 +51,7 @@ self.addEventListener("fetch", (event) => {
 async function install() {
   const cache = await caches.open(CACHE);
   // Many hosts refuse to give out serve.py, or try to run it. No page needs it.
-  const files = SITE.files.filter(([name]) => name !== "serve.py" && (!name.startsWith(LANGUAGES) || name.endsWith("/index.json")));
+  const files = SITE.files.filter(([name]) => name !== "serve.py" && !name.startsWith(FORMER) && (!name.startsWith(LANGUAGES) || name.endsWith("/index.json")));
   await inTurns(files, async (file) => {
     const response = (await cache.match(file[0])) ? undefined : await right(file);
     if (response) await cache.put(file[0], response);
@@ -60,6 +63,12 @@ async function install() {
 function keepLanguage(tag) {
   const lessons = SITE.files.map(([name]) => name).filter((name) => name.startsWith(`${LANGUAGES}${tag}/`));
   return inTurns([`${LANGUAGES}${encodeURIComponent(tag)}.json`, ...lessons], refreshed);
+}
+
+/** Keeps those of these editions, such as `payment-1`, that are no longer the latest. */
+function keepEditions(editions) {
+  const names = editions.map((edition) => `${FORMER}${edition}.json`);
+  return inTurns(names.filter((name) => SITE.files.some(([known]) => known === name)), refreshed);
 }
 
 /** Does something with each entry of a list, with a few at the same time. */
