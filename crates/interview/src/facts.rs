@@ -37,6 +37,7 @@ pub fn facts(brief: &Brief, scenario: &Scenario, report: &Value) -> Value {
         ((number(&it["cost"]["usd_per_month"]) - volumes_usd - fees_usd) * cells + kept_usd).into();
     it["providers"] = at_providers(&design, &it);
     it["fan_out"] = fan_out(&design, &scenario.workload);
+    it["backlog"] = number(&it["writes_waiting"]).into();
     it["kept_usd_per_month"] = kept_usd.into();
     it["answered"] = answered(&it).into();
     it["busiest"] = it["forecast"]["first"]["share"].clone();
