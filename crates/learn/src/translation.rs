@@ -1,6 +1,8 @@
 //! Which texts of a site can be translated, and how they get into its data files. `docs/translating.md` has the format.
 
 use crate::lesson::Lesson;
+use faultline_report::expression::Expression;
+use faultline_report::expression::condition::FIGURES;
 use faultline_scenario::document::parse_tree;
 use faultline_texts::{content, stamp};
 use serde_json::Value;
@@ -152,6 +154,12 @@ pub fn sources(read: &dyn Fn(&str) -> Option<String>) -> Vec<Source> {
                 .is_none_or(|tag| tag.starts_with("en"))
         };
         let english = read(&format!("static/lessons/{file}")).filter(is_english);
+        let lesson = english.as_deref().and_then(|english| Lesson::parse(english).ok());
+        let goals =
+            lesson.iter().flat_map(Lesson::tasks).filter_map(|task| Expression::parse(&task.reached).ok());
+        all.extend(
+            goals.flat_map(|goal| goal.figure_names()).map(|name| Source::new(FIGURES, FIGURES, &name)),
+        );
         all.extend(english.map(|english| Source::of_lesson(file.trim_end_matches(".md"), &english)));
     }
     let mut seen = BTreeSet::new();

@@ -1,7 +1,11 @@
 //! What a condition asks for, part by part, with what a run has of each: for whoever wants to reach it.
 
 use super::{Expression, ExpressionError, Figure, Function, Node, Operator};
+use faultline_texts::{content, text};
 use serde_json::Value;
+
+/// The area of translations that has the names of figures.
+pub const FIGURES: &str = "figures";
 
 /// One of several conditions that must hold together.
 #[derive(Clone, Debug, PartialEq)]
@@ -45,6 +49,21 @@ impl Expression {
         let mut conditions = Vec::new();
         self.root.conditions(report, &mut conditions);
         Ok(conditions)
+    }
+
+    /// The English names of its figures, for translators.
+    pub fn figure_names(&self) -> Vec<String> {
+        let (mut names, mut left) = (Vec::new(), vec![&self.root]);
+        while let Some(node) = left.pop() {
+            match node {
+                Node::Number(_) => {}
+                Node::Figure(figure) => names.push(figure.words().0),
+                Node::Not(of) | Node::Minus(of) => left.push(of),
+                Node::Both(_, sides) => left.extend(sides.iter()),
+                Node::Call(_, of) => left.extend(of),
+            }
+        }
+        names
     }
 }
 
@@ -96,12 +115,14 @@ impl Node {
     fn words(&self) -> String {
         match self {
             Node::Number(number) => number.to_string(),
-            Node::Figure(figure) => match (&figure.cluster, figure.words().0) {
-                (_, words) if figure.path.first().is_some_and(|group| group == "script") => words,
-                (Some(cluster), words) => format!("{words} of {cluster}"),
-                (None, words) => words,
-            },
-            Node::Not(of) => format!("not {}", of.words()),
+            Node::Figure(figure) => {
+                match (&figure.cluster, content(FIGURES, &figure.words().0).to_string()) {
+                    (_, words) if figure.path.first().is_some_and(|group| group == "script") => words,
+                    (Some(design), figure) => text!("condition.of", figure, design),
+                    (None, words) => words,
+                }
+            }
+            Node::Not(of) => text!("condition.not", condition = of.words()),
             Node::Minus(of) => format!("−{}", of.words()),
             Node::Both(operator, sides) => {
                 format!("{} {} {}", sides[0].words(), operator.sign(), sides[1].words())
@@ -109,9 +130,9 @@ impl Node {
             Node::Call(function, of) => {
                 let of: Vec<String> = of.iter().map(Node::words).collect();
                 let name = match function {
-                    Function::Abs => "size of",
-                    Function::Min => "least of",
-                    Function::Max => "most of",
+                    Function::Abs => text!("condition.abs"),
+                    Function::Min => text!("condition.min"),
+                    Function::Max => text!("condition.max"),
                 };
                 format!("{name} ({})", of.join(", "))
             }
@@ -123,8 +144,8 @@ impl Operator {
     /// As people write it.
     fn sign(self) -> &'static str {
         match self {
-            Operator::Or => "or",
-            Operator::And => "and",
+            Operator::Or => text!("condition.or"),
+            Operator::And => text!("condition.and"),
             Operator::Less => "<",
             Operator::AtMost => "≤",
             Operator::More => ">",
