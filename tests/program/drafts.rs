@@ -107,7 +107,7 @@ fn a_draft_that_no_board_can_show_is_refused_with_its_place() {
 #[test]
 fn an_interview_keeps_its_draft_and_a_design_that_has_become_impossible() {
     let question =
-        Question::parse(include_str!("../../static/interviews/url-shortener.json")).expect("valid");
+        Question::parse(include_str!("../../static/interviews/former/url-shortener-1.json")).expect("valid");
     let mut sitting =
         Sitting::from_json(include_str!("../released/3/interview-with-draft.json")).expect("it opens");
     let board = sitting.on_board(&question).expect("a board");

@@ -105,6 +105,15 @@ fn every_interview_question_comes_with_the_program() {
 }
 
 #[test]
+fn a_design_is_tried_with_a_choice_and_on_an_earlier_edition() {
+    let design = piped_json("interview show url-shortener --source", "")["candidates"]["strong"].to_string();
+    let refusal = error(&piped("interview try url-shortener - --choice key=colour", &design));
+    assert!(refusal.contains("colour") && refusal.contains("owner"), "{refusal}");
+    let former = piped_json("interview show payment-1 --source", "");
+    assert_eq!((&former["name"], &former["edition"]), (&json!("payment"), &Value::Null));
+}
+
+#[test]
 fn checks_tell_problems_as_json() {
     for kind in ["challenge", "interview", "on-call"] {
         assert_eq!(piped_json(&format!("{kind} check - --json"), "{}")[0]["is_good"], false, "{kind}");

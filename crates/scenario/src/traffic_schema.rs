@@ -120,6 +120,5 @@ pub struct ShardKeySection {
     #[setting(default = 1.0, range = 0.0..=2.0, label = "Skew of the shard key", unit = "Zipf", step = 0.01)]
     pub zipf_theta: f64,
     /// The kinds of `workload.data` that have this shard key. Without any, all rows have it.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub data: Vec<String>,
 }

@@ -20,7 +20,7 @@ use faultline_session::link::ShareLink;
 use proptest::prelude::*;
 use serde_json::{Value, json};
 
-fn text(name: &str) -> String {
+pub fn text(name: &str) -> String {
     std::fs::read_to_string(format!(
         "{}/static/interviews/{name}.json",
         concat!(env!("CARGO_MANIFEST_DIR"), "/../..")
@@ -28,7 +28,7 @@ fn text(name: &str) -> String {
     .expect(name)
 }
 
-fn question(name: &str) -> Question {
+pub fn question(name: &str) -> Question {
     Question::parse(&text(name)).unwrap_or_else(|error| panic!("{name}: {error}"))
 }
 
@@ -164,8 +164,9 @@ fn follow_ups_and_evidence_are_runs_of_the_candidates_own_design() {
     let (question, mut results) = (question("url-shortener"), Results::default());
     let brief = Brief::new(&question, None);
     let mut said = Vec::new();
-    for (candidate, loses) in [(Candidate::Strong, false), (Candidate::Middling, true)] {
-        let drawing = candidate.drawing(&question);
+    let asynchronous = json!({"parts": {"db": {"database": {"replication": "asynchronous"}}}});
+    for (change, loses) in [(json!({}), false), (asynchronous, true)] {
+        let drawing = merged(&question.candidates.strong, &change);
         let exam = results.settle(|results| Exam::of(&brief, &drawing, results));
         let asked = results.settle(|results| follow_ups(&exam, results));
         for address in
@@ -180,7 +181,7 @@ fn follow_ups_and_evidence_are_runs_of_the_candidates_own_design() {
             .find(|one| one.probes[0].ask.contains("lost"))
             .expect("a question about lost writes");
         let kept = &exam.find("kept").expect("a requirement").point;
-        assert_eq!((lost.probes[0].right() == 1, kept.said.contains("holds if")), (loses, loses), "{kept:?}");
+        assert_eq!((lost.probes[0].right() == 1, kept.grade == Grade::Wrong), (loses, loses), "{kept:?}");
         said.push(lost.says.clone());
     }
     assert_ne!(said[0], said[1]);
@@ -313,7 +314,8 @@ fn reasons_are_not_rated_before_a_point_of_them_is_ticked() {
 fn all_content_lost_payments_outweigh_a_near_miss_and_their_repair_is_named() {
     let (question, mut results) = (question("payment"), Results::default());
     let mut sitting = Candidate::Strong.sit(&question, 0, &mut results);
-    sitting.drawn = Some(Candidate::Middling.drawing(&question));
+    let goes_on_alone = json!({"parts": {"db": {"database": {"failover": null}}}});
+    sitting.drawn = Some(merged(&question.candidates.strong, &goes_on_alone));
     let mut verdict = |interval_ms: u32| {
         let check = json!({"interval_ms": interval_ms, "timeout_ms": 150, "threshold": 3});
         sitting.redrawn = Some(merged(

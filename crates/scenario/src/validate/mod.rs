@@ -198,7 +198,8 @@ fn queries(scenario: &Scenario) -> Checked {
                 )
             } else {
                 format!(
-                    "reads keys and slices of partitions, and {field} is {share}; it must be 0 for a gossip ring"
+                    "reads keys and slices of partitions, and {field} is {share}; it must be 0 for a gossip ring, \
+                     or a database must take the ring's place"
                 )
             };
             return Err(ScenarioError::wrong(ring, problem));
