@@ -161,6 +161,9 @@ fn wrong(figures: &Figures) -> Wrong {
 }
 
 fn sentence(figures: &Figures, wrong: Wrong) -> String {
+    if figures.invoked == 0 && wrong == Wrong::Nothing {
+        return text!("ending.unasked").to_string();
+    }
     let failed = figures.unanswered();
     let share = share(failed, ended(figures));
     let was_old = || text!("ending.was-old", reads = whole(figures.stale_reads));

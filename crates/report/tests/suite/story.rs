@@ -190,6 +190,9 @@ fn a_run_ends_with_what_it_lost_and_one_thing_to_try() {
     let said = &ended.designs[0].sentence;
     assert!(said.contains("lost 7") && said.contains("10 %"), "what else went wrong is said too: {said}");
 
+    let unasked = ending([("A", "design", &Figures::default())].into_iter());
+    assert_eq!(unasked.designs[0].sentence, "No request was made.");
+
     let failed = |cause: &str| Figures {
         ok: 9_000,
         failed: 1_000,
