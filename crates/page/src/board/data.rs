@@ -1,4 +1,4 @@
-//! Which data each store of a service has, where it has several.
+//! Which kinds of data go along wires: what each store of a service has, and what a log or a CDN gets.
 
 use super::BoardEditor;
 use super::act::Act;
@@ -13,34 +13,48 @@ use yew::prelude::*;
 impl Editor {
     /// A line for each that a part asks; nothing where it asks one only.
     pub(super) fn data_rows(&self, props: &BoardEditor, from: &str, drawing: &Drawing) -> Html {
-        let kind = drawing.kind(from);
-        let keeps_rows = |to: &&str| match drawing.kind(to) {
-            Some(Kind::Cache) => {
-                !drawing.data_of((from, to)).is_empty()
-                    || drawing.said_on((from, to), "as").is_some_and(|name| name == "store")
-            }
-            _ => true,
-        };
-        let asked = drawing.called(from).into_iter().filter(keeps_rows);
-        let is_channel = |to: &str| drawing.kind(to).is_some_and(Kind::is_channel);
-        let asked: Vec<&str> = asked.collect();
-        let is_read = |to: &&&str| kind != Some(Kind::Workers) || !is_channel(to);
-        let has_choice = match kind {
-            Some(Kind::Service | Kind::LoadBalancer) => asked.len() > 1,
-            // One of them is the log that they read.
-            Some(Kind::Workers) => asked.len() > 2,
-            _ => false,
-        };
-        if !has_choice {
+        self.data_fields(props, from, &chosen_among(from, drawing), text!("board.data-about"), drawing)
+    }
+
+    /// The lines of a wire's caller; or a line of its own, if there are kinds of data and it may carry only some.
+    pub(super) fn data_of_wire(
+        &self,
+        props: &BoardEditor,
+        (from, to): (&str, &str),
+        drawing: &Drawing,
+    ) -> Html {
+        if chosen_among(from, drawing).contains(&to) {
+            self.data_rows(props, from, drawing)
+        } else if self.kinds_of_data().len() > 1 && !is_read_by(from, to, drawing) {
+            self.data_fields(props, from, &[to], text!("board.data-of-wire"), drawing)
+        } else {
+            Html::default()
+        }
+    }
+
+    fn kinds_of_data(&self) -> Vec<&str> {
+        let kinds = self.design.draft["workload"]["data"].as_object();
+        kinds.into_iter().flatten().map(|(kind, _)| kind.as_str()).collect()
+    }
+
+    fn data_fields(
+        &self,
+        props: &BoardEditor,
+        from: &str,
+        asked: &[&str],
+        about: &'static str,
+        drawing: &Drawing,
+    ) -> Html {
+        if asked.is_empty() {
             return Html::default();
         }
         let data = |to: &str| data_of(&self.design.draft, usize::from(props.cluster), (from, to));
-        let is_split = asked.iter().any(|to| !data(to).is_empty());
+        let is_split = asked.len() > 1 && asked.iter().any(|to| !data(to).is_empty());
         let row = |to: &&str| {
             let (caller, called) = (from.to_string(), to.to_string());
-            let is_other = is_split
-                && !is_channel(to)
-                && !matches!(drawing.kind(to), Some(Kind::SearchIndex | Kind::ThirdParty));
+            let is_copy =
+                |kind: Kind| kind.is_channel() || matches!(kind, Kind::SearchIndex | Kind::ThirdParty);
+            let is_other = is_split && !drawing.kind(to).is_some_and(is_copy);
             let field = NameField {
                 class: "",
                 label: drawing.name(to),
@@ -55,11 +69,13 @@ impl Editor {
                 </label>
             }
         };
+        let kinds = self.kinds_of_data();
         html! {
             <fieldset class="board-kinds">
                 <legend>{ text!("board.data") }</legend>
-                <p>{ text!("board.data-about") }</p>
-                { for asked.iter().filter(is_read).map(row) }
+                <p>{ about }</p>
+                if kinds.len() > 1 { <p>{ text!("board.data-kinds", kinds = kinds.join(", ")) }</p> }
+                { for asked.iter().map(row) }
             </fieldset>
         }
     }
@@ -77,4 +93,24 @@ impl Editor {
         let to = self.drawing(props).name(to);
         self.apply(props, draft, text!("board.data-named", part = to));
     }
+}
+
+/// Whether `to` is the log or queue that the workers `from` read.
+fn is_read_by(from: &str, to: &str, drawing: &Drawing) -> bool {
+    let is_channel = |part: &&str| drawing.kind(part).is_some_and(Kind::is_channel);
+    drawing.kind(from) == Some(Kind::Workers) && drawing.called(from).into_iter().find(is_channel) == Some(to)
+}
+
+/// The parts among which `from` divides its data; none where it has no choice.
+fn chosen_among<'d>(from: &str, drawing: &'d Drawing) -> Vec<&'d str> {
+    let keeps_rows = |to: &&str| match drawing.kind(to) {
+        Some(Kind::Cache) => {
+            !drawing.data_of((from, to)).is_empty()
+                || drawing.said_on((from, to), "as").is_some_and(|name| name == "store")
+        }
+        _ => !is_read_by(from, to, drawing),
+    };
+    let asked: Vec<&str> = drawing.called(from).into_iter().filter(keeps_rows).collect();
+    let divides = matches!(drawing.kind(from), Some(Kind::Service | Kind::LoadBalancer | Kind::Workers));
+    if divides && asked.len() > 1 { asked } else { Vec::new() }
 }

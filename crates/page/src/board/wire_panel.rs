@@ -35,9 +35,8 @@ impl Editor {
                 if meaning == Some(Meaning::Derives) { { self.fan_out((from, to), drawing) }{ self.derived_kind((from, to), drawing) } }
                 if drawing.kind(to) == Some(Kind::Cache) && meaning.is_none_or(|meaning| meaning == Meaning::Caches) {
                     { self.caching((from, to), drawing) }
-                } else {
-                    { self.data_rows(props, from, drawing) }
                 }
+                { self.data_of_wire(props, (from, to), drawing) }
                 <div class="board-ways">
                     { self.order(text!("board.remove-wire"), Order::Remove) }
                     { self.order(text!("board.settings-of", part = drawing.name(from)), Order::Settings(from.to_string())) }
