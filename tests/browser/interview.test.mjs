@@ -5,6 +5,7 @@ import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 
 import { partIn } from "./controls.mjs";
+import { choose, goToBoard, questionFile } from "./enact.mjs";
 import { launchBrowser, long, openPage, screens, settings } from "./harness.mjs";
 
 let browser;
@@ -33,6 +34,11 @@ test("a mock interview shows no judgement until its verdict, and goes on after r
   assert.match(await page.getByRole("timer").innerText(), /^1:/);
   await press("Go on to the estimates");
   await page.getByLabel("Storage for all links").fill("1,5 TB");
+  await press("Go on to the API and the data");
+  await page.locator("textarea").first().fill("POST /links");
+  await press("Go on to the board");
+  await page.getByText("Choose an answer first").waitFor();
+  await choose(page, "url-shortener");
 
   // A second press, before the board is there, hands nothing in.
   await page.getByRole("button", { name: "Go on to the board" }).evaluate((button) => (button.click(), button.click()));
@@ -65,7 +71,7 @@ test("a mock interview shows no judgement until its verdict, and goes on after r
   assert.deepEqual(await opened.accessibilityViolations(), []);
   const [saved] = await Promise.all([page.waitForEvent("download"), press("Save as Markdown")]);
   const exported = await readFile(await saved.path(), "utf8");
-  assert.match(exported, /> One server is enough for me/);
+  assert.match(exported, /> POST \\?\/links[^]*> One server is enough for me/);
   await page.locator("summary", { hasText: "Designing" }).click();
   await page.getByRole("link", { name: "Open the run" }).first().click();
   await page.locator(".cluster").waitFor();
@@ -109,7 +115,9 @@ test("the interviewer speaks up when a phase runs over, and ends at 45 minutes",
 });
 
 test("a candidate makes a write conditional on the board, and may change no other traffic", long, async () => {
-  const { opened, page, press, ask } = await begin("Practise", {}, "booking-seats");
+  // Its first edition has no choice for that.
+  const answers = { "booking-seats.json": async (route) => route.fulfill({ json: await questionFile("former/booking-seats-1") }) };
+  const { opened, page, press, ask } = await begin("Practise", { answers }, "booking-seats");
   await ask("may a seat be sold twice?", "No seat may be sold twice");
   for (const name of ["Go on to the estimates", "Hand in and compare", "Go on to the board", "Users", "Service", "Database"]) await press(name);
   await partIn(page, "Users").click();
@@ -122,7 +130,7 @@ test("a candidate makes a write conditional on the board, and may change no othe
   };
   await write("read tickets", "read tickets");
   await press("Hand in the design");
-  await page.getByText("The requests are the interviewer's").waitFor();
+  await page.getByText("The requests follow from the question").waitFor();
   await write("write if unchanged seats", "write_if_unchanged");
   await press("Check it");
   await page.locator('.room [data-grade="ok"]').waitFor();
@@ -134,7 +142,9 @@ test("a candidate makes a write conditional on the board, and may change no othe
 
 test("a counting service waits for its store, and its workers say what is stored", long, async () => {
   const { opened, page, press } = await begin("Begin a mock interview", {}, "count-video-views");
-  for (const name of ["Go on to the estimates", "Go on to the board", "Users", "Counting service"]) await press(name);
+  await press("Go on to the estimates");
+  await goToBoard(page, "count-video-views");
+  for (const name of ["Users", "Counting service"]) await press(name);
   await page.getByText("add a database or a ring").first().waitFor();
   await press("Database");
   await partIn(page, "Workers").click();
@@ -142,6 +152,59 @@ test("a counting service waits for its store, and its workers say what is stored
   await page.waitForFunction(() => localStorage["faultline-interview-count-video-views"].includes('"both"'));
   await press("Hand in the design");
   await page.getByRole("heading", { name: "Count video views: Say why" }).waitFor();
+  opened.assertNoProblems();
+  await opened.close();
+});
+
+test("an interview that was begun on an earlier edition goes on with it, and the next one has the latest", async () => {
+  const begun = { question: "payment", is_mock: true, exchanges: [{ typed: "a bank?", topics: ["bank"] }] };
+  const prepare = (page) => page.addInitScript((begun) => (localStorage["faultline-interview-payment"] ??= JSON.stringify(begun)), begun);
+  const opened = await openPage(browser, { url: `${settings.url}#/interview/payment`, prepare });
+  const { page } = opened;
+  const press = (name) => page.getByRole("button", { name, exact: true }).click();
+  const steps = () => page.getByRole("list", { name: "Steps of the interview" }).innerText();
+  await page.getByRole("log").getByText("Do not draw it").waitFor();
+  assert.doesNotMatch(await steps(), /API and data/);
+  for (const name of ["Begin again", "Practise"]) await press(name);
+  await page.getByLabel("Your question").fill("Do we talk to the bank ourselves?");
+  await page.keyboard.press("Enter");
+  await page.getByRole("log").getByText("provider").first().waitFor();
+  assert.doesNotMatch(await page.getByRole("log").innerText(), /Do not draw it/);
+  assert.match(await steps(), /API and data/);
+  opened.assertNoProblems();
+  await opened.close();
+});
+
+test("a shard key is chosen before the board, acts on its run, and can be changed there", async () => {
+  const { opened, page, press } = await begin("Practise");
+  const { options } = (await questionFile("url-shortener")).choices.find(({ name }) => name === "key");
+  const shared = options.find(({ world }) => world?.workload.shard_key);
+  const runsWithKey = (wanted) =>
+    page.waitForFunction((wanted) => {
+      const { board } = JSON.parse(localStorage["faultline-interview-url-shortener"]);
+      return board?.workload && "db" in board.clusters[0].design.parts && "shard_key" in board.workload === wanted;
+    }, wanted);
+  await press("Go on to the estimates");
+  await goToBoard(page, "url-shortener", { key: shared.name });
+  for (const name of ["Users", "Service", "Database"]) await press(name);
+  await runsWithKey(true);
+  await page.keyboard.press("Escape");
+  await page.locator("summary", { hasText: "Your API and data model" }).click();
+  await choose(page, "url-shortener");
+  await runsWithKey(false);
+  assert.deepEqual(await opened.accessibilityViolations(), []);
+  opened.assertNoProblems();
+  await opened.close();
+});
+
+test("a ring that is put on the board fits a question that counts", long, async () => {
+  const { opened, page, press } = await begin("Begin a mock interview", {}, "shopping-cart");
+  await press("Go on to the estimates");
+  await goToBoard(page, "shopping-cart");
+  for (const name of ["Users", "Load balancer", "Service", "Ring"]) await press(name);
+  await page.waitForFunction(() => localStorage["faultline-interview-shopping-cart"].includes("pn_counter"));
+  await press("Hand in the design");
+  await page.getByRole("heading", { name: ": Say why" }).waitFor();
   opened.assertNoProblems();
   await opened.close();
 });

@@ -6,6 +6,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 
 import { addParts, fromDesignMenu, fromMenu, partIn, partNames } from "./controls.mjs";
+import { goToBoard } from "./enact.mjs";
 import { launchBrowser, long, openPage, screens, settings } from "./harness.mjs";
 
 let browser;
@@ -192,8 +193,8 @@ test("a challenge keeps an unfinished drawing, does not judge it, and can be sta
 test("an interview keeps an unfinished drawing, also when an answer changes its load", long, async () => {
   const opened = await open("#/interview/url-shortener");
   const { page } = opened;
-  for (const name of ["Begin a mock interview", "Go on to the estimates", "Go on to the board"]) await press(page, name);
-  await page.locator(".board-start").waitFor();
+  for (const name of ["Begin a mock interview", "Go on to the estimates"]) await press(page, name);
+  await goToBoard(page, "url-shortener");
   await addParts(page, "Users", "Service", "Database");
   await addAlone(page, "Load balancer");
   await page.keyboard.press("Escape");
@@ -223,8 +224,8 @@ test("an interview keeps an unfinished drawing, also when an answer changes its 
 test("the clock of an interview does not write over what another tab has drawn", async () => {
   const opened = await open("#/interview/url-shortener");
   const { page } = opened;
-  for (const name of ["Begin a mock interview", "Go on to the estimates", "Go on to the board"]) await press(page, name);
-  await page.locator(".board-start").waitFor();
+  for (const name of ["Begin a mock interview", "Go on to the estimates"]) await press(page, name);
+  await goToBoard(page, "url-shortener");
   await addParts(page, "Users", "Service", "Database");
   const parts = ["Database", "Service", "Users"];
   const key = "faultline-interview-url-shortener";

@@ -42,6 +42,8 @@ test("everything that is kept is small, and is all of the site", async (context)
   const sizes = files.map(async ([name, bytes]) => {
     const content = await readFile(path.join(SITE, name));
     assert.equal(content.length, bytes, name);
+    // See the next test.
+    if (name.startsWith("static/interviews/former/")) return 0;
     // A language is kept only for those who speak it: see languages.test.mjs.
     return name.startsWith("static/texts/") && !name.endsWith("/index.json") ? 0 : gzipSync(content).length;
   });
@@ -51,6 +53,22 @@ test("everything that is kept is small, and is all of the site", async (context)
   assert.ok(long.skip || total <= BYTES_MAX, `${total} bytes`);
   const there = (await readdir(SITE, { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile());
   assert.equal(files.length + 3, there.length, "all but service-worker.js, version.txt and .nojekyll");
+});
+
+test("an earlier edition of a question is kept only for an interview that was begun on it", async () => {
+  const host = await serve();
+  const prepare = (page) => page.addInitScript(() => (localStorage["faultline-interview-chat"] = '{"question":"chat"}'));
+  const opened = await openPage(browser, { url: `${host.url}#/interview`, keepsSite: true, prepare });
+  const former = () =>
+    opened.page.evaluate(async () => {
+      const requests = await (await caches.open((await caches.keys())[0])).keys();
+      return requests.flatMap(({ url }) => url.match(/former\/.*/) ?? []);
+    });
+  await isKept(opened);
+  for (let tries = 0; tries < 100 && (await former()).length === 0; tries++) await opened.page.waitForTimeout(100);
+  assert.deepEqual(await former(), ["former/chat-1.json"]);
+  await opened.close();
+  await host.stop();
 });
 
 test("a host that isolates its pages has workers that start once the site is kept, too", long, async () => {
