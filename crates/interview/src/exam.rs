@@ -161,8 +161,21 @@ fn attacked(
     let zone = finding.broken.as_ref().and_then(|broken| zone_hit(search.stage(), &broken.faults));
     let said = zone.iter().fold(finding.sentence(), |said, zone| format!("{said} {zone}"));
     let said = near.iter().fold(said, |said, share| text!("exam.near-miss", said, share));
-    let said = with_weaker_form(said, requirement, is_defensible);
+    let mut said = with_weaker_form(said, requirement, is_defensible);
+    if let Some(broken) = finding.broken.as_ref().filter(|_| attack.promise.is_about_answers()) {
+        said = with_root_cause(said, results.report(&broken.scenario)?);
+    }
     Ok(Examined { search: Some((quest, finding.clone())), ..examined(requirement, grade, said, address) })
+}
+
+/// Adds why most requests of a run failed, and what helps: a share alone does not say which part to change.
+fn with_root_cause(said: String, report: &Value) -> String {
+    let causes = report["clusters"][0]["root_causes"].as_array().into_iter().flatten();
+    let worst = causes.max_by_key(|cause| cause["failures"].as_u64());
+    match worst.and_then(|cause| cause["sentence"].as_str().zip(cause["advice"].as_str())) {
+        Some((cause, advice)) => format!("{said}{} {advice}", text!("ending.cause", cause)),
+        None => said,
+    }
 }
 
 /// Adds the weaker form of a requirement, if that is what the design keeps.

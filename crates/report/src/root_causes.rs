@@ -2,7 +2,7 @@
 
 use faultline_cluster::blame::Blamed;
 use faultline_cluster::run::ClusterRun;
-use faultline_session::root_cause_words::describe;
+use faultline_session::root_cause_words::{advice, describe};
 use serde::Serialize;
 
 /// A node at which the waiting of failed requests ended.
@@ -17,6 +17,8 @@ pub struct RootCauseReport {
     /// Requests that failed or got no answer because of it.
     pub failures: u64,
     pub sentence: String,
+    /// One change that fits the cause and the design.
+    pub advice: String,
 }
 
 /// Those that have cost a request.
@@ -28,6 +30,7 @@ pub fn root_causes(run: &ClusterRun) -> Vec<RootCauseReport> {
         until_ms: blamed.until.as_ms_f64(),
         failures: blamed.failures,
         sentence: describe(run, &blamed.cause).replace("**", ""),
+        advice: advice(run, &blamed.cause).replace("**", ""),
     };
     run.blamed().iter().filter(|blamed| blamed.failures > 0).map(report).collect()
 }

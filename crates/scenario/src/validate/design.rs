@@ -252,7 +252,9 @@ impl<'a> Known<'a> {
         for (store, part) in called {
             let PartSection::Ring(ring) = part else { continue };
             let problem = match ring.versions {
-                VersionsMode::Siblings => "keeps siblings, and a service cannot tell which of them is right",
+                VersionsMode::Siblings => {
+                    "keeps siblings, and a service cannot tell which of them is right (users who call a ring directly merge them)"
+                }
                 VersionsMode::CompareAndSet if scenario.workload.requests.is_empty() => {
                     "sets on a condition, which a service does only as a step of `workload.requests`"
                 }
