@@ -122,6 +122,15 @@ pub fn fixes(scenario: &Value, cluster: usize, key: &str) -> Vec<Fix> {
     });
     let wire = |from: &str, to: &str| Fix::Wire { from: from.to_string(), to: to.to_string() };
     let wires = others.into_iter().flat_map(|other| [wire(key, other), wire(other, key)]);
+    // Workers that store what they read make a queue the way of writes. Without that wire it only tells of them.
+    let reads =
+        |workers: &str| drawing.kind(workers) == Some(Kind::Workers) && drawing.has_wire(workers, key);
+    let stored =
+        wired.iter().filter(|(from, to)| reads(from) && drawing.kind(to).is_some_and(Kind::is_store));
+    let is_channel = drawing.kind(key).is_some_and(Kind::is_channel);
+    let unwired = stored
+        .filter(|_| is_channel)
+        .map(|(from, to)| Fix::Unwire { from: from.to_string(), to: to.to_string() });
     let added = TRIED.map(|kind| Fix::Add { kind, beside: key.to_string() });
     let blamed = format!("clusters[{cluster}].design.parts.{key}");
     let rank = |fix: Fix| {
@@ -133,7 +142,8 @@ pub fn fixes(scenario: &Value, cluster: usize, key: &str) -> Vec<Fix> {
         rest.is_none_or(|rest| !rest.is_empty() && !rest.starts_with('.')).then_some((1, fix))
     };
     let proxy = (drawing.kind(key) == Some(Kind::Database)).then(|| Fix::QueryProxy(key.to_string()));
-    let mut helping: Vec<(u8, Fix)> = proxy.into_iter().chain(wires).chain(added).filter_map(rank).collect();
+    let mut helping: Vec<(u8, Fix)> =
+        proxy.into_iter().chain(unwired).chain(wires).chain(added).filter_map(rank).collect();
     let best = helping.iter().map(|(rank, _)| *rank).min();
     helping.retain(|(rank, _)| Some(*rank) == best);
     let removal = drawing.kind(key).map(|_| Fix::Remove(key.to_string()));

@@ -5,7 +5,7 @@ use super::role::Role;
 use super::root_cause::CROWDED;
 use super::run::ClusterRun;
 use super::watcher::Notable;
-use faultline_engine::{Heaviest, SimDuration};
+use faultline_engine::{Heaviest, NodeId, SimDuration};
 use std::collections::BTreeSet;
 
 /// A node is full that was this busy for so long, and is not any more once it was less busy for as long.
@@ -58,6 +58,11 @@ fn look_into(role: &Role, busy: &mut Busy) -> bool {
 }
 
 impl ClusterRun {
+    /// The share of a node's threads or connections that was in use, on average since the start.
+    pub fn pool_share(&self, node: NodeId) -> f32 {
+        self.busy.0.get(node.index()).map_or(0.0, |busy| busy.pool_shares / busy.looks.max(1) as f32)
+    }
+
     /// Tells of nodes that have become full, by how busy each was over the last bucket.
     pub(super) fn look_at_cores(&mut self, bucket: SimDuration) {
         let now = self.world.now();

@@ -49,7 +49,8 @@ impl ClusterRun {
                 }
             }
             (Role::ThirdParty(provider), Content::ThirdParty(section)) => {
-                CostKinds { compute: provider.effects() as f64 * section.usd_per_call, ..nothing }
+                let fee = prices.provider_call_usd.unwrap_or(section.usd_per_call);
+                CostKinds { compute: provider.effects() as f64 * fee, ..nothing }
             }
             (Role::Autoscaler(autoscaler), Content::Service(service)) => {
                 let hours = autoscaler.further_time(now).as_ms_f64() / 3.6e6;

@@ -16,7 +16,7 @@ use faultline_scenario::Scenario;
 use faultline_scenario::requests::rows_by_kind;
 use faultline_sql::event::SqlEvent;
 use faultline_workload::client_event::ClientEvent;
-use faultline_workload::operation::{KeyId, Number, OperationId, OperationKind};
+use faultline_workload::operation::{DERIVED, KeyId, Number, OperationId, OperationKind};
 use faultline_workload::transaction::{Access, TransactionEvent};
 use std::rc::Rc;
 
@@ -90,7 +90,10 @@ impl Watcher {
                 };
                 ledger.saw_value(key, number);
                 let position = Some((usize::from(first) + usize::from(shard), version));
-                recorder.took_effect(Effect { write: OperationId(write).in_attempt(0), position });
+                // Workers write the same derived row again after a redelivery, which changes nothing.
+                if write & DERIVED == 0 {
+                    recorder.took_effect(Effect { write: OperationId(write).in_attempt(0), position });
+                }
             }
             Output::Sql(SqlEvent::InDoubt { .. }) => {
                 ledger.counts.in_doubt += 1;

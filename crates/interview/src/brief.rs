@@ -8,6 +8,7 @@ use faultline_challenge::rules::Rules;
 use faultline_challenge::rules::merged;
 use faultline_report::expression::Expression;
 use faultline_report::sentence::say;
+use faultline_scenario::prices::PROVIDER_CALL;
 use faultline_scenario::{Scenario, ScenarioError};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -107,7 +108,12 @@ impl<'a> Brief<'a> {
             }
         }
         let Question { name, title, passes, .. } = self.question;
-        let world = world.as_object().cloned().unwrap_or_default();
+        let mut world = world.as_object().cloned().unwrap_or_default();
+        // A provider's fees are the same for every design that does its work, so no bill has them.
+        if let Value::Array(own) = world.entry("price_overrides").or_insert(json!([])) {
+            own.retain(|price| price["item"] != PROVIDER_CALL);
+            own.push(json!({"item": PROVIDER_CALL, "usd": 0}));
+        }
         let rules = Rules { name, title, world: &world, facts: &BTreeMap::new(), passes: passes.as_deref() };
         make(&rules, &design_of(drawing))
     }

@@ -226,6 +226,11 @@ fn measured(requirement: &Requirement, facts: &Value) -> (Grade, String) {
         && (written.contains("it.busiest") || !is_met && number(&it["busiest"]) > 0.9)
     {
         said = text!("exam.busiest", said, node);
+        match it["forecast"]["first"]["resource"].as_str() {
+            Some("pool") => said += text!("exam.busiest.pool"),
+            Some("log_partition") => said += text!("exam.busiest.partition"),
+            _ => {}
+        }
     }
     (grade, said)
 }

@@ -9,7 +9,6 @@ use faultline_quantity::Unit;
 use faultline_scenario::Scenario;
 use faultline_scenario::design::{Content, Design};
 use faultline_scenario::kind::Kind;
-use faultline_scenario::names::THIRD_PARTY;
 use faultline_scenario::prices::{PriceSheet, is_managed};
 use faultline_scenario::schema::{CachePartSection, WorkloadSection};
 use faultline_service::settings::Stored;
@@ -29,12 +28,7 @@ pub fn facts(brief: &Brief, scenario: &Scenario, report: &Value) -> Value {
     let cells = brief.question.cells;
     // The volumes that come with the machines are paid for anyway.
     let kept_usd = on_volumes_usd.max(volumes_usd * cells) + in_objects_usd;
-    // A provider's fees are the same for every design that does its work.
-    let providers = list(&it["cost"]["split"]).filter(|role| role["role"] == THIRD_PARTY);
-    let fees_usd =
-        providers.map(|role| number(&role["usd_per_hour"]["compute"])).sum::<f64>() * prices.hours_per_month;
-    it["usd_per_month"] =
-        ((number(&it["cost"]["usd_per_month"]) - volumes_usd - fees_usd) * cells + kept_usd).into();
+    it["usd_per_month"] = ((number(&it["cost"]["usd_per_month"]) - volumes_usd) * cells + kept_usd).into();
     it["providers"] = at_providers(&design, &it);
     it["fan_out"] = fan_out(&design, &scenario.workload);
     it["backlog"] = number(&it["writes_waiting"]).into();

@@ -232,12 +232,8 @@ fn designing(question: &Question, sitting: &Sitting, exam: &Exam) -> Skill {
         }
     };
     let mut skill = of_design(text!("skill.designing"), exam, exam.all().iter().map(point).collect());
-    // To lose data that was said to be safe is no flaw among others.
-    let is_grave = |one: &&Examined| {
-        one.loses_data()
-            && one.point.grade == Grade::Wrong
-            && sitting.has_asked_for(question, &one.requirement.name)
-    };
+    // To lose data is no flaw among others. That holds without the question too, or not asking would pay.
+    let is_grave = |one: &&Examined| one.loses_data() && one.point.grade == Grade::Wrong;
     if let Some(lost) = exam.all().iter().find(is_grave) {
         skill.grade = Some(Grade::Wrong);
         skill.said = text!("skill.designing.grave", said = skill.said, label = lost.point.title);
@@ -340,9 +336,10 @@ fn time(sitting: &Sitting, exam: &Exam) -> Skill {
         Some(phase) => {
             (Grade::of(false, phase == Phase::React), text!("skill.time.cut-off", phase = phase.title()))
         }
-        None if sitting.spent() < SECONDS / 3 && exam.grade() != Grade::Right => {
-            (Grade::Defensible, text!("skill.time.hasty", time = written(sitting.spent())))
-        }
+        None if sitting.spent() < SECONDS / 3 && exam.grade() != Grade::Right => (
+            Grade::Defensible,
+            text!("skill.time.hasty", time = written(sitting.spent().next_multiple_of(60))),
+        ),
         None => (
             Grade::of(
                 sitting.spent() <= SECONDS && points.is_empty(),

@@ -187,6 +187,9 @@ impl Standing {
                         counted(never, |count| text!("promise.found.never", count))
                     }
                     (0, lost @ 1..) => counted(lost, |count| text!("promise.found.lost", count)),
+                    (twice @ 1.., _) if recorder.repeated_effects() == 0 => {
+                        counted(twice, |count| text!("promise.found.provider-twice", count))
+                    }
                     (repeated, _) => counted(repeated, |count| text!("promise.found.repeated", count)),
                 }
             }

@@ -55,6 +55,8 @@ const OBJECTS: [&str; 2] = ["Object storage puts", "Object storage gets"];
 const CDN: [&str; 2] = ["CDN traffic", "CDN requests"];
 const CROSS_ZONE: &str = "Cross-zone transfer";
 const CROSS_REGION: &str = "Cross-region transfer";
+/// An item that no sheet has, because each provider has a fee of its own. An override of it holds for all providers.
+pub const PROVIDER_CALL: &str = "Provider call";
 /// What a sheet needs that prices what one owns.
 const POWER: &str = "Power";
 const HOSTING: &str = "Hosting";
@@ -88,6 +90,9 @@ pub struct PriceSheet {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ownership: Option<Ownership>,
     pub items: Vec<PriceItem>,
+    /// The override of [`PROVIDER_CALL`].
+    #[serde(skip)]
+    pub provider_call_usd: Option<f64>,
 }
 
 /// How what one owns is written off and housed.
@@ -257,6 +262,9 @@ impl PriceSheet {
     /// Sets items to other prices; what is computed from them follows. Unknown ones do nothing.
     pub fn set(&mut self, overrides: &[PriceOverride]) {
         for new in overrides {
+            if new.item == PROVIDER_CALL {
+                self.provider_call_usd = Some(new.usd);
+            }
             if let Some(price) = self.items.iter_mut().find(|price| price.item == new.item) {
                 price.usd = new.usd;
                 price.own = None;

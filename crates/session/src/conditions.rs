@@ -209,7 +209,8 @@ impl<'a> Conditions<'a> {
         if self.arriving(part) == 0.0 && design.service().is_none() && !design.reached().contains(&part) {
             return (Condition::Calm, text!("part.unreached").to_string());
         }
-        (Condition::Calm, self.hits(part).or_else(|| self.work(part)).unwrap_or_else(|| busy(load)))
+        let words = self.hits(part).or_else(|| self.work(part)).or_else(|| self.threads(part, load));
+        (Condition::Calm, words.unwrap_or_else(|| busy(load)))
     }
 
     /// Of a part that has nodes in this condition.
@@ -248,6 +249,14 @@ impl<'a> Conditions<'a> {
             role @ Role::Autoscaler(_) => Some(super::front_words::state_words(role, self.run.world().now())),
             _ => None,
         })
+    }
+
+    /// Workers that wait for others run out of threads while their cores are idle; none where the cores are busier.
+    fn threads(&self, part: usize, load: f32) -> Option<String> {
+        let workers =
+            self.nodes_of(part).filter(|node| self.run.world().process(*node).as_consumer().is_some());
+        let share = workers.map(|node| self.run.pool_share(node)).reduce(f32::max)?;
+        (share > load.max(0.05)).then(|| text!("part.threads", percent = (share * 20.0).round() * 5.0))
     }
 
     /// How much of what it was asked a cache has answered since its start; none for other parts.

@@ -54,3 +54,21 @@ fn a_part_that_no_other_service_calls_is_offered_first() {
     let offered = fixes(&scenario(&parts, &wires), 0, "finder");
     assert!(offered.contains(&Fix::Wire { from: "finder".into(), to: "search".into() }), "{offered:?}");
 }
+
+#[test]
+fn a_queue_that_cannot_hold_conditional_writes_is_offered_to_only_tell_of_them() {
+    let parts = json!({"users": {"users": {}}, "app": {"service": {}}, "db": {"database": {}}, "queue": {"queue": {}},
+        "workers": {"workers": {}}, "mail": {"third_party": {}}});
+    let wires = json!([
+        ["users", "app"],
+        ["app", "db"],
+        ["app", "queue"],
+        ["workers", "queue"],
+        ["workers", "db"],
+        ["workers", "mail"]
+    ]);
+    let mut drawn = scenario(&parts, &wires);
+    drawn["workload"]["data"] = json!({"jobs": {}});
+    drawn["workload"]["requests"] = json!({"claim": {"steps": ["read jobs", "write_if_unchanged jobs"]}});
+    assert_eq!(fixes(&drawn, 0, "queue")[0], Fix::Unwire { from: "workers".into(), to: "db".into() });
+}

@@ -5,8 +5,8 @@ use faultline_challenge::rules::merged;
 use faultline_interview::brief::{Brief, with_option};
 use faultline_interview::candidates::Candidate;
 use faultline_interview::check::disproved;
-use faultline_interview::exam::admitted;
-use faultline_interview::grade::Grade;
+use faultline_interview::exam::{Exam, admitted};
+use faultline_interview::grade::{Grade, Point};
 use faultline_interview::question::{Question, former_file};
 use faultline_interview::sitting::{Phase, Sitting};
 use faultline_interview::verdict::Verdict;
@@ -149,4 +149,50 @@ fn an_option_that_does_not_exist_is_refused_with_those_that_do() {
         let error = Brief::new(&question, None).scenario(&drawing).unwrap_err().to_string();
         assert!(error.contains(said), "{error}");
     }
+}
+
+/// One requirement of a question, for its strong design with a change.
+fn examined(name: &str, requirement: &str, change: impl Fn(&Value) -> Value) -> Point {
+    let mut question = question(name);
+    question.requirements.retain(|one| !one.is_judged() || one.name == requirement);
+    let drawing = merged(&question.candidates.strong, &change(&question.candidates.strong));
+    let exam = Results::default().settle(|results| Exam::of(&Brief::new(&question, None), &drawing, results));
+    exam.find(requirement).unwrap().point.clone()
+}
+
+#[test]
+fn a_design_that_stops_answering_is_told_which_part_to_change() {
+    let slow =
+        json!({"parts": {"front": {"load_balancer": {"health_check": {"interval_ms": 4000, "fall": 3}}}}});
+    let point = examined("file-sync", "available", |_| slow.clone());
+    assert!(point.grade == Grade::Defensible && point.said.contains("health checks"), "{point:?}");
+}
+
+#[test]
+#[ignore = "cargo xtask test --long seeds"]
+fn only_a_provider_without_keys_acts_twice_and_derived_rows_do_not() {
+    let with_own_rows = |strong: &Value| {
+        let mut wires = strong["wires"].clone();
+        wires.as_array_mut().unwrap().push(json!(["workers", "db"]));
+        json!({"wires": wires})
+    };
+    assert_eq!(examined("job-scheduler", "once", with_own_rows).grade, Grade::Right);
+    let no_keys = json!({"parts": {"target": {"third_party": {"idempotency_keys": false}}}});
+    let point = examined("job-scheduler", "once", |_| no_keys.clone());
+    assert!(point.grade == Grade::Wrong && point.said.contains("no idempotency key"), "{point:?}");
+}
+
+#[test]
+fn the_bill_of_the_board_has_no_fees_of_providers() {
+    let question = question("notifications");
+    let mut board = Brief::new(&question, None).board(&question.candidates.strong).unwrap();
+    board.duration_ms = 2_000.0;
+    let month = |scenario: &_| {
+        Results::default().settle(|results| {
+            Ok(results.report(scenario)?["clusters"][0]["cost"]["usd_per_month"].as_f64().unwrap())
+        })
+    };
+    let without = month(&board);
+    board.price_overrides.clear();
+    assert!(without < 2_000.0 && month(&board) > 10.0 * without, "{without}");
 }

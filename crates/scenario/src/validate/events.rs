@@ -162,8 +162,8 @@ impl Known<'_> {
         }
         if asks_for(self.scenario, Act::WriteIfUnchanged, data) {
             let problem = format!(
-                "takes {what} for later, and a request writes {what} only if nothing has changed, which nobody knows by then; \
-                 name other data on the wire to it"
+                "holds writes of {what} until its workers store them, but a write that happens only if nothing has changed cannot \
+                 wait; take the workers' wire to the store away, or name other data on the wire to it"
             );
             return self.wrong(log, problem);
         }

@@ -15,7 +15,8 @@ pub(super) fn price_sheet(scenario: &Scenario) -> Result<PriceSheet, ScenarioErr
     let overrides = &scenario.price_overrides;
     for (index, new) in overrides.iter().enumerate() {
         let at = |field: &str| format!("price_overrides[{index}].{field}");
-        if !sheet.items.iter().any(|price| price.item == new.item) {
+        if new.item != crate::prices::PROVIDER_CALL && !sheet.items.iter().any(|price| price.item == new.item)
+        {
             let possible = sheet.items.iter().map(|price| price.item.clone()).collect();
             return Err(ScenarioError::unknown(at("item"), "price item", &new.item, possible));
         }
