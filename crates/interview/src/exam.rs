@@ -8,6 +8,7 @@ use super::work::{Results, Work};
 use faultline_quantity::Unit;
 use faultline_report::expression::Expression;
 use faultline_scenario::Scenario;
+use faultline_scenario::names::CACHE;
 use faultline_scenario::promise::Promise;
 use faultline_search::words::zone_hit;
 use faultline_search::{Attack, Finding, Quest, Search};
@@ -230,6 +231,10 @@ fn measured(requirement: &Requirement, facts: &Value) -> (Grade, String) {
             Some("pool") => said += text!("exam.busiest.pool"),
             Some("log_partition") => said += text!("exam.busiest.partition"),
             _ => {}
+        }
+        if it["cost"]["split"].as_array().is_some_and(|roles| roles.iter().any(|role| role["role"] == CACHE))
+        {
+            said += text!("exam.cold");
         }
     }
     (grade, said)

@@ -148,7 +148,19 @@ const SIZES: [(i32, &[&str]); 4] = [
 ];
 
 /// Words before a number that only say that it is rounded.
-const ROUGHLY: [&str; 7] = ["about", "around", "roughly", "approximately", "approx", "ca", "maybe"];
+const ROUGHLY: [&str; 11] = [
+    "about",
+    "around",
+    "roughly",
+    "approximately",
+    "approx",
+    "ca",
+    "maybe",
+    "almost",
+    "nearly",
+    "just under",
+    "just over",
+];
 
 impl Field {
     /// What is asked for in a unit that is written so: `ms`, `%`, `MB at most`, `0 to 1`, or `operations`, which are counted.

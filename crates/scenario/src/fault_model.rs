@@ -23,6 +23,8 @@
 use super::document::read;
 use super::error::UnknownName;
 use super::fault::FaultSpec;
+use super::kind::Kind as PartKind;
+use super::names;
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -197,11 +199,29 @@ impl FaultModel {
             seconds = self.longest_ms / 1e3
         )];
         said.extend(self.zones.then(|| text!("model.zones").to_string()));
-        said.extend((!self.only.is_empty()).then(|| text!("model.only", names = self.only.join(", "))));
-        said.extend((!self.spare.is_empty()).then(|| text!("model.spare", names = self.spare.join(", "))));
+        said.extend((!self.only.is_empty()).then(|| text!("model.only", names = in_words(&self.only))));
+        said.extend((!self.spare.is_empty()).then(|| text!("model.spare", names = in_words(&self.spare))));
         said.extend((!self.kinds.contains(&DiskLost)).then(|| text!("model.disks").to_string()));
         said.join(" ")
     }
+}
+
+/// Names of parts, nodes and roles. A role that stands for a kind of part is called as on the board.
+fn in_words(list: &[String]) -> String {
+    let kinds = [
+        (names::LOAD_BALANCER, PartKind::LoadBalancer),
+        (names::SERVICE, PartKind::Service),
+        (names::CACHE, PartKind::Cache),
+        (names::MYSQL, PartKind::Database),
+        (names::RING_NODE, PartKind::Ring),
+        (names::BROKER, PartKind::EventLog),
+        (names::WORKER, PartKind::Workers),
+        (names::EDGE, PartKind::Cdn),
+        (names::QUEUE, PartKind::Queue),
+        (names::THIRD_PARTY, PartKind::ThirdParty),
+    ];
+    let title = |name: &str| kinds.iter().find(|(role, _)| *role == name).map(|(_, kind)| kind.title());
+    list.iter().map(|name| title(name).unwrap_or(name)).collect::<Vec<&str>>().join(", ")
 }
 
 impl Serialize for FaultModel {

@@ -218,6 +218,7 @@ fn an_estimate_is_judged_in_any_unit_and_stands_once_it_is_handed_in() {
     for (typed, grade) in [
         ("2 TB", Grade::Right),
         ("about 2TB", Grade::Right),
+        ("just under 2 TB", Grade::Right),
         ("1.5e6 MB", Grade::Right),
         ("10,5 TB", Grade::Defensible),
         ("150 TB", Grade::Wrong),
@@ -324,7 +325,7 @@ fn all_content_lost_payments_outweigh_a_near_miss_and_their_repair_is_named() {
         ));
         results.settle(|results| Verdict::of(&question, &sitting, results))
     };
-    let near = verdict(200);
+    let near = verdict(400);
     assert!(
         near.decisive.contains("No confirmed payment is lost") && near.decisive.contains("repaired"),
         "{}",
