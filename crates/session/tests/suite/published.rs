@@ -213,7 +213,7 @@ fn what_cannot_be_says_which_part_why_and_what_would_be_right() {
                 file["workload"]["requests"] = json!({"book": {"steps": ["read", "write_if_unchanged"]}});
                 file["workload"]["reads"] = json!(0.9);
             }),
-            "takes rows for later, and a request writes rows only if nothing has changed",
+            "but a write that happens only if nothing has changed cannot wait",
         ),
         (
             refused(&|file: &mut Value| {
