@@ -17,6 +17,7 @@
 //! draw is rounded to a nanosecond at once, and every transcendental function
 //! is `libm`'s by name: the platform's own differ between machines.
 
+use super::lognormal::SIGMA_MAX;
 use super::random::Stream;
 use super::time::SimDuration;
 use serde::{Deserialize, Serialize};
@@ -103,7 +104,7 @@ pub enum DistributionError {
     NotPositive { field: &'static str, value: f64 },
     #[error("weight is {0}; it must be a number greater than 0 and at most {WEIGHT_MAX}")]
     Weight(f64),
-    #[error("sigma is {0}; it must be a number from 0 to 10")]
+    #[error("sigma is {0}; it must be a number from 0 to {SIGMA_MAX}")]
     Sigma(f64),
     #[error("uniform_ms runs from {0} to {1}; the first number must not be greater than the second")]
     Reversed(f64, f64),
@@ -140,7 +141,11 @@ impl Distribution {
             Distribution::Exponential(e) => positive("rate_per_ms", e.rate_per_ms),
             Distribution::Lognormal(l) => {
                 time("median_ms", l.median_ms)?;
-                if (0.0..=10.0).contains(&l.sigma) { Ok(()) } else { Err(DistributionError::Sigma(l.sigma)) }
+                if (0.0..=SIGMA_MAX).contains(&l.sigma) {
+                    Ok(())
+                } else {
+                    Err(DistributionError::Sigma(l.sigma))
+                }
             }
             Distribution::Pareto(p) => {
                 time("scale_ms", p.scale_ms)?;
@@ -171,6 +176,7 @@ impl Distribution {
     #[inline]
     pub fn sample(&self, stream: &mut Stream) -> SimDuration {
         match self {
+            Distribution::Lognormal(l) => l.sample(stream),
             Distribution::ConstantMs(ms) => SimDuration::from_ms_f64(*ms),
             _ => SimDuration::from_ms_f64(self.sample_ms(stream)),
         }
@@ -181,7 +187,7 @@ impl Distribution {
             Distribution::ConstantMs(ms) => *ms,
             Distribution::UniformMs([low, high]) => low + (high - low) * stream.unit(),
             Distribution::Exponential(e) => stream.exponential() / e.rate_per_ms,
-            Distribution::Lognormal(l) => l.median_ms * libm::exp(l.sigma * stream.normal()),
+            Distribution::Lognormal(l) => l.exact_ms((stream.unit_positive(), stream.unit())),
             Distribution::Pareto(p) => p.scale_ms * libm::exp(stream.exponential() / p.shape),
             Distribution::EmpiricalMs(values) => values[stream.below(values.len() as u32) as usize],
             Distribution::Shifted(s) => s.by_ms + s.of.sample_ms(stream),

@@ -4,6 +4,7 @@ use super::disk::Request;
 use super::machine::Running;
 use super::node::NodeId;
 use super::process::Process;
+use super::slab::Slot;
 use super::time::{SimDuration, SimTime};
 
 /// Something that will happen.
@@ -18,7 +19,9 @@ pub enum Event<P: Process> {
         to: NodeId,
         /// When it has left its sender's machine.
         sent: SimTime,
-        message: P::Message,
+        /// Among the kernel's messages.
+        message: Slot,
+        class: u8,
     },
     Served {
         node: NodeId,
@@ -67,7 +70,7 @@ pub enum Event<P: Process> {
 
 /// A job on a core.
 #[derive(Clone)]
-pub struct RunningJob<P: Process>(pub(super) Running<P::Message, P::Token>);
+pub struct RunningJob<P: Process>(pub(super) Running<Slot, P::Token>);
 
 /// A request on a channel of a disk.
 #[derive(Clone)]

@@ -11,6 +11,7 @@ use super::network::{Fate, Network, STALLED_MESSAGES_MAX, Stalled, Stop, Trip, n
 use super::node::{Body, NodeId};
 use super::process::{Message, Output, Process, Transport};
 use super::queue::EventQueue;
+use super::slab::{Slab, Slot};
 use super::time::{SimDuration, SimTime};
 use super::trace::{Trace, TraceKind};
 
@@ -27,6 +28,8 @@ enum Passage {
 pub struct Kernel<P: Process> {
     pub(super) now: SimTime,
     pub(super) queue: EventQueue<Event<P>>,
+    /// What travels or occupies a core. Events name it by its slot, and whoever drops such an event removes it.
+    pub(super) messages: Slab<P::Message>,
     pub(super) network: Network<P::Message>,
     pub(super) trace: Trace,
     pub(super) faults: Vec<ActiveFault<P::Control>>,
@@ -59,8 +62,8 @@ impl<P: Process> Kernel<P> {
             self.lose(to, message.class());
             return;
         }
-        let mut trip = self.network.trip(self.now, link, &message);
-        let transport = message.transport();
+        let (class, transport) = (message.class(), message.transport());
+        let mut trip = self.network.trip(self.now, link, class, message.bytes());
         if (self.links_faulty || self.network.spec.loss > 0.0) && from != to {
             match self.passage(link, &message, trip) {
                 Passage::Arrives(later) => trip = later,
@@ -74,7 +77,27 @@ impl<P: Process> Kernel<P> {
         if transport == Transport::Stream {
             trip.arrives = self.network.in_order(link, trip.arrives);
         }
-        self.queue.push(trip.arrives, Event::Arrive { from, to, sent: trip.leaves, message });
+        self.launch((from, to), trip, class, message);
+    }
+
+    /// Puts a message on its way.
+    #[inline(always)]
+    pub(super) fn launch(
+        &mut self,
+        (from, to): (NodeId, NodeId),
+        trip: Trip,
+        class: u8,
+        message: P::Message,
+    ) {
+        let message = self.messages.insert(message);
+        self.queue.push(trip.arrives, Event::Arrive { from, to, sent: trip.leaves, message, class });
+    }
+
+    /// Drops a job that a dead process had begun.
+    pub(super) fn abandon(&mut self, running: &RunningJob<P>) {
+        if let Job::Message { message, .. } = running.0.job {
+            self.messages.remove(message);
+        }
     }
 
     #[cold]
@@ -83,6 +106,7 @@ impl<P: Process> Kernel<P> {
     }
 
     /// What loss, delay and duplication make of the trip of a message.
+    #[cold]
     fn passage(&mut self, link: usize, message: &P::Message, mut trip: Trip) -> Passage {
         let (from, to) = (self.network.links[link].from, self.network.links[link].to);
         let (class, transport) = (message.class(), message.transport());
@@ -133,9 +157,8 @@ impl<P: Process> Kernel<P> {
                     fault.touched.duplicated += 1;
                     self.trace.fold(self.now, TraceKind::Duplicated, to.0.into(), class.into());
                     if transport == Transport::Datagram && self.queue.has_room() {
-                        let second = trip.arrives + self.network.duplicate_delay(link);
-                        let copy = Event::Arrive { from, to, sent: trip.leaves, message: message.clone() };
-                        self.queue.push(second, copy);
+                        let arrives = trip.arrives + self.network.duplicate_delay(link);
+                        self.launch((from, to), Trip { arrives, ..trip }, class, message.clone());
                     }
                 }
                 FaultKind::Partition { .. }
@@ -163,6 +186,7 @@ impl<P: Process> Kernel<P> {
 
     /// A message meets a cut, or a loss that outlasts its connection's patience:
     /// a datagram dies, a connection stalls.
+    #[cold]
     pub(super) fn stop(&mut self, link: usize, held: Stalled<P::Message>) {
         let (from, to) = (self.network.links[link].from, self.network.links[link].to);
         let class = held.message.class();
@@ -262,11 +286,11 @@ impl<P: Process> Kernel<P> {
             self.lose(to, message.class());
             return;
         }
-        let Trip { leaves, mut arrives } = self.network.trip(leaves, link, &message);
+        let mut trip = self.network.trip(leaves, link, message.class(), message.bytes());
         if message.transport() == Transport::Stream {
-            arrives = self.network.in_order(link, arrives);
+            trip.arrives = self.network.in_order(link, trip.arrives);
         }
-        self.queue.push(arrives, Event::Arrive { from, to, sent: leaves, message });
+        self.launch((from, to), trip, message.class(), message);
     }
 
     pub(super) fn reconnect(&mut self, from: NodeId, to: NodeId) {
@@ -308,12 +332,12 @@ impl<P: Process> Kernel<P> {
         }
     }
 
-    #[inline]
+    #[inline(always)]
     pub(super) fn begin_job(
         &mut self,
         node: NodeId,
         body: &mut Body<P>,
-        job: Job<P::Message, P::Token>,
+        job: Job<Slot, P::Token>,
         waited: SimDuration,
         duration: SimDuration,
     ) {
@@ -335,12 +359,11 @@ impl<P: Process> Kernel<P> {
         token: P::Token,
         duration: SimDuration,
     ) {
-        let job = Job::Work { token, duration: duration.max(SimDuration(1)) };
+        let duration = duration.max(SimDuration(1));
         if body.machine.has_free_core() && body.machine.queue_len() == 0 && !body.is_paused() {
-            let duration = duration.max(SimDuration(1));
-            self.begin_job(node, body, job, SimDuration::ZERO, duration);
+            self.begin_job(node, body, Job::Work { token, duration }, SimDuration::ZERO, duration);
         } else {
-            body.machine.enqueue(self.now, job);
+            body.machine.enqueue(self.now, Job::Work { token, duration });
         }
     }
 

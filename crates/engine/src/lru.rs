@@ -48,15 +48,17 @@ impl LruList {
         if self.newest == number {
             return;
         }
-        self.remove(number);
-        let before = self.newest;
-        *self.link(number) = Link { is_in: true, newer: NONE, older: before };
+        let before = std::mem::replace(&mut self.newest, number);
+        let old = std::mem::replace(self.link(number), Link { is_in: true, newer: NONE, older: before });
+        if old.is_in {
+            self.bridge(old);
+        } else {
+            self.len += 1;
+        }
         match before {
             NONE => self.oldest = number,
             _ => self.link(before).newer = number,
         }
-        self.newest = number;
-        self.len += 1;
     }
 
     /// Takes a number out; false if it was not in.
@@ -64,7 +66,14 @@ impl LruList {
         if !self.contains(number) {
             return false;
         }
-        let Link { newer, older, .. } = *self.link(number);
+        let old = std::mem::take(self.link(number));
+        self.bridge(old);
+        self.len -= 1;
+        true
+    }
+
+    /// Joins the neighbours of a link that is gone.
+    fn bridge(&mut self, Link { newer, older, .. }: Link) {
         match newer {
             NONE => self.newest = older,
             _ => self.link(newer).older = older,
@@ -73,9 +82,6 @@ impl LruList {
             NONE => self.oldest = newer,
             _ => self.link(older).newer = newer,
         }
-        self.link(number).is_in = false;
-        self.len -= 1;
-        true
     }
 
     fn link(&mut self, number: u32) -> &mut Link {

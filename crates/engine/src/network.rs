@@ -71,11 +71,22 @@ pub(super) struct Stalled<M> {
     pub caught: bool,
 }
 
+/// How far apart the ends of a link are.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Span {
+    SameZone,
+    CrossZone,
+    CrossRegion,
+}
+
 /// An ordered pair of nodes that has been used.
 #[derive(Clone)]
 pub(super) struct Link<M> {
     pub from: NodeId,
     pub to: NodeId,
+    span: Span,
+    /// The place of its pair of zones among the delays.
+    zone_pair: u16,
     delay: Stream,
     /// When the last message of its stream arrives.
     stream_clear: SimTime,
@@ -232,16 +243,27 @@ impl<M: Message> Network<M> {
         self.stops.iter()
     }
 
-    #[inline]
+    #[inline(always)]
     pub(super) fn link(&mut self, from: NodeId, to: NodeId) -> usize {
         let at = from.index() * self.names.len() + to.index();
-        let place = self.index[at];
-        if place != 0 {
-            return place as usize - 1;
+        match self.index[at] {
+            0 => self.add_link(at, from, to),
+            place => place as usize - 1,
         }
+    }
+
+    #[cold]
+    fn add_link(&mut self, at: usize, from: NodeId, to: NodeId) -> usize {
+        let [zone_from, zone_to] = [from, to].map(|node| usize::from(self.zones[node.index()]));
         self.links.push(Link {
             from,
             to,
+            span: match self.spec.regions[zone_from] == self.spec.regions[zone_to] {
+                true if zone_from == zone_to => Span::SameZone,
+                true => Span::CrossZone,
+                false => Span::CrossRegion,
+            },
+            zone_pair: (zone_from * self.spec.zones + zone_to) as u16,
             delay: Stream::new(self.seed, Purpose::Delay, self.link_entity(from, to)),
             stream_clear: SimTime::ZERO,
             wire_clear: SimTime::ZERO,
@@ -261,21 +283,21 @@ impl<M: Message> Network<M> {
 
     /// The trip of a message that is sent now, faults and its stream's order aside. It counts its bytes.
     #[inline]
-    pub(super) fn trip(&mut self, now: SimTime, link: usize, message: &M) -> Trip {
-        let (class, bytes) = (message.class(), message.bytes());
+    pub(super) fn trip(&mut self, now: SimTime, link: usize, class: u8, bytes: u32) -> Trip {
         let place = &mut self.links[link];
         let (from, to) = (place.from, place.to);
-        let (zone_from, zone_to) = (self.zones[from.index()], self.zones[to.index()]);
         self.traffic.messages += 1;
-        if zone_from == zone_to {
-            self.traffic.bytes_same_zone += u64::from(bytes);
-        } else if self.spec.regions[usize::from(zone_from)] == self.spec.regions[usize::from(zone_to)] {
-            self.traffic.bytes_cross_zone += u64::from(bytes);
-            self.by_node[from.index()].cross_zone += u64::from(bytes);
-            self.by_node[to.index()].cross_zone += u64::from(bytes);
-        } else {
-            self.traffic.bytes_cross_region += u64::from(bytes);
-            self.by_node[from.index()].cross_region_out += u64::from(bytes);
+        match place.span {
+            Span::SameZone => self.traffic.bytes_same_zone += u64::from(bytes),
+            Span::CrossZone => {
+                self.traffic.bytes_cross_zone += u64::from(bytes);
+                self.by_node[from.index()].cross_zone += u64::from(bytes);
+                self.by_node[to.index()].cross_zone += u64::from(bytes);
+            }
+            Span::CrossRegion => {
+                self.traffic.bytes_cross_region += u64::from(bytes);
+                self.by_node[from.index()].cross_region_out += u64::from(bytes);
+            }
         }
         let mut leaves = now;
         if let Some(bandwidth) = self.spec.bandwidth {
@@ -287,11 +309,11 @@ impl<M: Message> Network<M> {
         let distribution = match self.spec.class_delays.get(class as usize) {
             Some(Some(own)) => own,
             _ if from == to => &self.spec.local_delay,
-            _ => &self.spec.delays[zone_from as usize * self.spec.zones + zone_to as usize],
+            _ => &self.spec.delays[usize::from(place.zone_pair)],
         };
         let arrives = leaves + distribution.sample(&mut place.delay);
         let arrives = match self.spec.class_zone_extras.get(class as usize) {
-            Some(Some(extra)) if zone_from != zone_to => arrives + extra.sample(&mut place.delay),
+            Some(Some(extra)) if place.span != Span::SameZone => arrives + extra.sample(&mut place.delay),
             _ => arrives,
         };
         Trip { leaves, arrives }

@@ -110,10 +110,15 @@ impl Stream {
     /// Standard normal (Box–Muller, one of the pair).
     #[inline(always)]
     pub fn normal(&mut self) -> f64 {
-        // IEEE 754 fixes every bit of a square root. WebAssembly has an instruction for it, which libm does not use.
-        let radius = (-2.0 * libm::log(self.unit_positive())).sqrt();
-        radius * libm::cos(2.0 * std::f64::consts::PI * self.unit())
+        box_muller((self.unit_positive(), self.unit()))
     }
+}
+
+/// A standard normal number from a uniform one in (0, 1] and one in [0, 1).
+#[inline(always)]
+pub(crate) fn box_muller((first, second): (f64, f64)) -> f64 {
+    // IEEE 754 fixes every bit of a square root. WebAssembly has an instruction for it, which libm does not use.
+    (-2.0 * libm::log(first)).sqrt() * libm::cos(2.0 * std::f64::consts::PI * second)
 }
 
 /// SplitMix64's finaliser (Steele, Lea, Flood 2014): a bijection that mixes all bits.

@@ -17,7 +17,7 @@ pub struct SimTime(pub u64);
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Hash, Debug, Serialize, Deserialize)]
 pub struct SimDuration(pub u64);
 
-const NANOS_PER_MS: f64 = 1e6;
+pub(crate) const NANOS_PER_MS: f64 = 1e6;
 
 impl SimTime {
     pub const ZERO: SimTime = SimTime(0);

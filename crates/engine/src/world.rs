@@ -17,6 +17,7 @@ use super::node::{Body, NODES_MAX, NodeId, NodeSpec};
 use super::process::{Context, Message, Process, Transport};
 use super::queue::EventQueue;
 use super::random::{Purpose, Stream, name_hash};
+use super::slab::{Slab, Slot};
 use super::time::{SimDuration, SimTime};
 use super::trace::{Trace, TraceKind};
 use std::collections::VecDeque;
@@ -34,10 +35,14 @@ pub struct InFlight {
 }
 
 /// The way of a message whose arrival is an event.
-fn way<P: Process>(arrives: SimTime, event: &Event<P>) -> Option<(InFlight, &P::Message)> {
-    match event {
-        Event::Arrive { from, to, sent, message } => {
-            Some((InFlight { from: *from, to: *to, class: message.class(), sent: *sent, arrives }, message))
+fn way<'a, P: Process>(
+    messages: &'a Slab<P::Message>,
+    arrives: SimTime,
+    event: &Event<P>,
+) -> Option<(InFlight, &'a P::Message)> {
+    match *event {
+        Event::Arrive { from, to, sent, message, class } => {
+            Some((InFlight { from, to, class, sent, arrives }, messages.get(message)))
         }
         _ => None,
     }
@@ -67,6 +72,7 @@ impl<P: Process> World<P> {
         let mut kernel = Kernel {
             now: SimTime::ZERO,
             queue: EventQueue::default(),
+            messages: Slab::default(),
             network: Network::new(seed, network, names, zones),
             trace: Trace::default(),
             faults: Vec::new(),
@@ -125,6 +131,11 @@ impl<P: Process> World<P> {
         self.kernel.queue.len()
     }
 
+    /// Messages that travel or occupy a core.
+    pub fn pending_messages(&self) -> usize {
+        self.kernel.messages.len()
+    }
+
     pub fn next_event_time(&self) -> Option<SimTime> {
         self.kernel.queue.next_time()
     }
@@ -140,12 +151,12 @@ impl<P: Process> World<P> {
 
     /// The same, with what they say.
     pub fn messages_in_flight(&self) -> impl Iterator<Item = (InFlight, &P::Message)> {
-        self.kernel.queue.iter().filter_map(|(arrives, event)| way(arrives, event))
+        self.kernel.queue.iter().filter_map(|(arrives, event)| way(&self.kernel.messages, arrives, event))
     }
 
     /// The message that arrives next, if that is what happens next.
     pub fn next_arrival(&self) -> Option<(InFlight, &P::Message)> {
-        way(self.kernel.queue.next_time()?, self.kernel.queue.next()?)
+        way(&self.kernel.messages, self.kernel.queue.next_time()?, self.kernel.queue.next()?)
     }
 
     /// The messages that a cut or a loss holds back between two nodes, the latest last.
@@ -157,8 +168,8 @@ impl<P: Process> World<P> {
 
     /// Processes everything up to and including `until`, and leaves the clock there.
     pub fn run_until(&mut self, until: SimTime, observer: &mut impl FnMut(SimTime, NodeId, P::Output)) {
-        while self.kernel.queue.next_time().is_some_and(|time| time <= until) {
-            self.step(observer);
+        while self.next_event(until) {
+            self.drain_outputs(observer);
         }
         self.kernel.now = self.kernel.now.max(until);
     }
@@ -166,14 +177,21 @@ impl<P: Process> World<P> {
     /// Processes one event; false if there is none.
     #[inline]
     pub fn step(&mut self, observer: &mut impl FnMut(SimTime, NodeId, P::Output)) -> bool {
-        let Some((time, event)) = self.kernel.queue.pop() else {
+        let has_stepped = self.next_event(SimTime::MAX);
+        self.drain_outputs(observer);
+        has_stepped
+    }
+
+    /// Processes one event; false if there is none by `until`. It is compiled once, whoever observes.
+    #[inline(never)]
+    fn next_event(&mut self, until: SimTime) -> bool {
+        let Some((time, event)) = self.kernel.queue.pop_until(until) else {
             return false;
         };
         assert!(time >= self.kernel.now, "time never goes back");
         self.kernel.now = time;
         self.kernel.events += 1;
         self.dispatch(event);
-        self.drain_outputs(observer);
         true
     }
 
@@ -181,17 +199,15 @@ impl<P: Process> World<P> {
         if self.kernel.outputs.is_empty() {
             return;
         }
-        let mut outputs = std::mem::take(&mut self.kernel.outputs);
-        for (node, output) in outputs.drain(..) {
+        for (node, output) in self.kernel.outputs.drain(..) {
             observer(self.kernel.now, node, output);
         }
-        self.kernel.outputs = outputs;
     }
 
-    #[inline]
+    #[inline(always)]
     fn dispatch(&mut self, event: Event<P>) {
         match event {
-            Event::Arrive { from, to, sent, message } => self.arrive(from, to, sent, message),
+            Event::Arrive { from, to, sent, message, class } => self.arrive((from, to), sent, message, class),
             Event::Served { node, incarnation, running } => self.served(node, incarnation, running),
             Event::Timer { node, incarnation, timer } => self.timer(node, incarnation, timer),
             Event::DiskDone { node, incarnation, request } => self.disk_done(node, incarnation, request),
@@ -209,6 +225,7 @@ impl<P: Process> World<P> {
         }
     }
 
+    #[cold]
     fn start(&mut self, node: NodeId, incarnation: u32) {
         let (kernel, place) = (&mut self.kernel, &mut self.nodes[node.index()]);
         if place.body.incarnation != incarnation {
@@ -235,19 +252,19 @@ impl<P: Process> World<P> {
         }
     }
 
-    fn arrive(&mut self, from: NodeId, to: NodeId, sent: SimTime, message: P::Message) {
+    #[inline(always)]
+    fn arrive(&mut self, (from, to): (NodeId, NodeId), sent: SimTime, slot: Slot, class: u8) {
         let kernel = &mut self.kernel;
         if kernel.links_faulty
             && let Some(fault) = kernel.cut_between(from, to)
         {
-            let link = kernel.network.link(from, to);
+            let (link, message) = (kernel.network.link(from, to), kernel.messages.remove(slot));
             kernel.stop(link, Stalled { sent, message, fault: Some(fault), caught: true });
             return;
         }
-        let class = message.class();
         let body = &self.nodes[to.index()].body;
         if !body.started {
-            return self.refuse(from, to, message);
+            return self.refuse(from, to, slot);
         }
         kernel.trace.fold(
             kernel.now,
@@ -255,22 +272,26 @@ impl<P: Process> World<P> {
             to.0.into(),
             u64::from(from.0) << 8 | u64::from(class),
         );
-        match message.handshake() {
+        if let Some(answer) = kernel.messages.get(slot).handshake() {
+            kernel.messages.remove(slot);
             // The listen queue of a process that stands still fills up.
-            Some(_) if body.is_paused() && !body.machine.has_room() => kernel.lose(to, class),
-            Some(answer) => kernel.send(to, from, answer),
-            None => self.submit(to, from, message),
+            if body.is_paused() && !body.machine.has_room() {
+                kernel.lose(to, class);
+            } else {
+                kernel.send(to, from, answer);
+            }
+        } else if body.machine.has_free_core() && !body.is_paused() {
+            self.serve(to, from, slot, SimDuration::ZERO);
+        } else {
+            self.queue_or_shed(to, from, slot);
         }
     }
 
-    /// Gives a message a core, queues it, or turns it away.
-    #[inline]
-    fn submit(&mut self, node: NodeId, from: NodeId, message: P::Message) {
+    /// A message finds no free core.
+    fn queue_or_shed(&mut self, node: NodeId, from: NodeId, slot: Slot) {
         let (kernel, place) = (&mut self.kernel, &mut self.nodes[node.index()]);
-        let body = &mut place.body;
-        if body.machine.has_free_core() && !body.is_paused() {
-            self.give_core(node, Job::Message { from, message }, SimDuration::ZERO);
-        } else if body.machine.has_room() || place.process.awaits(&message) {
+        let (body, message) = (&mut place.body, kernel.messages.remove(slot));
+        if body.machine.has_room() || place.process.awaits(&message) {
             if body.is_paused() {
                 kernel.count_paused(node, |touched| touched.delayed += 1);
             }
@@ -286,39 +307,38 @@ impl<P: Process> World<P> {
         }
     }
 
-    /// Begins a job on a free core; one that takes no time is over at once.
+    /// Gives a message a free core; one that takes no time is handled at once.
     #[inline]
-    fn give_core(&mut self, node: NodeId, job: Job<P::Message, P::Token>, waited: SimDuration) {
+    fn serve(&mut self, node: NodeId, from: NodeId, message: Slot, waited: SimDuration) {
         let (kernel, place) = (&mut self.kernel, &mut self.nodes[node.index()]);
         let body = &mut place.body;
-        let duration = match &job {
-            Job::Message { from, message } => {
-                place.process.service_time(*from, message, waited, &mut body.service_stream)
-            }
-            Job::Work { duration, .. } => *duration,
-        };
+        let duration =
+            place.process.service_time(from, kernel.messages.get(message), waited, &mut body.service_stream);
         if duration == SimDuration::ZERO {
             body.machine.served += 1;
-            self.handle(node, job, waited);
+            self.handle(node, Job::Message { from, message }, waited);
         } else {
-            kernel.begin_job(node, body, job, waited, duration);
+            kernel.begin_job(node, body, Job::Message { from, message }, waited, duration);
         }
     }
 
-    #[inline]
-    fn handle(&mut self, node: NodeId, job: Job<P::Message, P::Token>, waited: SimDuration) {
+    #[inline(always)]
+    fn handle(&mut self, node: NodeId, job: Job<Slot, P::Token>, waited: SimDuration) {
         let (kernel, place) = (&mut self.kernel, &mut self.nodes[node.index()]);
         let ctx = &mut Context { id: node, kernel, body: &mut place.body, waited };
         match job {
-            Job::Message { from, message } => place.process.on_message(from, message, ctx),
+            Job::Message { from, message } => {
+                place.process.on_message(from, ctx.kernel.messages.remove(message), ctx)
+            }
             Job::Work { token, .. } => place.process.on_done(token, ctx),
         }
     }
 
+    #[inline(always)]
     fn served(&mut self, node: NodeId, incarnation: u32, running: RunningJob<P>) {
         let (kernel, body) = (&mut self.kernel, &mut self.nodes[node.index()].body);
         if body.incarnation != incarnation {
-            return;
+            return kernel.abandon(&running);
         }
         if body.is_paused() {
             body.defer(kernel.now, Event::Served { node, incarnation, running });
@@ -335,11 +355,12 @@ impl<P: Process> World<P> {
         body.machine.busy_ns += kernel.now.since(running.0.began).0;
         body.machine.served += 1;
         self.handle(node, running.0.job, running.0.waited);
-        self.begin_queued(node);
+        if self.nodes[node.index()].body.machine.queue_len() > 0 {
+            self.begin_queued(node);
+        }
     }
 
     /// Gives free cores to jobs that wait.
-    #[inline]
     fn begin_queued(&mut self, node: NodeId) {
         loop {
             let body = &mut self.nodes[node.index()].body;
@@ -349,7 +370,16 @@ impl<P: Process> World<P> {
             let Some((since, job)) = body.machine.dequeue() else {
                 return;
             };
-            self.give_core(node, job, self.kernel.now.since(since));
+            let waited = self.kernel.now.since(since);
+            match job {
+                Job::Message { from, message } => {
+                    let message = self.kernel.messages.insert(message);
+                    self.serve(node, from, message, waited);
+                }
+                Job::Work { token, duration } => {
+                    self.kernel.begin_job(node, body, Job::Work { token, duration }, waited, duration)
+                }
+            }
         }
     }
 
@@ -386,6 +416,7 @@ impl<P: Process> World<P> {
         kernel.done = done;
     }
 
+    #[cold]
     fn stall_check(&mut self, link: usize) {
         let kernel = &mut self.kernel;
         let now = kernel.now;
@@ -411,6 +442,7 @@ impl<P: Process> World<P> {
     }
 
     /// Tells a process that its connections to `peer` were given up.
+    #[cold]
     fn broken(&mut self, node: NodeId, peer: NodeId) {
         let (kernel, place) = (&mut self.kernel, &mut self.nodes[node.index()]);
         if place.body.is_paused() {

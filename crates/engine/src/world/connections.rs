@@ -4,13 +4,15 @@ use super::World;
 use crate::event::Event;
 use crate::node::NodeId;
 use crate::process::{Message, Process, Transport};
+use crate::slab::Slot;
 use crate::time::SimTime;
 use std::collections::BTreeMap;
 
 impl<P: Process> World<P> {
     /// A message reaches a node where no process listens. A machine that lives says so.
     #[cold]
-    pub(super) fn refuse(&mut self, from: NodeId, to: NodeId, message: P::Message) {
+    pub(super) fn refuse(&mut self, from: NodeId, to: NodeId, slot: Slot) {
+        let message = self.kernel.messages.remove(slot);
         self.kernel.lose_at_down(to, message.class());
         if !self.nodes[to.index()].body.is_machine_dead()
             && let Some(refusal) = message.refusal()
@@ -53,18 +55,13 @@ impl<P: Process> World<P> {
                 gaps.entry(way.to).and_modify(|at| *at = way.arrives.min(*at)).or_insert(way.arrives);
             }
         }
-        let lost = self.kernel.queue.remove_where(|arrives, event| match event {
-            Event::Arrive { from, to, sent, message } if *from == node => {
-                let is_behind_gap = gaps.get(to).is_some_and(|gap| arrives >= *gap);
-                *sent > now || is_behind_gap && message.transport() == Transport::Stream
-            }
-            _ => false,
+        let lost = self.intercept(|way, message| {
+            let is_behind_gap = gaps.get(&way.to).is_some_and(|gap| way.arrives >= *gap);
+            way.from == node && (way.sent > now || is_behind_gap && message.transport() == Transport::Stream)
         });
         self.kernel.network.clear_links_from(node, now);
-        for event in &lost {
-            if let Event::Arrive { to, message, .. } = event {
-                self.kernel.lose(*to, message.class());
-            }
+        for (way, _) in &lost {
+            self.kernel.lose(way.to, way.class);
         }
         lost.len() as u64
     }

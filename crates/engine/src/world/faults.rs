@@ -132,7 +132,11 @@ impl<P: Process> World<P> {
         body.incarnation += 1;
         body.started = false;
         body.is_starting = false;
-        body.deferred.clear();
+        for (_, event) in body.deferred.drain(..) {
+            if let Event::Served { running, .. } = event {
+                self.kernel.abandon(&running);
+            }
+        }
         body.disk.crash(disk_lost);
         place.process = place.pristine.clone();
         body.machine.clear()

@@ -2,6 +2,8 @@
 
 use super::{InFlight, World, way};
 use crate::event::Event;
+use crate::kernel::Kernel;
+use crate::network::Trip;
 use crate::node::NodeId;
 use crate::process::{Message, Process};
 use crate::time::SimTime;
@@ -45,18 +47,23 @@ impl<P: Process> World<P> {
         &mut self,
         is_taken: impl Fn(&InFlight, &P::Message) -> bool,
     ) -> Vec<(InFlight, P::Message)> {
-        let is_taken = |arrives, event: &Event<P>| {
-            way(arrives, event).is_some_and(|(way, message)| is_taken(&way, message))
-        };
-        let mut taken = self.kernel.queue.take_where(is_taken);
-        taken.sort_unstable_by_key(|(due, _)| *due);
-        let messages = taken.iter().filter_map(|((arrives, _), event)| way(*arrives, event));
-        messages.map(|(way, message)| (way, message.clone())).collect()
+        let Kernel { queue, messages, .. } = &mut self.kernel;
+        let taken = queue.take_where(|arrives, event| {
+            way(messages, arrives, event).is_some_and(|(way, message)| is_taken(&way, message))
+        });
+        let ways = taken.into_iter().filter_map(|((arrives, _), event)| match event {
+            Event::Arrive { from, to, sent, message, class } => {
+                Some((InFlight { from, to, class, sent, arrives }, messages.remove(message)))
+            }
+            _ => None,
+        });
+        ways.collect()
     }
 
     /// Lets a message that was intercepted arrive: at once, or when it would have if that is later.
     pub fn deliver(&mut self, InFlight { from, to, sent, arrives, .. }: InFlight, message: P::Message) {
-        self.kernel.queue.push(arrives.max(self.kernel.now), Event::Arrive { from, to, sent, message });
+        let trip = Trip { leaves: sent, arrives: arrives.max(self.kernel.now) };
+        self.kernel.launch((from, to), trip, message.class(), message);
     }
 
     /// Counts a message that was intercepted as lost.

@@ -82,6 +82,26 @@ fn a_crash_loses_memory_and_unsynced_records_and_keeps_synced_ones() {
 }
 
 #[test]
+fn no_message_is_kept_of_a_process_that_died_at_work_or_in_a_pause() {
+    for is_paused in [false, true] {
+        let mut lab = three_probes();
+        for number in 0..5 {
+            lab.send(A, B, served_in(number, 10));
+        }
+        lab.run_until_ms(5);
+        assert_eq!(lab.world.pending_messages(), 2, "one on each core");
+        if is_paused {
+            lab.begin(FaultKind::Pause { nodes: lab.set(&[B]) });
+            lab.run_until_ms(20);
+        }
+        lab.begin(FaultKind::Crash { nodes: lab.set(&[B]), disk_lost: false });
+        lab.send(A, B, served_in(5, 10));
+        lab.run_until_ms(40);
+        assert_eq!(lab.world.pending_messages(), 0, "paused: {is_paused}");
+    }
+}
+
+#[test]
 fn a_crash_with_the_disk_lost_starts_from_nothing() {
     let mut lab = three_probes();
     lab.tell(B, Say::Append(1));

@@ -16,13 +16,21 @@ enum QueueStep {
     /// values, so that there are many ties.
     Push(u64),
     Pop,
+    /// Pops what is due within this distance.
+    PopWithin(u64),
+    /// Removes the events whose number has this remainder by seven.
+    Remove(usize),
 }
 
 fn queue_steps() -> impl Strategy<Value = Vec<QueueStep>> {
     let step = prop_oneof![
         5 => (0_u64..8).prop_map(QueueStep::Push),
         1 => any::<u32>().prop_map(|far| QueueStep::Push(u64::from(far) << 20)),
-        5 => Just(QueueStep::Pop),
+        // Within a tick or two of the wheel, across it, and around its horizon.
+        6 => prop_oneof![0_u64..5_000, 0_u64..9_000_000, 8_250_000_u64..8_400_000].prop_map(QueueStep::Push),
+        9 => Just(QueueStep::Pop),
+        2 => (0_u64..3_000_000).prop_map(QueueStep::PopWithin),
+        1 => (0_usize..40).prop_map(QueueStep::Remove),
     ];
     prop::collection::vec(step, 1..400)
 }
@@ -46,6 +54,18 @@ proptest! {
                     prop_assert_eq!(queue.pop(), expected);
                     now = expected.map_or(now, |(at, _)| at);
                 }
+                QueueStep::PopWithin(distance) => {
+                    let until = now + SimDuration(distance);
+                    let due = model.first_entry().filter(|first| first.key().0 <= until);
+                    let expected = due.map(|first| (first.key().0, first.remove()));
+                    prop_assert_eq!(queue.pop_until(until), expected);
+                    now = expected.map_or(until, |(at, _)| at);
+                }
+                QueueStep::Remove(remainder) => {
+                    let gone = model.extract_if(.., |_, event| *event % 7 == remainder);
+                    let expected: Vec<usize> = gone.map(|(_, event)| event).collect();
+                    prop_assert_eq!(queue.remove_where(|_, event| event % 7 == remainder), expected);
+                }
             }
             prop_assert_eq!(queue.len(), model.len());
             prop_assert_eq!(queue.is_empty(), model.is_empty());
@@ -63,6 +83,18 @@ proptest! {
         prop_assert_eq!(drained, expected);
         prop_assert_eq!(clone.len(), pending.len() + 1);
     }
+}
+
+#[test]
+fn an_event_that_is_earlier_than_the_last_one_taken_comes_next() {
+    let mut queue: EventQueue<u8> = EventQueue::default();
+    queue.push(SimTime::from_ms(20), 0);
+    queue.pop();
+    for (ms, event) in [(21, 3), (19, 2), (1, 1)] {
+        queue.push(SimTime::from_ms(ms), event);
+    }
+    queue.push(SimTime::MAX, 4);
+    assert_eq!(std::iter::from_fn(|| Some(queue.pop()?.1)).collect::<Vec<_>>(), [1, 2, 3, 4]);
 }
 
 #[test]

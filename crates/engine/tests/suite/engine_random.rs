@@ -478,3 +478,19 @@ fn exponential(rate_per_ms: f64) -> Distribution {
 fn pareto(scale_ms: f64, shape: f64) -> Distribution {
     Distribution::Pareto(Pareto { scale_ms, shape })
 }
+
+#[test]
+fn a_lognormal_time_is_its_definition_to_the_nanosecond() {
+    let draws = if std::env::var_os("FAULTLINE_LONG").is_some() { 20_000_000 } else { DRAWS };
+    // Usual ones, then those where an estimate is worst or of no use.
+    let cases = [(0.15, 0.3), (0.6, 0.25), (40.4, 0.04), (80.0, 0.4), (1.0, 2.0), (0.5, 10.0), (1e-6, 1.0)];
+    for (median_ms, sigma) in cases.into_iter().chain([(0.0, 1.0), (0.000_002_5, 0.0), (TIME_MS_MAX, 10.0)]) {
+        let distribution = Distribution::Lognormal(Lognormal { median_ms, sigma });
+        let mut stream = Stream::new(SEED, Purpose::Delay, 0);
+        let mut twin = stream.clone();
+        for draw in 0..draws {
+            let defined = SimDuration::from_ms_f64(median_ms * libm::exp(sigma * twin.normal()));
+            assert_eq!(distribution.sample(&mut stream), defined, "draw {draw} of {distribution:?}");
+        }
+    }
+}
