@@ -226,7 +226,10 @@ impl CacheNodes {
 
     /// The node that has a key.
     pub fn of(&self, key: KeyId) -> NodeId {
-        self.nodes[usize::from(self.place_of(key))]
+        match self.nodes[..] {
+            [only] => only,
+            _ => self.nodes[usize::from(self.place_of(key))],
+        }
     }
 
     pub fn all(&self) -> &[NodeId] {

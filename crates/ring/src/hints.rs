@@ -28,13 +28,27 @@ struct Kept {
 /// All hints of a node, by the replica that they are for.
 #[derive(Clone, Default)]
 pub struct Hints {
-    kept: Vec<Kept>,
+    /// In the order of the replicas, and only of those that ever had a hint: a ring can have a thousand.
+    kept: Vec<(u16, Kept)>,
     count: usize,
 }
 
 impl Hints {
-    pub fn new(nodes: usize) -> Hints {
-        Hints { kept: vec![Kept::default(); nodes], count: 0 }
+    /// The number of nodes does not matter.
+    pub fn new(_nodes: usize) -> Hints {
+        Hints::default()
+    }
+
+    fn find(&mut self, owner: u16) -> Option<&mut Kept> {
+        self.kept.iter_mut().find(|(other, _)| *other == owner).map(|(_, kept)| kept)
+    }
+
+    fn entry(&mut self, owner: u16) -> &mut Kept {
+        let place = self.kept.partition_point(|(other, _)| *other < owner);
+        if self.kept.get(place).is_none_or(|(other, _)| *other != owner) {
+            self.kept.insert(place, (owner, Kept::default()));
+        }
+        &mut self.kept[place].1
     }
 
     /// How many there are.
@@ -48,7 +62,7 @@ impl Hints {
 
     /// Keeps a write for a replica; false if the window is over or there are too many.
     pub fn keep(&mut self, owner: u16, key: KeyId, row: &Row, now: SimTime, window: SimDuration) -> bool {
-        let kept = &mut self.kept[usize::from(owner)];
+        let kept = self.entry(owner);
         if kept.keys.is_empty() {
             kept.since = now;
         }
@@ -60,31 +74,29 @@ impl Hints {
 
     /// Puts a hint in its place, whenever it was kept.
     pub fn put(&mut self, owner: u16, key: KeyId, row: &Row) -> bool {
-        if self.kept.len() <= usize::from(owner) {
-            self.kept.resize(usize::from(owner) + 1, Kept::default());
-        }
-        let kept = &mut self.kept[usize::from(owner)];
+        let kept = self.entry(owner);
         let place = kept.rows.entry(key);
-        if place.is_empty() {
+        let is_new = place.is_empty();
+        if is_new {
             if kept.keys.len() >= HINTS_MAX {
                 return false;
             }
             kept.keys.push_back(key);
-            self.count += 1;
         }
         place.merge(row);
+        self.count += usize::from(is_new);
         true
     }
 
     /// What is kept of a key, and for which replica.
     pub fn of(&self, key: KeyId) -> impl Iterator<Item = (u16, &Row)> {
-        let rows = (0..).zip(&self.kept).filter_map(move |(owner, kept)| Some((owner, kept.rows.get(key)?)));
+        let rows = self.kept.iter().filter_map(move |(owner, kept)| Some((*owner, kept.rows.get(key)?)));
         rows.filter(|(_, row)| !row.is_empty())
     }
 
     /// Adds what is kept of a key for anybody.
     pub fn merge_into(&self, key: KeyId, row: &mut Row) {
-        let kept = self.kept.iter().filter(|kept| !kept.keys.is_empty());
+        let kept = self.kept.iter().map(|(_, kept)| kept).filter(|kept| !kept.keys.is_empty());
         for other in kept.filter_map(|kept| kept.rows.get(key)) {
             row.merge(other);
         }
@@ -98,7 +110,7 @@ impl Hints {
         again_after: SimDuration,
         count: usize,
     ) -> Vec<(KeyId, Row)> {
-        let kept = &mut self.kept[usize::from(owner)];
+        let Some(kept) = self.find(owner) else { return Vec::new() };
         if kept.on_their_way > 0 && now.since(kept.sent) < again_after {
             return Vec::new();
         }
@@ -110,7 +122,7 @@ impl Hints {
 
     /// A replica has the row with this stamp that was kept for it: whether it is gone from here.
     pub fn delivered(&mut self, owner: u16, key: KeyId, stamp: u64) -> bool {
-        let Some(kept) = self.kept.get_mut(usize::from(owner)) else {
+        let Some(kept) = self.find(owner) else {
             return false;
         };
         let Some(place) = kept.keys.iter().position(|other| *other == key) else {
@@ -130,14 +142,13 @@ impl Hints {
 
     /// Replicas for which there is something.
     pub fn owners(&self) -> impl Iterator<Item = (u16, usize)> + '_ {
-        let kept = self.kept.iter().enumerate().filter(|(_, kept)| !kept.keys.is_empty());
-        kept.map(|(owner, kept)| (owner as u16, kept.keys.len()))
+        let kept = self.kept.iter().filter(|(_, kept)| !kept.keys.is_empty());
+        kept.map(|(owner, kept)| (*owner, kept.keys.len()))
     }
 
-    /// As after a restart of one of so many nodes: nothing is on its way, and windows begin anew.
-    pub fn restarted(&mut self, nodes: usize, now: SimTime) {
-        self.kept.resize(nodes, Kept::default());
-        for kept in &mut self.kept {
+    /// As after a restart of one of any number of nodes: nothing is on its way, and windows begin anew.
+    pub fn restarted(&mut self, _nodes: usize, now: SimTime) {
+        for (_, kept) in &mut self.kept {
             kept.on_their_way = 0;
             kept.since = now;
         }

@@ -3,6 +3,7 @@
 use super::operation::KeyId;
 use faultline_engine::order::places_by;
 use faultline_engine::random::mix;
+use std::iter::repeat_n;
 use std::rc::Rc;
 
 /// All keys of a run, shared by everything in it.
@@ -82,17 +83,24 @@ impl KeySpace {
     fn of(names: Names, count: usize, scripted: Vec<String>, shard_values: Rc<[Option<u32>]>) -> KeySpace {
         let mut prefixes = Vec::with_capacity(count);
         let mut tokens = Vec::with_capacity(count);
-        let mut stand = |name: &str, rows: usize| {
-            prefixes.resize(prefixes.len() + rows, prefix_of(name));
-            tokens.resize(tokens.len() + rows, token_of(name.as_bytes()));
+        let mut stand = |name: &[u8], rows: usize| {
+            prefixes.extend(repeat_n(prefix_of(name), rows));
+            tokens.extend(repeat_n(token_of(name), rows));
         };
         match &names {
-            Names::Grouped(groups) => groups.iter().for_each(|group| stand(&group.name, group.rows as usize)),
-            names => (0..count as u32).for_each(|key| stand(&placing_name(names, &shard_values, key), 1)),
+            Names::Grouped(groups) => {
+                groups.iter().for_each(|group| stand(group.name.as_bytes(), group.rows as usize))
+            }
+            Names::Generated if shard_values.is_empty() => {
+                (0..count as u32).for_each(|key| stand(generated_name(key, &mut [0; _]), 1))
+            }
+            names => {
+                (0..count as u32).for_each(|key| stand(placing_name(names, &shard_values, key).as_bytes(), 1))
+            }
         }
-        scripted.iter().for_each(|name| stand(name, 1));
+        scripted.iter().for_each(|name| stand(name.as_bytes(), 1));
         let count = prefixes.len();
-        let order = places_by(count, |key| prefixes[key]);
+        let order = ordered(&prefixes);
         let mut ranks = vec![0; count];
         for (rank, key) in order.iter().enumerate() {
             ranks[*key as usize] = rank as u32;
@@ -201,10 +209,7 @@ fn placing_name(names: &Names, shard_values: &[Option<u32>], key: KeyId) -> Stri
 
 fn name_of(names: &Names, key: KeyId) -> String {
     match names {
-        Names::Generated => {
-            let letter = (b'A' + (mix(u64::from(key)) % 26) as u8) as char;
-            format!("{letter}{key:05}")
-        }
+        Names::Generated => generated_name(key, &mut [0; _]).iter().copied().map(char::from).collect(),
         Names::Recorded(names) => names[key as usize].clone(),
         Names::Grouped(groups) => {
             let group = &groups[groups.partition_point(|group| group.first <= key) - 1];
@@ -213,10 +218,33 @@ fn name_of(names: &Names, key: KeyId) -> String {
     }
 }
 
+/// A letter and at least five digits. Every run names all its keys, for which `format!` is slow.
+fn generated_name(key: KeyId, room: &mut [u8; 11]) -> &[u8] {
+    let (name, mut left) = (&mut room[..key.max(10_000).ilog10() as usize + 2], key);
+    for digit in name.iter_mut().rev() {
+        (*digit, left) = (b'0' + (left % 10) as u8, left / 10);
+    }
+    name[0] = b'A' + (mix(u64::from(key)) % 26) as u8;
+    name
+}
+
+/// All keys in the order of their prefixes. Under one letter, generated keys are mostly in order already.
+fn ordered(prefixes: &[u64]) -> Vec<KeyId> {
+    let mut by_letter: [Vec<KeyId>; 26] = Default::default();
+    for (key, prefix) in (0..).zip(prefixes) {
+        by_letter[usize::from(prefix.to_be_bytes()[0] - b'A')].push(key);
+    }
+    let mut order = Vec::with_capacity(prefixes.len());
+    for keys in &by_letter {
+        let places = places_by(keys.len(), |place| prefixes[keys[place] as usize]);
+        order.extend(places.iter().map(|place| keys[*place as usize]));
+    }
+    order
+}
+
 /// Eight characters of a name from its first ASCII letter on, in capitals, padded with zeros;
 /// a name without a letter stands under A.
-fn prefix_of(name: &str) -> u64 {
-    let bytes = name.as_bytes();
+fn prefix_of(bytes: &[u8]) -> u64 {
     let start = bytes.iter().position(u8::is_ascii_alphabetic);
     let from_letter = start.map_or(&b"A"[..], |start| &bytes[start..]);
     let mut prefix = [0; 8];

@@ -5,6 +5,7 @@ use super::{MySql, SUSPENDED_MAX};
 use crate::event::{SqlHost, SqlTimer, SqlToken};
 use crate::message::{Remaining, Row, SqlMessage};
 use crate::query_proxy::gather::answer_with_rows;
+use crate::shard_map::KeyRange;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime, Ticket};
 use faultline_workload::operation::{Cause, KeyId, OperationKind, Request, Response, ServedBy};
 use faultline_workload::tally::Tally;
@@ -105,7 +106,7 @@ impl MySql {
     }
 
     pub(super) fn owns(&self, key: KeyId) -> bool {
-        self.range.is_some_and(|range| range.contains(self.settings.point(key)))
+        self.range.is_some_and(|range| range == KeyRange::ALL || range.contains(self.settings.point(key)))
     }
 
     pub(super) fn is_frozen(&self, key: KeyId) -> bool {
