@@ -17,6 +17,7 @@ use super::transactions::Audit;
 use super::unattended::Unattended;
 use super::watcher::{Notable, Watcher};
 use faultline_check::history::Operation;
+use faultline_check::sessions::{Sessions, Versions};
 use faultline_engine::{FaultId, FaultKind, NodeId, PagedVec, SimDuration, SimTime, Touched, World};
 use faultline_measure::convergence::Convergence;
 use faultline_measure::cost::PaidUse;
@@ -309,6 +310,12 @@ impl ClusterRun {
 
     pub fn keep_history(&mut self) {
         self.watcher.recorder.keep_history();
+    }
+
+    /// Stops the checkers whose findings are only told or reported. Every promise is judged as before.
+    pub fn check_only_promises(&mut self) {
+        self.watcher.recorder.sessions = Sessions::new(Versions::Nothing);
+        self.audit.is_only_on_request = true;
     }
 
     /// Keeps what travels from now on.

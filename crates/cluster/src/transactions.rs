@@ -37,6 +37,8 @@ pub struct Audit {
     pub repeated_effects: u64,
     at: SimTime,
     has_told_negative: bool,
+    /// Nobody listens to what the audit of each second would tell.
+    pub(super) is_only_on_request: bool,
 }
 
 impl Audit {
@@ -239,11 +241,8 @@ impl ClusterRun {
     /// Once a second: tells what has gone wrong since the last audit.
     pub(super) fn audit_transactions(&mut self) {
         let now = self.world.now();
-        let Some(ledger) =
-            self.watcher.recorder.transactions.as_deref().filter(|_| now.since(self.audit.at) >= AUDIT_EVERY)
-        else {
-            return;
-        };
+        let is_due = now.since(self.audit.at) >= AUDIT_EVERY && !self.audit.is_only_on_request;
+        let Some(ledger) = self.watcher.recorder.transactions.as_deref().filter(|_| is_due) else { return };
         let mut audit = Audit { at: now, ..self.audit.clone() };
         // Checks that are spaced like this take linear time together.
         if (ledger.recorded() - audit.findings.transactions) * 8 > ledger.in_window() {

@@ -197,6 +197,19 @@ impl Standing {
     }
 }
 
+/// Whether a promise is broken in a way that the rest of the run cannot undo. It costs little to ask.
+pub fn is_broken_for_good(promise: Promise, run: &ClusterRun, script: &Script) -> bool {
+    let only_grows = match promise {
+        // What a ring or a service seems to have lost can still turn up.
+        Promise::NoAcknowledgedWriteLost => {
+            run.recorder().counts.lost_writes > 0 && run.recorder().service.is_none()
+        }
+        Promise::NeverOlderThan { .. } | Promise::OnePrimary | Promise::NeverNegative => true,
+        _ => false,
+    };
+    only_grows && Standing::of(promise, run, script).is_broken
+}
+
 /// Writes that no provider has heard of, and that none will.
 fn effects_missing(run: &ClusterRun) -> u64 {
     run.copies()

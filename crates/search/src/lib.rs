@@ -13,6 +13,7 @@ mod chance;
 mod course;
 pub mod descent;
 pub mod finding;
+mod forks;
 mod guesses;
 pub mod lineage;
 mod plan;

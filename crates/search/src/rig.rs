@@ -1,9 +1,10 @@
 //! Does the runs of a search. Each thread or worker has a rig of its own.
 //!
 //! All schedules are alike until their first fault. So a rig runs the design once without faults, and every trial begins
-//! with a copy of that world from just before its first fault.
+//! with a copy of that world from just before its first fault, or with a later one of a trial that began in the same way.
 
 use super::finding::Break;
+use super::forks::Forks;
 use super::lineage::Lineage;
 use super::stage::{Stage, end_ms};
 use super::weighing::{Weighed, weigh, weigh_pair};
@@ -12,17 +13,20 @@ use faultline_cluster::run::ClusterRun;
 use faultline_cluster::tap::Wanted;
 use faultline_engine::{SimDuration, SimTime};
 use faultline_quantity::Unit;
-use faultline_report::promises::Standing;
+use faultline_report::promises::{Standing, is_broken_for_good};
 use faultline_scenario::promise::Promise;
 use faultline_scenario::{Scenario, ScenarioError};
 use faultline_session::Session;
 use faultline_session::script::Script;
+use faultline_session::state::State;
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
 
 /// Writes that a look at a run should see, and the shortest and longest look.
 const LOOK_WRITES: f64 = 20.0;
 const LOOK_MS: (f64, f64) = (300.0, 4_000.0);
+/// How often a trial is asked whether its outcome is certain, and the least time that is worth a fork.
+const STRIDE: SimDuration = SimDuration::from_ms(250);
 
 /// A piece of work whose result depends on the quest alone.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -31,7 +35,8 @@ pub enum Job {
         faults: Schedule,
         /// The moment from which the lineage is taken.
         look_ms: Option<f64>,
-        /// Whether the run goes to its end even if the promise has held through the aftermath.
+        /// Whether the run goes to its end even if the promise has held through the aftermath. Of such a run with faults only
+        /// the verdict is wanted, so it ends as soon as the promise is broken for good.
         is_whole: bool,
     },
     /// Runs a breaking schedule from the start, as anybody would who opens it.
@@ -69,13 +74,20 @@ pub struct Rig {
     quest: Quest,
     stage: Stage,
     calm: Session,
+    forks: Forks,
+    shared: SimDuration,
 }
 
 impl Rig {
     pub fn new(quest: &Quest) -> Result<Rig, QuestError> {
         let stage = Stage::new(quest)?;
         let calm = Session::open(stage.scenario.clone(), None, Vec::new(), None)?;
-        Ok(Rig { quest: quest.clone(), stage, calm })
+        Ok(Rig { quest: quest.clone(), stage, calm, forks: Forks::default(), shared: SimDuration::ZERO })
+    }
+
+    /// The simulated time behind first faults that trials have taken over from earlier ones. No result depends on it.
+    pub fn shared(&self) -> SimDuration {
+        self.shared
     }
 
     /// Does a job that a search for the same quest has handed out.
@@ -92,32 +104,71 @@ impl Rig {
     }
 
     fn trial(&mut self, faults: &Schedule, look_ms: Option<f64>, is_whole: bool) -> Tried {
-        let Rig { stage, calm, .. } = self;
-        let begin = moment(faults.first().map_or(0.0, |first| first.at_ms));
-        calm.run_until(begin);
-        let mut state = calm.state_before(begin);
         let script = Script::new(faults, &[]);
-        let lineage = look_ms.map(|look_ms| {
-            let workload = &stage.scenario.workload;
-            let writes_per_ms = workload.rate_per_s * (1.0 - workload.reads).max(0.001) / 1e3;
-            let until = moment(look_ms + (LOOK_WRITES / writes_per_ms).clamp(LOOK_MS.0, LOOK_MS.1));
-            state.run_until(moment(look_ms), &script);
-            state.clusters[0].begin_tap(Wanted::Everything);
-            state.run_until(until.min(calm.end()), &script);
-            let tap = state.clusters[0].end_tap().expect("it was begun");
-            Lineage::of(stage, &state.clusters[0], &tap, moment(look_ms))
-        });
+        let (promise, end) = (self.stage.promise, self.calm.end());
+        let begin = moment(faults.first().map_or(0.0, |first| first.at_ms));
         let lifted_ms = faults.iter().map(end_ms).fold(0.0, f64::max);
-        let enough = stage.aftermath_ms.filter(|_| !is_whole).map_or(calm.end(), |ms| moment(lifted_ms + ms));
-        state.run_until(enough.clamp(state.now, calm.end()), &script);
-        let mut standing = Standing::of(stage.promise, &state.clusters[0], &script);
-        // Only the whole run counts: what seems lost can still turn up.
-        if standing.is_broken && state.now < calm.end() {
-            state.run_until(calm.end(), &script);
-            standing = Standing::of(stage.promise, &state.clusters[0], &script);
+        let aftermath_ms = self.stage.aftermath_ms.filter(|_| !is_whole);
+        let enough = aftermath_ms.map_or(end, |ms| moment(lifted_ms + ms).min(end));
+        let is_certain = |state: &State| {
+            is_whole && !faults.is_empty() && is_broken_for_good(promise, &state.clusters[0], &script)
+        };
+        // A trial ends at the same moment whichever fork it began with: none is past that, and strides count from zero.
+        let fork = self.forks.latest(&script, look_ms.map_or(enough, moment));
+        let mut state = match fork.filter(|fork| fork.now > begin && !is_certain(fork)) {
+            Some(fork) => {
+                self.shared = self.shared + fork.now.since(begin);
+                fork
+            }
+            None => self.calm_until(begin, &script),
+        };
+        let lineage = look_ms.map(|look_ms| self.look(&mut state, &script, look_ms));
+        while state.now < enough && !is_certain(&state) {
+            let until = SimTime((state.now.0 + 1).next_multiple_of(STRIDE.0));
+            self.run_and_fork(&mut state, &script, until.min(enough));
         }
-        let (closeness, strain) = closeness(stage.promise, &standing, &state.clusters[0]);
+        let mut standing = Standing::of(promise, &state.clusters[0], &script);
+        // Only the whole run counts: what seems lost can still turn up.
+        if standing.is_broken && state.now < end && !is_whole {
+            state.run_until(end, &script);
+            standing = Standing::of(promise, &state.clusters[0], &script);
+        }
+        let (closeness, strain) = closeness(promise, &standing, &state.clusters[0]);
         Tried { standing, closeness, strain, simulated_ms: state.now.since(begin).as_ms_f64(), lineage }
+    }
+
+    /// The state in which the first fault of a script has just begun.
+    fn calm_until(&mut self, begin: SimTime, script: &Script) -> State {
+        self.calm.run_until(begin);
+        let mut state = self.calm.state_before(begin);
+        state.clusters[0].check_only_promises();
+        state.run_until(begin, script);
+        state
+    }
+
+    /// Goes on to `until`, and keeps the state before each act on the way: the next schedule may differ from there on.
+    fn run_and_fork(&mut self, state: &mut State, script: &Script, until: SimTime) {
+        while let Some((at, _)) = script.act_after(state.acts_done).filter(|(at, _)| *at <= until) {
+            let last = state.acts_done.checked_sub(1).and_then(|last| script.act_after(last));
+            if state.now.0 + 1 < at.0 && last.is_some_and(|(last, _)| at.since(last) >= STRIDE) {
+                state.run_until(SimTime(at.0 - 1), script);
+                self.forks.keep(script, state);
+            }
+            state.run_until(at, script);
+        }
+        state.run_until(until, script);
+    }
+
+    /// Takes the lineage of a stretch.
+    fn look(&mut self, state: &mut State, script: &Script, look_ms: f64) -> Lineage {
+        let workload = &self.stage.scenario.workload;
+        let writes_per_ms = workload.rate_per_s * (1.0 - workload.reads).max(0.001) / 1e3;
+        let until = moment(look_ms + (LOOK_WRITES / writes_per_ms).clamp(LOOK_MS.0, LOOK_MS.1));
+        self.run_and_fork(state, script, moment(look_ms));
+        state.clusters[0].begin_tap(Wanted::Everything);
+        state.run_until(until.min(self.calm.end()), script);
+        let tap = state.clusters[0].end_tap().expect("it was begun");
+        Lineage::of(&self.stage, &state.clusters[0], &tap, moment(look_ms))
     }
 }
 

@@ -1,5 +1,6 @@
 //! The tests of this crate, in one binary.
 
 mod known_designs;
+mod rig;
 mod search;
 mod shrink;
