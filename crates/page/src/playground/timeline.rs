@@ -52,11 +52,12 @@ pub fn Timeline(props: &Props) -> Html {
     let share = |time_ns: u64| (time_ns as f64 / props.end_ns.max(1) as f64).clamp(0.0, 1.0);
     let head = share(props.moment.time_ns);
     {
-        // The charts below show the same place: the whole section knows it.
+        // Charts below show the same place, so the whole section knows it. That restyles all of the section, and is left out
+        // where the timeline has its own chart.
         let bar = bar.clone();
-        use_effect_with((head * 10_000.0) as i64, move |head| {
+        use_effect_with(props.chart.is_none().then_some((head * 10_000.0) as i64), move |head| {
             let section = bar.cast::<Element>().and_then(|bar| bar.closest(".time").ok().flatten());
-            if let Some(section) = section {
+            if let (Some(section), Some(head)) = (section, head) {
                 let style = wasm_bindgen::JsCast::unchecked_into::<HtmlElement>(section).style();
                 let _ = style.set_property("--head", &format!("{:.4}", *head as f64 / 10_000.0));
             }
