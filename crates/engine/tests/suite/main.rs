@@ -8,5 +8,6 @@ mod engine_network;
 mod engine_power;
 mod engine_queue;
 mod engine_random;
+mod engine_table;
 mod probe;
 mod queueing;
