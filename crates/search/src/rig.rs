@@ -150,7 +150,9 @@ impl Rig {
     fn run_and_fork(&mut self, state: &mut State, script: &Script, until: SimTime) {
         while let Some((at, _)) = script.act_after(state.acts_done).filter(|(at, _)| *at <= until) {
             let last = state.acts_done.checked_sub(1).and_then(|last| script.act_after(last));
-            if state.now.0 + 1 < at.0 && last.is_some_and(|(last, _)| at.since(last) >= STRIDE) {
+            let is_new = state.now.0 + 1 < at.0 && last.is_some_and(|(last, _)| at.since(last) >= STRIDE);
+            // Schedules of one fault hardly ever begin alike.
+            if is_new && self.stage.model.in_all > 1 {
                 state.run_until(SimTime(at.0 - 1), script);
                 self.forks.keep(script, state);
             }
