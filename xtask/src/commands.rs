@@ -57,6 +57,7 @@ fn say_how_long() {
 fn bench() -> Result<()> {
     site::build(&Compiling::set_up(For::Hosts)?)?;
     process::run(&mut cargo(&["build", "--release", "--package", "faultline"]))?;
+    process::run(&mut browser_tests::script("bench-response.mjs", "release")?)?;
     process::run(&mut browser_tests::script("bench.mjs", "release")?)
 }
 
