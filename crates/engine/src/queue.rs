@@ -146,13 +146,8 @@ impl<E> EventQueue<E> {
         self.wheel.keys().chain(self.heap.keys()).map(|key| (SimTime(key.time), self.events.get(key.slot())))
     }
 
-    /// Takes out the events that `is_gone` names, in the order in which they were due. It rebuilds the whole heap.
-    pub fn remove_where(&mut self, is_gone: impl Fn(SimTime, &E) -> bool) -> Vec<E> {
-        self.take_where(is_gone).into_iter().map(|(_, event)| event).collect()
-    }
-
-    /// The same, each with its time and its rank among the events of that time.
-    pub fn take_where(&mut self, is_gone: impl Fn(SimTime, &E) -> bool) -> Vec<((SimTime, u64), E)> {
+    /// Takes out the events that `is_gone` names, with their times, in the order in which they were due. It rebuilds the whole heap.
+    pub fn remove_where(&mut self, is_gone: impl Fn(SimTime, &E) -> bool) -> Vec<(SimTime, E)> {
         let is_gone = |key: &Key| is_gone(SimTime(key.time), self.events.get(key.slot()));
         let mut gone = Heap::default();
         for key in self.wheel.keys().filter(is_gone).collect::<Vec<Key>>() {
@@ -165,7 +160,7 @@ impl<E> EventQueue<E> {
         let mut taken = Vec::new();
         while let Some(key) = gone.first() {
             gone.remove_first();
-            taken.push(((SimTime(key.time), key.order), self.events.remove(key.slot())));
+            taken.push((SimTime(key.time), self.events.remove(key.slot())));
         }
         taken
     }

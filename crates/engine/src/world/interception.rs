@@ -48,10 +48,10 @@ impl<P: Process> World<P> {
         is_taken: impl Fn(&InFlight, &P::Message) -> bool,
     ) -> Vec<(InFlight, P::Message)> {
         let Kernel { queue, messages, .. } = &mut self.kernel;
-        let taken = queue.take_where(|arrives, event| {
+        let taken = queue.remove_where(|arrives, event| {
             way(messages, arrives, event).is_some_and(|(way, message)| is_taken(&way, message))
         });
-        let ways = taken.into_iter().filter_map(|((arrives, _), event)| match event {
+        let ways = taken.into_iter().filter_map(|(arrives, event)| match event {
             Event::Arrive { from, to, sent, message, class } => {
                 Some((InFlight { from, to, class, sent, arrives }, messages.remove(message)))
             }

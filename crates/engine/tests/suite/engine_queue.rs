@@ -63,7 +63,7 @@ proptest! {
                 }
                 QueueStep::Remove(remainder) => {
                     let gone = model.extract_if(.., |_, event| *event % 7 == remainder);
-                    let expected: Vec<usize> = gone.map(|(_, event)| event).collect();
+                    let expected: Vec<(SimTime, usize)> = gone.map(|((at, _), event)| (at, event)).collect();
                     prop_assert_eq!(queue.remove_where(|_, event| event % 7 == remainder), expected);
                 }
             }
