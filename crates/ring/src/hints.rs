@@ -34,7 +34,7 @@ pub struct Hints {
 }
 
 impl Hints {
-    /// The number of nodes does not matter.
+    /// The number of nodes is not needed, here or in [`restarted`](Self::restarted). Released programs pass it.
     pub fn new(_nodes: usize) -> Hints {
         Hints::default()
     }
@@ -146,7 +146,7 @@ impl Hints {
         kept.map(|(owner, kept)| (*owner, kept.keys.len()))
     }
 
-    /// As after a restart of one of any number of nodes: nothing is on its way, and windows begin anew.
+    /// As after a restart: nothing is on its way, and windows begin anew.
     pub fn restarted(&mut self, _nodes: usize, now: SimTime) {
         for (_, kept) in &mut self.kept {
             kept.on_their_way = 0;
