@@ -180,6 +180,8 @@ pub struct MySql {
     durable: u64,
     source_sequence: u64,
     source_heard: SimTime,
+    /// The transaction after which it has last pulled.
+    pulled: u64,
     /// On its source's clock: everything committed until then is executed here.
     fresh_at: u64,
     promoting: Option<(NodeId, u32)>,
@@ -238,6 +240,7 @@ impl MySql {
             durable: 0,
             source_sequence: 0,
             source_heard: SimTime::ZERO,
+            pulled: 0,
             fresh_at: 0,
             promoting: None,
             arranged: settings.first_map.shards[shard].primary,

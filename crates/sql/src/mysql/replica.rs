@@ -1,7 +1,7 @@
 //! Replication at the replica: the relay log, its appliers, and copies of everything.
 
 use super::errant::Divergence;
-use super::source::BATCH_ENTRIES;
+use super::source::{BATCH_ENTRIES, BATCHES_PER_PULL};
 use super::{BINLOG, MySql, Standing};
 use crate::binlog::{BINLOG_ENTRIES_MAX, Change, Entry, EpochStart, Logged, Position, start_epoch};
 use crate::event::{SqlEvent, SqlHost, SqlToken};
@@ -91,6 +91,7 @@ impl MySql {
         {
             self.restoring = None;
             self.source_heard = ctx.monotonic();
+            self.pulled = self.logged_to();
             ctx.send(source, SqlMessage::Pull { position: self.received() });
         }
     }
@@ -138,8 +139,9 @@ impl MySql {
         } else {
             self.acknowledge(ctx);
         }
-        // A batch that did not reach the end of the source's log wants another one.
-        if entries.len() as u64 == BATCH_ENTRIES {
+        // Only the last batch of an answer asks for more: else each would bring all the others again.
+        let answered_to = self.pulled + BATCHES_PER_PULL * BATCH_ENTRIES;
+        if before < answered_to && answered_to <= self.logged_to() {
             self.pull_if_behind(ctx);
         }
         self.apply_next(ctx);

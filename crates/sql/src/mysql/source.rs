@@ -6,12 +6,14 @@ use crate::event::{SqlHost, SqlTimer};
 use crate::message::SqlMessage;
 use crate::tables::Tables;
 use faultline_engine::order::ascending;
-use faultline_engine::{Context, NodeId, SimDuration};
+use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 use std::rc::Rc;
 
 /// Transactions in one batch of catching up, and batches sent for one pull.
 pub(super) const BATCH_ENTRIES: u64 = 256;
-const BATCHES_PER_PULL: u64 = 16;
+pub(super) const BATCHES_PER_PULL: u64 = 16;
+/// A pull that repeats another within this time was sent before the answer to that one could arrive.
+const REPEATED_WITHIN: SimDuration = SimDuration::from_ms(100);
 
 /// A replica that follows this source.
 #[derive(Clone)]
@@ -23,6 +25,8 @@ pub(super) struct Subscriber {
     acknowledged: u64,
     /// The copy it is taking.
     snapshot: Option<Tables>,
+    /// Its last pull of more than a batch, and when that was answered.
+    long_pull: Option<(Position, SimTime)>,
 }
 
 impl Subscriber {
@@ -61,7 +65,8 @@ impl MySql {
         }
         let at =
             self.subscribers.iter().position(|subscriber| subscriber.node == replica).unwrap_or_else(|| {
-                let subscriber = Subscriber { node: replica, sent: 0, acknowledged: 0, snapshot: None };
+                let subscriber =
+                    Subscriber { node: replica, sent: 0, acknowledged: 0, snapshot: None, long_pull: None };
                 self.subscribers.push(subscriber);
                 self.subscribers.len() - 1
             });
@@ -80,6 +85,14 @@ impl MySql {
             return;
         }
         self.subscribers[at].snapshot = None;
+        // Heartbeats and pulls that a cut or a pause has held back come all at once.
+        if end > position.sequence + BATCH_ENTRIES {
+            let (now, last) = (ctx.monotonic(), &mut self.subscribers[at].long_pull);
+            if last.is_some_and(|(from, then)| from == position && now.since(then) < REPEATED_WITHIN) {
+                return;
+            }
+            *last = Some((position, now));
+        }
         let mut sent = position.sequence;
         for _ in 0..BATCHES_PER_PULL {
             let upto = end.min(sent + BATCH_ENTRIES);
