@@ -32,11 +32,36 @@ pub fn show() {
         ];
         with(&shop(), &changes)
     };
+    let design = |parts: Value, wires: Value| {
+        let changes = [
+            ("/clusters", json!([{"design": {"parts": parts, "wires": wires}}])),
+            ("/workload", json!({"rate_per_s": 500, "reads": 0, "zipf_theta": 0})),
+            ("/duration_ms", json!(30_000)),
+        ];
+        with(&shop(), &changes)
+    };
+    let backlog = design(
+        json!({
+            "people": {"users": {}}, "app": {"service": {}}, "db": {"database": {}},
+            "log": {"event_log": {}}, "workers": {"workers": {}}, "mail": {"third_party": {}}
+        }),
+        json!([["people", "app"], ["app", "db"], ["app", "log"], ["workers", "log"], ["workers", "mail"]]),
+    );
+    let replica_away = |for_ms: u32| {
+        let pair = design(
+            json!({"people": {"users": {}}, "db": {"database": {"replicas": 1}}}),
+            json!([["people", "db"]]),
+        );
+        let crash = json!([{"at_ms": 2_000, "for_ms": for_ms, "do": {"crash": {"nodes": {"nodes": ["db-mysql-1-2"]}}}}]);
+        with(&pair, &[("/faults", crash), ("/duration_ms", json!(for_ms * 2))])
+    };
     println!("{:<40}{:>8}{:>8}{:>8}", "ten times the", "events", "time", "memory");
     line("duration of a shop", &shop(), &ten_times_as_long(&shop()));
     line("load of a shop", &quiet, &busy);
     line("load of a shop with a dead service", &with_dead_service(&quiet), &with_dead_service(&busy));
     line("machines and load of a shop", &quiet, &large);
+    line("duration of a growing backlog", &backlog, &ten_times_as_long(&backlog));
+    line("duration with a replica away for half", &replica_away(10_000), &replica_away(100_000));
     line("transactions of isolation-levels", &transactions, &ten_times_as_long(&transactions));
     line("nodes and load of a ring of 50", &ring(50), &ring(500));
 }

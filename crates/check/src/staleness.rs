@@ -163,6 +163,11 @@ impl AcknowledgedWrites {
             .filter(move |content| content.is_newer_than(&survivor))
     }
 
+    /// The keys that have an acknowledged write, in ascending order.
+    pub fn written_keys(&self) -> impl Iterator<Item = KeyId> + '_ {
+        (0..).zip(self.keys.iter()).filter(|(_, writes)| writes.is_some()).map(|(key, _)| key)
+    }
+
     pub fn key_count(&self) -> usize {
         self.keys.len()
     }

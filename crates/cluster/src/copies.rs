@@ -3,6 +3,7 @@
 use super::role::Role;
 use super::run::ClusterRun;
 use super::watcher::Notable;
+use faultline_engine::order::ascending;
 use faultline_engine::{NodeId, SimDuration};
 use faultline_event_log::entries::Offsets;
 use faultline_measure::copies::{CopyLedger, DerivedCopy};
@@ -108,13 +109,13 @@ impl ClusterRun {
         ledger.copies.iter().flat_map(DerivedCopy::owed).map(|(.., key)| key).collect()
     }
 
-    /// Tells of copies that lack more writes than before, or have had more twice.
-    pub(super) fn audit_copies(&mut self) {
+    /// Tells of copies that lack more writes than before, or have had more twice. Returns how many owed writes it has gone through.
+    pub(super) fn audit_copies(&mut self) -> usize {
         let now = self.world.now();
         if self.recorder().copies.is_none() || now.since(self.copies_told.0) < AUDIT_EVERY {
-            return;
+            return 0;
         }
-        let Some(mut ledger) = self.watcher.recorder.copies.take() else { return };
+        let Some(mut ledger) = self.watcher.recorder.copies.take() else { return 0 };
         self.settle(&mut ledger);
         let counts: Vec<[u64; 2]> = ledger.copies.iter().map(|copy| [copy.missing, copy.twice]).collect();
         let (_, told, conflicts) = std::mem::replace(&mut self.copies_told, (now, counts, ledger.conflicts));
@@ -130,7 +131,9 @@ impl ClusterRun {
         if ledger.conflicts > conflicts {
             self.watcher.tell(now, Notable::Conflicts { conflicts: ledger.conflicts });
         }
+        let owed = ledger.copies.iter().map(|copy| copy.owed().len()).sum();
         self.watcher.recorder.copies = Some(ledger);
+        owed
     }
 
     /// Finds the writes in doubt that their store has, and the owed ones that nobody has.
@@ -148,7 +151,13 @@ impl ClusterRun {
         let is_needed = ledger.copies.iter().any(|copy| copy.overdue(now).next().is_some());
         let Some(on_their_way) = is_needed.then(|| self.on_their_way()).flatten() else { return };
         for copy in &mut ledger.copies {
-            let lacking: Vec<u64> = copy.overdue(now).filter(|write| !on_their_way.contains(write)).collect();
+            // Both are in ascending order.
+            let mut left = on_their_way.iter().copied().peekable();
+            let is_lacking = |write: &u64| {
+                while left.next_if(|other| other < write).is_some() {}
+                left.peek() != Some(write)
+            };
+            let lacking: Vec<u64> = copy.overdue(now).filter(is_lacking).collect();
             lacking.into_iter().for_each(|write| copy.lacks(write));
         }
     }
@@ -177,8 +186,8 @@ impl ClusterRun {
         }
     }
 
-    /// The identities of all writes that some node has for somebody else; none while a node is away that may have more.
-    fn on_their_way(&self) -> Option<BTreeSet<u64>> {
+    /// The identities of all writes that some node has for somebody else, in ascending order; none while a node is away that may have more.
+    fn on_their_way(&self) -> Option<Vec<u64>> {
         let mut writes = Vec::new();
         for log in self.logs() {
             for (partition, broker) in self.partitions_of(log) {
@@ -210,6 +219,6 @@ impl ClusterRun {
                 }
             }
         }
-        Some(writes.into_iter().map(|write| write & !DERIVED).collect())
+        Some(ascending(writes.into_iter().map(|write| write & !DERIVED)))
     }
 }

@@ -9,7 +9,7 @@
 //!
 //! What no node can see is looked at from outside: [`replicas`], which nodes are [`busy`], the [`outage`]s that users notice, what a service has
 //! [`counted`], [`losses`] of a ring and of a cache that writes [`behind`], where stores have [`diverged`], what derived [`copies`] lack, what [`transactions`] have to keep, and [`truth`],
-//! which holds what there is against what was promised. [`figures`] puts everything together, [`bill`] says what it costs
+//! which holds what there is against what was promised. [`pace`] says how often. [`figures`] puts everything together, [`bill`] says what it costs
 //! and would need.
 
 mod behind;
@@ -34,6 +34,7 @@ mod logged;
 mod losses;
 mod meter;
 mod outage;
+mod pace;
 mod part_settings;
 pub mod records;
 mod replicas;

@@ -79,7 +79,7 @@ impl ClusterRun {
                 // What a leader has acknowledged alone is not lost while a broker still has it.
                 let holders = self.brokers_up(log).filter(|_| is_acknowledged_early);
                 let uncommitted = holders.flat_map(|holder| holder.uncommitted_entries(partition));
-                for entry in broker.committed_entries(partition).chain(uncommitted) {
+                for entry in broker.committed_from(partition, from).chain(uncommitted) {
                     for (event, offset) in entry.stored.batch.events.iter().zip(entry.stored.base..) {
                         if offset >= from {
                             let content = event.written_blindly(offset + 1);

@@ -137,13 +137,9 @@ impl ClusterRun {
         let blueprint = &self.watcher.blueprint;
         let rings: Vec<Vec<NodeId>> =
             (0..blueprint.design.parts.len()).map(|part| self.members_of(Some(part))).collect();
-        for key in 0..acknowledged.key_count() as u32 {
-            let (Some(newest), Some(ring)) = (acknowledged.newest(key), blueprint.ring_of(key)) else {
-                continue;
-            };
-            if self.watcher.recorder.is_behind(key) {
-                continue;
-            }
+        for key in acknowledged.written_keys().filter(|key| !self.watcher.recorder.is_behind(*key)) {
+            let Some(ring) = blueprint.ring_of(key) else { continue };
+            let Some(newest) = acknowledged.newest(key) else { continue };
             let left = || {
                 let rows = rings[ring].iter().filter_map(|node| left_at(&self.world, *node, key));
                 rows.map(|row| row.shown().content)

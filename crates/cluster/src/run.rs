@@ -8,6 +8,7 @@ use super::flows::Flows;
 use super::losses::Losses;
 use super::meter::Meter;
 use super::outage::{Causes, Outage};
+use super::pace::Pace;
 use super::records::Records;
 use super::resolve::Directory;
 use super::role::Role;
@@ -74,7 +75,7 @@ pub struct ClusterRun {
     name: Rc<str>,
     pub(super) world: World<Role>,
     pub(super) watcher: Watcher,
-    bucket: SimDuration,
+    pub(super) bucket: SimDuration,
     buckets: PagedVec<Bucket>,
     counts_at_bucket: Counts,
     used_at_bucket: PaidUse,
@@ -97,6 +98,7 @@ pub struct ClusterRun {
     patience: SimDuration,
     pub(super) losses: Losses,
     pub(super) audit: Audit,
+    pub(super) pace: Pace,
     /// In how many parts the overlay of a ring is.
     overlay_parts: u16,
     false_convictions: u64,
@@ -187,6 +189,7 @@ impl ClusterRun {
             patience: SimDuration::from_ms_f64(scenario.workload.timeout_ms),
             losses: Losses::default(),
             audit: Audit::default(),
+            pace: Pace::until(SimTime::ZERO + SimDuration::from_ms_f64(scenario.duration_ms)),
             overlay_parts: 1,
             false_convictions: 0,
             views_compared: SimTime::ZERO,
@@ -398,17 +401,10 @@ impl ClusterRun {
         self.audit_updates();
         self.tell_unseen();
         self.audit_transactions();
-        self.losses.is_due |= self.watcher.has_skipped;
-        if self.losses.is_due && self.watcher.blueprint.service.is_none() {
-            if self.watcher.recorder.has_behind() {
-                self.audit_behind();
-            }
-            self.audit_ring();
-        }
+        self.audit_writes();
         if self.losses.has_lost_disk {
             self.audit_shards();
         }
-        self.audit_copies();
         self.read_meters();
         self.compare_views();
         self.look_at_replicas();

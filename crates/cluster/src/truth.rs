@@ -41,10 +41,10 @@ impl ClusterRun {
         };
         let Blueprint { traffic, records, .. } = self.blueprint();
         let keys = &traffic.keys;
-        let written: Vec<KeyId> = (0..acknowledged.key_count() as KeyId)
+        let written: Vec<KeyId> = acknowledged
+            .written_keys()
             // What is taken and not written yet, no replica can have.
             .filter(|key| records.of(*key) == Some(part) && !self.recorder().is_behind(*key))
-            .filter(|key| acknowledged.newest(*key).is_some())
             .collect();
         let nodes: Vec<NodeId> = self.nodes_of(Some(part)).collect();
         let of_key = |key: &KeyId| {
@@ -153,10 +153,7 @@ impl ClusterRun {
         let acknowledged = recorder.acknowledged_writes();
         let (mut kept, mut conflicted) = (0, 0);
         let (stores, held) = (self.stores(), self.held_behind());
-        for key in 0..recorder.acknowledged().key_count() as KeyId {
-            if recorder.acknowledged().newest(key).is_none() {
-                continue;
-            }
+        for key in recorder.acknowledged().written_keys() {
             let is_acknowledged = |value: u64| recorder.acknowledged().has(key, value);
             if let Some(held) = held(key) {
                 kept += u64::from(is_acknowledged(held.value));

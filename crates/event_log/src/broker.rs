@@ -133,7 +133,14 @@ impl Broker {
             .flat_map(|replica| replica.entries().range(replica.entries().first(), replica.committed()))
     }
 
-    /// What it has of a partition beyond that.
+    /// Those of them from the entry on that has this offset.
+    pub fn committed_from(&self, partition: u16, offset: u64) -> impl Iterator<Item = &Entry> {
+        self.replica(partition).into_iter().flat_map(move |replica| {
+            replica.entries().range(replica.entries().number_of(offset), replica.committed())
+        })
+    }
+
+    /// What it has of a partition beyond what is committed.
     pub fn uncommitted_entries(&self, partition: u16) -> impl Iterator<Item = &Entry> {
         self.replica(partition)
             .into_iter()

@@ -18,7 +18,7 @@ pub struct CopyFigures {
 }
 
 impl CopyFigures {
-    /// While a run goes on, what is missing is at most a second old.
+    /// While a run goes on, what is missing is as old as the last audit.
     pub(super) fn of(run: &ClusterRun, is_over: bool) -> Option<CopyFigures> {
         let copies = &run.recorder().copies.as_ref()?.copies;
         let (missing, waiting) = match is_over {

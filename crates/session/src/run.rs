@@ -176,6 +176,8 @@ impl Session {
     pub fn set_end(&mut self, end: SimTime) {
         assert_eq!(self.state.now, SimTime::ZERO, "the end is set before the run begins");
         self.end = end;
+        self.state.clusters.iter_mut().for_each(|run| run.end_at(end));
+        self.futures[self.current].checkpoints = Checkpoints::new(self.state.clone());
         self.checkpoint_every = SimDuration((end.0 / CHECKPOINTS_PER_RUN).max(1));
     }
 

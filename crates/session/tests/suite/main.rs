@@ -10,6 +10,7 @@ mod failure_detection;
 mod gossip;
 mod links;
 mod loaded_designs;
+mod proportion;
 mod published;
 mod recovery;
 mod requests;
