@@ -92,6 +92,10 @@ impl Checkpoints {
         Checkpoints { kept: self.kept[..self.count_until(time)].to_vec(), ..*self }
     }
 
+    pub(crate) fn times(&self) -> impl Iterator<Item = SimTime> + '_ {
+        self.kept.iter().map(|state| state.now)
+    }
+
     pub fn count(&self) -> usize {
         self.kept.len()
     }

@@ -25,6 +25,8 @@ struct Page {
     /// Answers other than frames.
     heard: Vec<FromWorker>,
     has_to_draw: bool,
+    /// Of each frame: where the run stood, and where it was being taken.
+    moments: Vec<(u64, Option<u64>)>,
 }
 
 /// What the page's worker does with a message.
@@ -86,6 +88,7 @@ impl Page {
 
     fn hear(&mut self, said: FromWorker) {
         let FromWorker::Frame(mut frame) = said else { return self.heard.push(said) };
+        self.moments.push((frame.time_ns, frame.leads_to_ns));
         if frame.reset {
             self.story.clear();
             self.marks.clear();
@@ -130,8 +133,12 @@ struct Both {
 
 impl Both {
     fn open(name: &str, cores: usize) -> Both {
+        Both::open_with(name, cores, |rate_per_s| rate_per_s.min(60.0))
+    }
+
+    fn open_with(name: &str, cores: usize, rate_per_s: impl Fn(f64) -> f64) -> Both {
         let mut scenario = presets::find(name).expect(name).scenario().expect("it is valid");
-        scenario.workload.rate_per_s = scenario.workload.rate_per_s.min(60.0);
+        scenario.workload.rate_per_s = rate_per_s(scenario.workload.rate_per_s);
         let scenario = serde_json::to_string(&scenario).expect("it is JSON");
         let mut both = Both::default();
         both.spread.leader = Some(Leader::new(cores));
@@ -142,6 +149,7 @@ impl Both {
     fn say(&mut self, message: ToWorker) {
         for page in [&mut self.alone, &mut self.spread] {
             page.heard.clear();
+            page.moments.clear();
             page.say(message.clone());
         }
         let (alone, spread) = (self.alone.shown(), self.spread.shown());
@@ -205,6 +213,25 @@ fn all_content_lanes_tell_bundled_scenarios_of_several_designs_as_one_driver_doe
         let mut both = Both::open(preset.name, 2);
         both.say(ToWorker::RunToEnd);
     }
+}
+
+#[test]
+fn a_long_way_back_is_shown_as_it_is_gone_and_a_short_one_is_not() {
+    let mut both = Both::open_with("video-views", 2, |_| 3_000.0);
+    both.say(seek(9_000));
+    both.say(seek(8_900));
+    assert!(
+        both.spread.moments.iter().all(|(time_ns, _)| *time_ns == 8_900_000_000),
+        "{:?}",
+        both.spread.moments
+    );
+    // A future that is left keeps only its first and its last checkpoint.
+    both.say(seek(8_000));
+    both.say(crash("ring-2", None));
+    both.say(ToWorker::SwitchBranch { id: 0 });
+    let (first, last) = (both.spread.moments[0], both.spread.moments.last());
+    assert!(first.0 < 8_000_000_000 && first.1 == Some(8_000_000_000), "{first:?}");
+    assert_eq!(last, Some(&(8_000_000_000, None)));
 }
 
 #[test]

@@ -1,11 +1,12 @@
 //! What a driver does for [lanes](crate::lanes): as the one that leads them, and as one of them.
 
-use super::{Driver, RecordedIn, Told};
+use super::{Driver, Errand, RecordedIn, Told};
 use crate::Session;
 use crate::bill::by_role;
 use crate::lanes::order::{Opening, Order, Progress, Watched};
 use crate::protocol::FromWorker;
 use crate::replay::read_traffic;
+use faultline_engine::SimTime;
 use faultline_scenario::parse;
 use std::rc::Rc;
 
@@ -26,6 +27,15 @@ impl Driver {
     /// The last frame never reached the page.
     pub(crate) fn take_frame_back(&mut self) {
         (self.dirty, self.drawn) = (true, true);
+    }
+
+    /// Goes back to `from`, and takes the run from there to where it was to be.
+    pub(crate) fn replay_from(&mut self, from: SimTime) {
+        let Some(session) = &mut self.session else { return };
+        self.errand = self.errand.or(Some(Errand::Seek(session.now())));
+        session.rewind(from);
+        session.run_until(from);
+        self.take_frame_back();
     }
 
     /// How a lane begins this run.
@@ -73,6 +83,7 @@ impl Driver {
             next_events: runs().map(|run| run.next_event_time()).collect(),
             costs: runs().filter(|_| is_billed).map(|run| by_role(session, run)).collect(),
             frame,
+            checkpoints: session.checkpoint_times(),
         })
     }
 

@@ -28,6 +28,8 @@ const HURRIED_ROUND_MS: f64 = 60.0;
 /// Simulated time of a round, at least and at most.
 const STRIDE_MIN: SimDuration = SimDuration::from_ms(5);
 const STRIDE_MAX: SimDuration = SimDuration::from_ms(4_000);
+/// The events of the longest replay that is done in one round, during which the page hears nothing and cannot call it off.
+const SILENT_EVENTS_MAX: f64 = 500_000.0;
 
 /// A message that has to be sent.
 pub enum Post {
@@ -59,6 +61,10 @@ struct Dealt {
     /// One event was asked for, and an act came before it.
     owes_step: bool,
     stride: SimDuration,
+    /// By lane and future.
+    checkpoints: Vec<Vec<Vec<SimTime>>>,
+    /// Of all designs together, on average.
+    events_per_ns: f64,
     merger: Merger,
 }
 
@@ -147,6 +153,10 @@ impl Leader {
             self.posts.push(Post::Page(answer));
         }
         if self.round.is_none() {
+            if let Some(from) = self.start_of_long_replay(driver) {
+                driver.replay_from(from);
+                frame = None;
+            }
             self.begin_round(driver, frame, None, clock);
         }
     }
@@ -182,6 +192,17 @@ impl Leader {
         self.run.owes_step = matches!(stepped, Some(Stepped::Acted));
         let cluster = if let Some(Stepped::To(cluster)) = stepped { Some(cluster) } else { None };
         self.begin_round(driver, None, cluster, clock);
+    }
+
+    /// The checkpoint of the lanes, if the run has leapt to a moment that lies far behind it.
+    fn start_of_long_replay(&self, driver: &Driver) -> Option<SimTime> {
+        let place = driver.session()?.place();
+        self.run.place.filter(|before| before.leaps != place.leaps)?;
+        let nearest = |lane: &Vec<Vec<SimTime>>| {
+            lane.get(place.future)?.iter().copied().rfind(|time| *time <= place.now)
+        };
+        let from = self.run.checkpoints.iter().filter_map(nearest).min()?;
+        (place.now.since(from).0 as f64 * self.run.events_per_ns > SILENT_EVENTS_MAX).then_some(from)
     }
 
     fn lanes_for(&self, session: &Session) -> usize {
@@ -234,10 +255,15 @@ impl Leader {
     }
 
     fn end_round(&mut self, driver: &mut Driver, round: Round, clock: Clock) -> Option<()> {
-        let answers: Vec<Progress> = round.answers.into_iter().flatten().collect();
+        let mut answers: Vec<Progress> = round.answers.into_iter().flatten().collect();
+        self.run.checkpoints = answers.iter_mut().map(|lane| std::mem::take(&mut lane.checkpoints)).collect();
         let clusters =
             (0..answers[0].trace_hashes.len()).map(|at| (at, &answers[lane_of(at, answers.len())]));
         let hashes: Vec<u64> = clusters.clone().map(|(at, lane)| lane.trace_hashes[at]).collect();
+        if let now @ 1.. = driver.session()?.now().0 {
+            let events: u64 = clusters.clone().map(|(at, lane)| lane.events[at]).sum();
+            self.run.events_per_ns = events as f64 / now as f64;
+        }
         self.run.due = clusters.filter_map(|(at, lane)| Some((lane.next_events[at]?, at))).min();
         let took_ms = clock() - round.began_ms;
         driver.hear(&hashes);

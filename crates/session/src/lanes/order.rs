@@ -46,6 +46,8 @@ pub struct Progress {
     /// Dollars a month by role, while a bill is looked at.
     pub costs: Vec<Vec<(String, f64)>>,
     pub frame: Option<Frame>,
+    /// By future: the times that it can go back to without a replay.
+    pub checkpoints: Vec<Vec<SimTime>>,
 }
 
 /// The lane that simulates a cluster.

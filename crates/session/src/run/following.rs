@@ -21,12 +21,12 @@ pub struct FutureLog {
 /// Where a session stands.
 #[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub struct Place {
-    future: usize,
+    pub future: usize,
     pub now: SimTime,
     heads_for: SimTime,
     acts_done: usize,
     /// Equal for two places of which one continues the other.
-    leaps: u64,
+    pub leaps: u64,
     /// The cluster whose next event, alone, leads here.
     pub by_event_of: Option<usize>,
 }
@@ -51,6 +51,11 @@ impl Session {
             leaps: self.leaps,
             by_event_of: None,
         }
+    }
+
+    /// By future.
+    pub(crate) fn checkpoint_times(&self) -> Vec<Vec<SimTime>> {
+        self.futures.iter().map(|future| future.checkpoints.times().collect()).collect()
     }
 
     pub(crate) fn future_logs(&self) -> Vec<FutureLog> {
