@@ -167,19 +167,20 @@ fn sentence(figures: &Figures, wrong: Wrong) -> String {
     let failed = figures.unanswered();
     let share = share(failed, ended(figures));
     let was_old = || text!("ending.was-old", reads = whole(figures.stale_reads));
+    // The cause that follows is that of the failures, so they have to be named.
+    let failed_too = || if is_answered(figures) { String::new() } else { text!("ending.failed-too", share) };
     let mut said = match wrong {
         Wrong::Lost => {
             let lost = match figures.service {
                 Some(_) => text!("ending.lost-views", views = whole(lost(figures))),
                 None => text!("ending.lost-writes", writes = whole(lost(figures))),
             };
-            let failed = if is_answered(figures) { String::new() } else { text!("ending.failed-too", share) };
-            format!("{lost}{failed}")
+            lost + &failed_too()
         }
-        Wrong::Inconsistent => inconsistency(figures).map(|(_, sentence, _)| sentence).unwrap_or_default(),
-        Wrong::Failed if figures.checked == Checked::Nothing => {
-            text!("ending.failed-too", share).trim_start().to_string()
+        Wrong::Inconsistent => {
+            inconsistency(figures).map(|(_, sentence, _)| sentence).unwrap_or_default() + &failed_too()
         }
+        Wrong::Failed if figures.checked == Checked::Nothing => failed_too().trim_start().to_string(),
         Wrong::Failed => text!("ending.failed", share),
         _ if figures.checked == Checked::Nothing => match failed {
             0 => text!("ending.answered-all").to_string(),

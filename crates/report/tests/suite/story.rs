@@ -190,6 +190,18 @@ fn a_run_ends_with_what_it_lost_and_one_thing_to_try() {
     let said = &ended.designs[0].sentence;
     assert!(said.contains("lost 7") && said.contains("10 %"), "what else went wrong is said too: {said}");
 
+    let twice = Figures {
+        lost_acknowledged_writes: 0,
+        copies: Some(faultline_session::copy_figures::CopyFigures { effects_twice: 5, ..Default::default() }),
+        root_cause: Some(("It is full.".to_string(), String::new())),
+        ..worse.clone()
+    };
+    let said = &ending([("A", "design", &twice)].into_iter()).designs[0].sentence;
+    assert!(
+        said.ends_with("failed or got no answer. The cause: It is full."),
+        "it is the cause of the failures: {said}"
+    );
+
     let unasked = ending([("A", "design", &Figures::default())].into_iter());
     assert_eq!(unasked.designs[0].sentence, "No request was made.");
 
