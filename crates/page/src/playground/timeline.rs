@@ -335,12 +335,16 @@ impl View for Branches {
         let branch = |(row, branch): (usize, &&BranchFrame)| {
             let (from, to) = (share(branch.forked_at_ns), share(branch.frontier_ns));
             let y = row * 13 + 6;
-            let is_far = to > 0.75;
+            // The label stands behind the line, before it, or on it, wherever there is room.
+            let (x, dx, anchor) = match (from, to) {
+                (_, ..=0.75) => (to, "6", "start"),
+                (0.25.., _) => (from, "-6", "end"),
+                _ => (from, "12", "start"),
+            };
             html! {
                 <g key={branch.id} class="future">
                     <line x1={percent(from)} x2={percent(to.max(from + 0.004))} y1={y.to_string()} y2={y.to_string()} />
-                    <text x={percent(if is_far { from } else { to })} dx={if is_far { "-6" } else { "6" }} y={(y + 4).to_string()}
-                        text-anchor={if is_far { "end" } else { "start" }}>{ branch.label.clone() }</text>
+                    <text x={percent(x)} {dx} y={(y + 4).to_string()} text-anchor={anchor}>{ branch.label.clone() }</text>
                 </g>
             }
         };
