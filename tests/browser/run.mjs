@@ -12,7 +12,7 @@ const [site, deep] = [await serve(), await serve({ at: DEEP_PATH })];
 const MEASURING = ["hosting", "loading", "speed"];
 
 /** So long may a file take: one that hangs fails, and does not keep all others from being seen. */
-const FILE_LIMIT_MS = (process.env.FAULTLINE_LONG ? 75 : 10) * 60_000;
+const FILE_LIMIT_MS = (process.env.FAULTLINE_LONG ? Number(process.env.FAULTLINE_MINUTES ?? 60) + 15 : 10) * 60_000;
 
 const isMeasuring = (file) => MEASURING.some((name) => file.endsWith(`${name}.test.mjs`));
 const options = process.argv.slice(2).filter((argument) => argument.startsWith("--"));
