@@ -319,6 +319,12 @@ impl<M: Message> Network<M> {
         Trip { leaves, arrives }
     }
 
+    /// When the wire between two nodes is free again.
+    pub(super) fn wire_clear(&mut self, from: NodeId, to: NodeId) -> SimTime {
+        let link = self.link(from, to);
+        self.links[link].wire_clear
+    }
+
     /// Everybody that a node has exchanged messages with, in the order of their numbers.
     pub(super) fn peers_of(&self, node: NodeId) -> impl Iterator<Item = NodeId> + '_ {
         let nodes = self.names.len();

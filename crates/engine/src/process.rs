@@ -177,6 +177,11 @@ impl<'a, P: Process> Context<'a, P> {
         self.kernel.reconnect(self.id, to);
     }
 
+    /// When all that it has sent to a peer will have left its machine, as a socket's send queue tells. None if it has.
+    pub fn sending_until(&mut self, to: NodeId) -> Option<SimTime> {
+        Some(self.kernel.network.wire_clear(self.id, to)).filter(|clear| *clear > self.kernel.now)
+    }
+
     /// Sets a timer, relative to now. It does not survive a crash.
     #[inline]
     pub fn set_timer(&mut self, after: SimDuration, timer: impl Into<P::Timer>) {

@@ -27,6 +27,8 @@ pub(super) struct Subscriber {
     snapshot: Option<Tables>,
     /// Its last pull of more than a batch, and when that was answered.
     long_pull: Option<(Position, SimTime)>,
+    /// When the answer to its last pull has left, if it had to wait for the wire.
+    sending_until: Option<SimTime>,
 }
 
 impl Subscriber {
@@ -65,8 +67,14 @@ impl MySql {
         }
         let at =
             self.subscribers.iter().position(|subscriber| subscriber.node == replica).unwrap_or_else(|| {
-                let subscriber =
-                    Subscriber { node: replica, sent: 0, acknowledged: 0, snapshot: None, long_pull: None };
+                let subscriber = Subscriber {
+                    node: replica,
+                    sent: 0,
+                    acknowledged: 0,
+                    snapshot: None,
+                    long_pull: None,
+                    sending_until: None,
+                };
                 self.subscribers.push(subscriber);
                 self.subscribers.len() - 1
             });
@@ -85,6 +93,13 @@ impl MySql {
             return;
         }
         self.subscribers[at].snapshot = None;
+        // On a thin wire a replica hears nothing for as long as a batch takes, and asks again for what is on its way.
+        let Subscriber { sent, sending_until, .. } = self.subscribers[at];
+        if position.sequence < sent
+            && sending_until.is_some_and(|until| ctx.monotonic() < until + REPEATED_WITHIN)
+        {
+            return;
+        }
         // Heartbeats and pulls that a cut or a pause has held back come all at once.
         if end > position.sequence + BATCH_ENTRIES {
             let (now, last) = (ctx.monotonic(), &mut self.subscribers[at].long_pull);
@@ -104,6 +119,7 @@ impl MySql {
             }
         }
         self.subscribers[at].sent = sent;
+        self.subscribers[at].sending_until = ctx.sending_until(replica);
     }
 
     /// Transactions from one to another, as far as the log has them.
