@@ -1,8 +1,8 @@
 //! Acknowledged writes that neither their store has nor whoever took them for it: a cache that writes behind, or an event log.
 //!
 //! Both answer before the store has the write. If such a cache crashes, the write is gone; a log drops what is too old, and
-//! workers can forget what they were about to do. The store can lose it later, by a promotion or with its disk. At the ends of
-//! buckets ([`pace`](super::pace)) it is looked for such writes. One that was on its way to the store when a cache crashed can still turn
+//! workers can forget what they were about to do. The store can lose it later, by a promotion or with its disk. Once in each
+//! bucket of the series it is looked for such writes. One that was on its way to the store when a cache crashed can still turn
 //! up there: then it is not lost after all. What is lost of a
 //! row stays lost when the row is written again.
 
@@ -66,24 +66,8 @@ impl Gone {
 impl ClusterRun {
     /// Looks for acknowledged writes that nobody has, and tells if there are more.
     pub(super) fn audit_behind(&mut self) {
-        let recorder = self.recorder();
-        self.audit_rows(
-            recorder.acknowledged().written_keys().filter(|key| recorder.is_behind(*key)).collect(),
-        );
-    }
-
-    /// The same of the rows that lack a write. It would count as lost if it turned up unseen and its row were written again.
-    pub(super) fn audit_missing(&mut self) {
-        let missing = self.losses.behind.rows.iter().filter(|(_, row)| row.missing > 0);
-        let keys: Vec<KeyId> = missing.map(|(key, _)| *key).collect();
-        if !keys.is_empty() {
-            self.audit_rows(keys);
-        }
-    }
-
-    fn audit_rows(&mut self, keys: Vec<KeyId>) {
         let before = std::mem::take(&mut self.losses.behind);
-        let mut gone = self.gone_now(before, keys);
+        let mut gone = self.gone_now(before);
         let (now, count) = (self.world.now(), gone.count());
         self.losses.found_behind = count;
         if count > gone.told {
@@ -98,9 +82,10 @@ impl ClusterRun {
         self.losses.behind = gone;
     }
 
-    fn gone_now(&self, mut gone: Gone, keys: Vec<KeyId>) -> Gone {
-        let (acknowledged, left) = (self.recorder().acknowledged(), self.left_behind());
-        for key in keys {
+    fn gone_now(&self, mut gone: Gone) -> Gone {
+        let (recorder, left) = (self.recorder(), self.left_behind());
+        let acknowledged = recorder.acknowledged();
+        for key in acknowledged.written_keys().filter(|key| recorder.is_behind(*key)) {
             // While no server answers, nobody knows what it has.
             let Some(left) = left(key) else { continue };
             let is_deleted = left.version == 0 && acknowledged.is_deleted(key);

@@ -1,8 +1,10 @@
 //! When it is looked for writes that are lost, or missing in a copy.
 //!
 //! Such an audit goes through all rows, or through a whole backlog. In a large design that takes far longer than the events of a
-//! bucket. So a large audit that has found nothing new is put off until as many events have passed as it had rows. It is never put
-//! off when a node has come, gone or become a primary, which is when writes get lost, nor at the end of the run.
+//! bucket. So a large audit of a ring or of copies is put off until as many events have passed as it had rows. It is never put off
+//! when a node has come or gone, which is when a ring loses writes, nor after it has found more, nor at the end of the run.
+//!
+//! Rows that are [written behind](super::behind) are audited in every bucket: they are lost at any time, and the next write hides it.
 
 use super::run::ClusterRun;
 use faultline_engine::random::mix;
@@ -36,7 +38,7 @@ impl ClusterRun {
         self.pace.end = self.pace.end.min(end);
     }
 
-    /// In how many buckets it was looked for lost or missing writes.
+    /// In how many buckets rings or copies were audited.
     pub fn audits(&self) -> u32 {
         self.pace.audits
     }
@@ -45,6 +47,9 @@ impl ClusterRun {
     pub(super) fn audit_writes(&mut self) {
         self.losses.is_due |= self.watcher.has_skipped;
         let has_rows = self.losses.is_due && self.watcher.blueprint.service.is_none();
+        if has_rows && self.recorder().has_behind() {
+            self.audit_behind();
+        }
         if !has_rows && self.recorder().copies.is_none() {
             return;
         }
@@ -52,13 +57,10 @@ impl ClusterRun {
         let (events, bucket) = (self.world.events(), self.buckets().len());
         let is_last = self.world.now() + self.bucket > pace.end;
         if events < pace.events && bucket < pace.bucket && standings == pace.standings && !is_last {
-            return self.audit_missing();
+            return;
         }
         let (before, mut rows) = (self.writes_gone(), 0);
         if has_rows {
-            if self.recorder().has_behind() {
-                self.audit_behind();
-            }
             self.audit_ring();
             rows += self.recorder().acknowledged().key_count();
         }
@@ -75,14 +77,8 @@ impl ClusterRun {
 
     fn standings(&self) -> u64 {
         let standing = |node: NodeId| {
-            let (body, process) = (self.world.body(node), self.world.process(node));
-            let leads = match process.as_mysql() {
-                Some(server) => server.is_primary() && !server.is_recovering() && !server.is_restoring(),
-                None => process.as_memory_store().is_some_and(|store| store.primary_since().is_some()),
-            };
-            body.restarted_at().unwrap_or_default().0 << 2
-                | u64::from(self.could_answer(node)) << 1
-                | u64::from(leads)
+            self.world.body(node).restarted_at().unwrap_or_default().0 << 1
+                | u64::from(self.could_answer(node))
         };
         self.world.node_ids().fold(0, |all, node| mix(all ^ standing(node)))
     }

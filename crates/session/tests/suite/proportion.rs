@@ -39,6 +39,44 @@ fn a_replica_that_returns_is_sent_what_it_has_missed_about_once() {
     }
 }
 
+#[test]
+fn a_replica_catches_up_over_a_wire_on_which_a_batch_takes_seconds() {
+    let mut thin = scenario(
+        json!({"rate_per_s": 10, "reads": 0, "payload_bytes": 10_000}),
+        json!({"database": {"replicas": 1}}),
+        json!([]),
+    );
+    runs::merge(&mut thin, &json!({"duration_ms": 60_000, "network": {"bandwidth_mbit_per_s": 2}}));
+    let calm = bytes(&runs::run(runs::scenario(&thin)).clusters()[0]);
+    thin["faults"] =
+        json!([{"at_ms": 5_000, "for_ms": 10_000, "do": {"crash": {"nodes": {"nodes": ["db-mysql-1-2"]}}}}]);
+    let session = runs::run(runs::scenario(&thin));
+    let run = &session.clusters()[0];
+    assert!(run.replication_lag_ms().is_some_and(|ms| ms < 500.0), "{:?}", run.replication_lag_ms());
+    assert!(bytes(run) < calm * 4 / 3, "{} bytes, and {calm} without the crash", bytes(run));
+}
+
+#[test]
+fn writes_to_hot_rows_that_workers_skip_are_counted_however_many_rows_there_are() {
+    let [few, many] = [5_000, 500_000].map(|keys| {
+        let poison = |at_ms: u64| json!({"at_ms": at_ms, "for_ms": 500, "do": {"poison": {"share": 1}}});
+        let workload = json!({"rate_per_s": 200, "reads": 0, "keys": keys, "zipf_theta": 2});
+        let mut logged = scenario(workload, json!({"database": {}}), json!([poison(1_000), poison(3_100)]));
+        let design = &mut logged["clusters"][0]["design"];
+        runs::merge(
+            &mut design["parts"],
+            &json!({"app": {"service": {}}, "log": {"event_log": {}}, "w": {"workers": {}}}),
+        );
+        design["wires"] =
+            json!([["people", "app"], ["app", "db"], ["app", "log"], ["w", "log"], ["w", "db"]]);
+        let mut session =
+            Session::open(runs::scenario(&logged), None, Vec::new(), None).expect("it is valid");
+        session.run_until(SimTime::from_ms(5_000));
+        session.clusters()[0].lost_acknowledged_writes()
+    });
+    assert!(few > 100 && many.abs_diff(few) <= 5, "{few} and {many}");
+}
+
 /// A ring without copies, one of whose nodes dies early and keeps its disk, and another late with its disk.
 fn ring_of(keys: u32) -> Session {
     let crash = |at_ms: u64, node: &str, disk_lost: bool| json!({"at_ms": at_ms, "for_ms": 500, "do": {"crash": {"nodes": {"nodes": [node]}, "disk_lost": disk_lost}}});
