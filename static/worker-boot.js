@@ -9,3 +9,5 @@ const firstMessage = new Promise((resolve) => {
 });
 const { default: start } = await import(new URL(`faultline-ui.js${version}`, import.meta.url));
 await start({ module_or_path: await firstMessage });
+// Most workers end before they have left much garbage.
+setTimeout(() => import(new URL(`garbage.js${version}`, import.meta.url)).catch(() => {}), 10_000);
