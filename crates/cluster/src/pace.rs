@@ -1,8 +1,9 @@
-//! When it is looked for writes that are lost, or missing in a copy.
+//! Throttles the audits that look for lost writes, and for writes that a copy lacks.
 //!
 //! Such an audit goes through all rows, or through a whole backlog. In a large design that takes far longer than the events of a
 //! bucket. So a large audit of a ring or of copies is put off until as many events have passed as it had rows. It is never put off
 //! when a node has come or gone, which is when a ring loses writes, nor after it has found more, nor at the end of the run.
+//! A ring's loss at another moment is told late, and is not counted if its row is written again before the next audit.
 //!
 //! Rows that are [written behind](super::behind) are audited in every bucket: they are lost at any time, and the next write hides it.
 
@@ -13,12 +14,13 @@ use faultline_engine::{NodeId, SimTime};
 /// An audit of so many rows is made in every bucket.
 const ROWS_FREE: usize = 10_000;
 /// There is an audit in one of so many buckets, however large it is.
-const BUCKETS_MAX: usize = 10;
+const BUCKETS_APART_MAX: usize = 10;
 
 /// What the next audit waits for.
 #[derive(Clone, Copy)]
 pub(super) struct Pace {
     end: SimTime,
+    /// It is due at this count of events or at this bucket, whichever comes first.
     events: u64,
     bucket: usize,
     /// A fingerprint of how the nodes stood at the last one.
@@ -67,7 +69,8 @@ impl ClusterRun {
         rows += self.audit_copies();
         let wait = if self.writes_gone() == before { rows.saturating_sub(ROWS_FREE) as u64 } else { 0 };
         let audits = pace.audits + u32::from(rows > 0);
-        self.pace = Pace { events: events + wait, bucket: bucket + BUCKETS_MAX, standings, audits, ..pace };
+        self.pace =
+            Pace { events: events + wait, bucket: bucket + BUCKETS_APART_MAX, standings, audits, ..pace };
     }
 
     fn writes_gone(&self) -> u64 {
