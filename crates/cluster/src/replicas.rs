@@ -47,7 +47,13 @@ impl ClusterRun {
         let clock = self.world.now().0 as i64
             + LOCAL_EPOCH_NS
             + self.world.body(primary_node).wall_clock_error_ns(self.world.now());
-        let behind = primary.logged(replica.executed().sequence + 1);
+        let next = replica.executed().sequence + 1;
+        // Of what the primary's log has dropped, the nearest transaction that is left tells the age.
+        let behind = if next < primary.logged_from() {
+            replica.logged(next).or(replica.logged(next - 1)).or(primary.logged(primary.logged_from()))
+        } else {
+            primary.logged(next)
+        };
         let lag_ns = behind.map_or(0, |entry| clock.saturating_sub(entry.committed_at as i64).max(0));
         Some(lag_ns as f64 / 1e6)
     }

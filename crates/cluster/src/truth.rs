@@ -71,10 +71,11 @@ impl ClusterRun {
         map.shards.iter().map(|shard| &shard.nodes).zip(self.leaders_of(part)).flat_map(of_shard).collect()
     }
 
-    /// Whether a replica is as far as it has to be. One that is down is waited for when it is back.
+    /// Whether a replica is as far as it has to be. One that a fault keeps down gets new goals when that is lifted.
     pub(super) fn is_reached(&self, goal: &Goal) -> bool {
-        if self.world().body(goal.replica).is_down() {
-            return true;
+        let body = self.world().body(goal.replica);
+        if body.is_down() {
+            return !body.is_starting();
         }
         let process = self.world().process(goal.replica);
         match goal.mark {

@@ -346,6 +346,11 @@ impl MySql {
         self.log.get(sequence)
     }
 
+    /// The number of the oldest transaction that the log still has.
+    pub fn logged_from(&self) -> u64 {
+        self.log.first()
+    }
+
     /// Transactions that it has and has not executed: at a replica, the relay log.
     pub fn relay_len(&self) -> usize {
         (self.logged_to() - self.executed.sequence) as usize
