@@ -182,6 +182,11 @@ impl<'a, P: Process> Context<'a, P> {
         Some(self.kernel.network.wire_clear(self.id, to)).filter(|clear| *clear > self.kernel.now)
     }
 
+    /// Whether a message from a peer is partly here: a socket is not silent while its bytes come in.
+    pub fn is_receiving(&mut self, from: NodeId) -> bool {
+        self.kernel.network.wire_clear(from, self.id) > self.kernel.now
+    }
+
     /// Sets a timer, relative to now. It does not survive a crash.
     #[inline]
     pub fn set_timer(&mut self, after: SimDuration, timer: impl Into<P::Timer>) {

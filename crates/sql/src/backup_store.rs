@@ -94,9 +94,13 @@ impl BackupStore {
     pub fn on_timer<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let now = ctx.monotonic();
         for shard in 0..self.shelves.len() {
-            let shelf = &mut self.shelves[shard];
+            let (shelf, nodes) = (&mut self.shelves[shard], &self.settings.first_map.shards[shard].nodes);
             match shelf.asked {
                 Some(asked) if now.since(asked) < ANSWER_WITHIN => continue,
+                Some(_) if ctx.is_receiving(nodes[shelf.source % nodes.len()]) => {
+                    shelf.asked = Some(now);
+                    continue;
+                }
                 Some(_) => {
                     shelf.taking = None;
                     shelf.source += 1;

@@ -1,6 +1,7 @@
 //! The tests of this crate, in one binary.
 
 mod board;
+mod catching_up;
 mod caught;
 mod conditions;
 mod drawn_designs;

@@ -542,6 +542,9 @@ impl MySql {
                 ctx.set_timer(SOURCE_ALIVE_EVERY, SqlTimer::SourceAlive);
             }
             SqlTimer::SourceCheck => {
+                if self.is_restoring() && self.source().is_some_and(|source| ctx.is_receiving(source)) {
+                    self.source_heard = ctx.monotonic();
+                }
                 let silent = ctx.monotonic().since(self.source_heard) > SOURCE_SILENT_AFTER;
                 if matches!(self.standing, Standing::Replica { source: Some(_) }) && silent {
                     // A copy that got stuck is begun anew by the answer to this.
