@@ -173,7 +173,8 @@ impl ClusterRun {
     fn missing_node(&self, is_meant: &impl Fn(NodeId) -> bool) -> Option<(NodeId, Trouble)> {
         let has_cuts = self.world.active_faults().iter().any(|fault| fault.kind.is_on_links());
         let trouble_of = |node: NodeId| {
-            let mut peers = self.world.node_ids().filter(|peer| has_cuts && self.talks_to(*peer, node));
+            let is_needed = |peer: &NodeId| self.talks_to(*peer, node) && !self.does_without(node, *peer);
+            let mut peers = self.world.node_ids().filter(|peer| has_cuts && is_needed(peer));
             self.outage_of(node)
                 .or_else(|| peers.find_map(|peer| self.link_trouble(peer, node)))
                 .or_else(|| self.refusals_of(node))
@@ -193,6 +194,18 @@ impl ClusterRun {
             }),
         };
         missing.iter().min_by_key(has_stand_in).copied()
+    }
+
+    /// Whether a Raft server reaches a majority of its shard, to which the peer belongs: a cut between the two is then the peer's trouble.
+    fn does_without(&self, node: NodeId, peer: NodeId) -> bool {
+        let Some(server) = self.world.process(node).as_mysql().filter(|server| server.raft().is_some())
+        else {
+            return false;
+        };
+        let servers = server.servers();
+        let is_in_reach =
+            |other: &&NodeId| self.outage_of(**other).or(self.link_trouble(node, **other)).is_none();
+        servers.contains(&peer) && 2 * servers.iter().filter(is_in_reach).count() > servers.len()
     }
 
     /// A cache that has lately lost its rows, if what is full is a store behind the same service.

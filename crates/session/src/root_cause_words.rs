@@ -65,6 +65,9 @@ pub fn advice(run: &ClusterRun, cause: &RootCause) -> String {
     // Only a primary that waits for it can lead from one server to another.
     let holds_up_commits =
         cause.through.last().is_some_and(|last| run.world().process(*last).as_mysql().is_some());
+    let is_raft = |node| run.world().process(node).as_mysql().is_some_and(|server| server.raft().is_some());
+    let parts_raft =
+        matches!(cause.trouble, Trouble::CutOff { from } if is_raft(from) && is_raft(cause.node));
     match (cause.trouble, seat.post, content) {
         _ if let Some(stuck) = run.stuck_locks() => match stuck {
             StuckLocks::Idle(_) => text!("ending.next.idle-locks").to_string(),
@@ -82,18 +85,18 @@ pub fn advice(run: &ClusterRun, cause: &RootCause) -> String {
         (Trouble::Full, Post::Mysql { .. }, _) => text!("ending.next.full-database", node),
         (Trouble::Full, ..) => text!("ending.next.full-node", node),
         _ if cause.overloads.is_some() => text!("ending.next.no-spare", node),
-        (Trouble::CutOff { .. } | Trouble::BadLink { .. }, ..) if !holds_up_commits => {
+        (Trouble::CutOff { .. } | Trouble::BadLink { .. }, ..) if !holds_up_commits && !parts_raft => {
             text!("ending.next.cut-off", node)
         }
         (_, Post::Mysql { .. }, Content::Database(sql))
             if sql.has_raft() && cause.trouble != Trouble::Slow =>
         {
-            text!(
-                "ending.next.raft",
-                node,
-                majority = sql.replicas.div_ceil(2) + 1,
-                servers = sql.replicas + 1
-            )
+            let (majority, servers) = (sql.replicas.div_ceil(2) + 1, sql.replicas + 1);
+            let mut said = text!("ending.next.raft", node, majority, servers);
+            if parts_raft && !sql.raft.pre_vote {
+                said += text!("ending.next.pre-vote");
+            }
+            said
         }
         (_, Post::Mysql { .. }, _) if holds_up_commits => text!("ending.next.awaited-copy", node),
         (Trouble::Slow, ..) => text!("ending.next.slow", node),

@@ -224,3 +224,21 @@ fn advice_names_no_setting_that_the_caller_lacks_or_has_already() {
         assert!(said.contains(words), "{said}");
     }
 }
+
+#[test]
+fn a_follower_that_unseats_its_leader_gets_the_advice_to_ask_first() {
+    let next = |pre_vote: bool| {
+        let database = json!({"replication": "raft", "replicas": 2, "raft": {"pre_vote": pre_vote}});
+        let groups = json!([{"nodes": ["db-mysql-1-3"]}, {"nodes": ["db-mysql-1-1", "db-mysql-1-2"]}]);
+        let session = run(scenario(&json!({
+            "version": 1, "name": "advice", "title": "Advice", "duration_ms": 20_000, "workload": {"rate_per_s": 100},
+            "clusters": [{"design": {"parts": {"people": {"users": {}}, "db": {"database": database}}, "wires": [["people", "db"]]}}],
+            "faults": [{"at_ms": 2_000, "for_ms": 10_000, "do": {"partition": {"groups": groups}}}]
+        })));
+        let run = &session.clusters()[0];
+        run.most_blamed().map(|blamed| faultline_session::root_cause_words::advice(run, &blamed.cause))
+    };
+    let advice = next(false).expect("requests fail");
+    assert!(advice.contains("**db-mysql-1-3**") && advice.contains("(pre-vote)"), "{advice}");
+    assert_eq!(next(true), None, "the advice helps");
+}
