@@ -7,6 +7,8 @@ import { test } from "node:test";
 import { launchBrowser, openPage, runToTheEnd, settings } from "./harness.mjs";
 
 const MEGABYTES_MAX = 400;
+/** A later peak may be so much higher than that of the first hour: garbage is collected at other moments. */
+const GROWTH_MAX = 1.05;
 const MINUTES = Number(process.env.FAULTLINE_MINUTES ?? (process.env.FAULTLINE_LONG ? 60 : 0));
 /** A run has room for sixteen. */
 const FUTURES = MINUTES > 0 ? 16 : 5;
@@ -70,5 +72,9 @@ test(`a page with futures and lessons stays under ${MEGABYTES_MAX} MB`, { skip: 
   }
   const most = Math.max(...samples);
   assert.ok(most > 20 && most < MEGABYTES_MAX, `${most} MB`);
+  if (MINUTES >= 120) {
+    const first = Math.max(...samples.slice(0, 3_600));
+    assert.ok(most <= first * GROWTH_MAX, `${first} MB in the first hour, and ${most} MB later`);
+  }
   opened.assertNoProblems();
 });
