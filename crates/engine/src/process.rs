@@ -182,6 +182,11 @@ impl<'a, P: Process> Context<'a, P> {
         Some(self.kernel.network.wire_clear(self.id, to)).filter(|clear| *clear > self.kernel.now)
     }
 
+    /// How long that is from now.
+    pub fn send_backlog(&mut self, to: NodeId) -> SimDuration {
+        self.sending_until(to).map_or(SimDuration::ZERO, |until| until.since(self.kernel.now))
+    }
+
     /// Whether a message from a peer is partly here: a socket is not silent while its bytes come in.
     pub fn is_receiving(&mut self, from: NodeId) -> bool {
         self.kernel.network.wire_clear(from, self.id) > self.kernel.now

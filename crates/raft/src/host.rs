@@ -1,7 +1,7 @@
 //! What a server needs from the process that it runs in.
 
 use crate::{Members, Message, Raft, Record, StateMachine, Synced};
-use faultline_engine::SimTime;
+use faultline_engine::{SimDuration, SimTime};
 
 /// Who must have an entry before it is committed.
 #[derive(Clone, Copy, Debug)]
@@ -19,6 +19,10 @@ pub trait Host<S: StateMachine> {
     /// A random number from zero to one.
     fn draw(&mut self) -> f64;
     fn send(&mut self, to: usize, message: Message<S>);
+    /// How long what was sent to a server still waits for the wire.
+    fn send_backlog(&mut self, _to: usize) -> SimDuration {
+        SimDuration::ZERO
+    }
     /// Appends a record to the disk.
     fn write(&mut self, record: Record<S>);
     /// Makes all records durable, and then calls [`Raft::on_synced`] with this token.

@@ -115,7 +115,7 @@ impl<S: StateMachine> Raft<S> {
         for peer in self.others() {
             while self.progress[peer].has_room(self.log.last_index()) {
                 let needs_snapshot = self.progress[peer].next_index <= self.log.snapshot_index();
-                last = Some(self.send_entries(peer, last, needs_snapshot, host));
+                last = Some(self.send_entries(peer, last, needs_snapshot, self.settings.entries_max, host));
             }
         }
     }
@@ -128,9 +128,14 @@ impl<S: StateMachine> Raft<S> {
         }
     }
 
-    /// A heartbeat carries the next entries, if there are any. Its answer shows whether earlier ones were lost.
+    /// A heartbeat carries the next entries, unless the wire is congested. Its answer shows whether earlier ones were lost.
     pub(crate) fn send_heartbeat(&mut self, peer: usize, host: &mut impl Host<S>) {
-        self.send_entries(peer, None, false, host);
+        let entries_max = if self.is_congested(peer, host) { 0 } else { self.settings.entries_max };
+        self.send_entries(peer, None, false, entries_max, host);
+    }
+
+    fn is_congested(&self, peer: usize, host: &mut impl Host<S>) -> bool {
+        host.send_backlog(peer) > self.settings.heartbeat
     }
 
     fn send_entries(
@@ -138,6 +143,7 @@ impl<S: StateMachine> Raft<S> {
         peer: usize,
         like: Option<Rc<AppendEntries<S>>>,
         needs_snapshot: bool,
+        entries_max: u64,
         host: &mut impl Host<S>,
     ) -> Rc<AppendEntries<S>> {
         let (now, snapshot_index) = (host.now(), self.log.snapshot_index());
@@ -145,7 +151,7 @@ impl<S: StateMachine> Raft<S> {
         let has_snapshot = previous == snapshot_index && (S::IS_SMALL || needs_snapshot);
         let like =
             like.filter(|like| like.prev_log_index == previous && like.snapshot.is_some() == has_snapshot);
-        let append = like.unwrap_or_else(|| self.entries_after(previous, has_snapshot, now));
+        let append = like.unwrap_or_else(|| self.entries_after(previous, has_snapshot, entries_max, now));
         let progress = &mut self.progress[peer];
         progress.sent = now;
         progress.next_index = previous + 1;
@@ -160,12 +166,18 @@ impl<S: StateMachine> Raft<S> {
         append
     }
 
-    fn entries_after(&self, previous: u64, has_snapshot: bool, now: SimTime) -> Rc<AppendEntries<S>> {
+    fn entries_after(
+        &self,
+        previous: u64,
+        has_snapshot: bool,
+        entries_max: u64,
+        now: SimTime,
+    ) -> Rc<AppendEntries<S>> {
         Rc::new(AppendEntries {
             term: self.current_term,
             prev_log_index: previous,
             prev_log_term: self.log.term(previous).expect("it is kept, or ends the snapshot"),
-            entries: self.log.between(previous, previous + self.settings.entries_max).cloned().collect(),
+            entries: self.log.between(previous, previous + entries_max).cloned().collect(),
             leader_commit: self.commit_index,
             snapshot_index: self.log.snapshot_index(),
             snapshot: has_snapshot.then(|| Rc::clone(self.log.snapshot())),
@@ -217,11 +229,14 @@ impl<S: StateMachine> Raft<S> {
             return;
         }
         let (now, patience) = (host.now(), self.settings.election_timeout);
+        let is_congested = self.is_congested(peer, host);
         let progress = &mut self.progress[peer];
         progress.heard = now;
         // The answer to a message that was sent before the last probe, or before a snapshot, says nothing new.
         let is_outdated = progress.flow != Flow::Replicate && prev_log_index + 1 != progress.next_index;
-        if is_outdated || progress.snapshot_sent.is_some_and(|sent| now.since(sent) < patience) {
+        if is_outdated
+            || progress.snapshot_sent.is_some_and(|sent| now.since(sent) < patience || is_congested)
+        {
             return;
         }
         progress.flow = Flow::Probe { is_waiting: false };

@@ -6,7 +6,7 @@ use super::serving::Serving;
 use crate::entries::{Dropped, Entry, nothing};
 use crate::message::{LogEvent, LogHost, LogMessage, LogRefusal, LogToken};
 use crate::record::LogRecord;
-use faultline_engine::{Context, NodeId, SimTime};
+use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 use faultline_raft::{Host, Quorum, Raft, Record, Synced};
 use std::rc::Rc;
 
@@ -50,6 +50,10 @@ impl<P: LogHost> Host<Dropped> for OnBroker<'_, '_, P> {
     fn send(&mut self, to: usize, message: ReplicaMessage) {
         self.ctx
             .send(self.duties.nodes[to], LogMessage::Replica { partition: self.duties.partition, message });
+    }
+
+    fn send_backlog(&mut self, to: usize) -> SimDuration {
+        self.ctx.send_backlog(self.duties.nodes[to])
     }
 
     fn write(&mut self, record: Record<Dropped>) {

@@ -116,11 +116,14 @@ impl RingNode {
         }
         let (now, own) = (ctx.monotonic(), self.index);
         for session in &mut self.streaming.sessions {
-            let is_due = session.pulled.is_none_or(|pulled| now.since(pulled) > AGAIN_AFTER);
-            if let Some(from_key) = session.next.filter(|_| is_due) {
+            let source = self.settings.nodes[usize::from(session.source)];
+            let is_due = |pulled: SimTime| now.since(pulled) > AGAIN_AFTER && !ctx.is_receiving(source);
+            if let Some(from_key) = session.next
+                && session.pulled.is_none_or(is_due)
+            {
                 session.pulled = Some(now);
                 let pull = Pull { change: change.id, to: own, of: session.of, from_key };
-                ctx.send(self.settings.nodes[usize::from(session.source)], RingMessage::StreamPull(pull));
+                ctx.send(source, RingMessage::StreamPull(pull));
             }
         }
     }

@@ -64,6 +64,30 @@ fn backups_go_on_although_one_page_takes_seconds() {
 }
 
 #[test]
+fn a_restore_ends_although_one_page_takes_seconds() {
+    let database = json!({"replicas": 1, "config_nodes": 1, "backups": {"snapshot_every_ms": 20_000}});
+    let restore = json!([{"at_ms": 35_000, "do": {"restore": {"shard": 1}}}]);
+    let mut session = Session::open(runs::scenario(&thin(2, database, restore)), None, Vec::new(), None)
+        .expect("it is valid");
+    let mut acknowledged_by = |ms: u64| {
+        session.run_until(SimTime::from_ms(ms));
+        session.clusters()[0].recorder().acknowledged_writes()
+    };
+    let [begun, restoring, last] = [36_000, 40_000, 60_000].map(&mut acknowledged_by);
+    assert!(begun == restoring && last > restoring + 30, "{begun}, {restoring}, {last}");
+}
+
+#[test]
+fn a_raft_follower_catches_up_although_its_snapshot_takes_seconds() {
+    let database = json!({"replicas": 2, "replication": "raft", "raft": {"entries_kept": 50}});
+    let quiet = json!({"at_ms": 25_000, "do": {"load_spike": {"factor": 0}}});
+    let session =
+        runs::run(runs::scenario(&thin(2, database, json!([crash("db-mysql-1-3", 5_000, 15_000), quiet]))));
+    let run = &session.clusters()[0];
+    assert!(has_caught_up(run), "{:?}", run.replication_lag_ms());
+}
+
+#[test]
 fn lag_goes_on_growing_when_the_primary_has_dropped_what_a_replica_lacks() {
     let mut scenario = thin(1_000, json!({"replicas": 1}), json!([cut(1_000, 59_000)]));
     scenario["workload"] = json!({"rate_per_s": 2_000, "reads": 0, "zipf_theta": 0});

@@ -332,7 +332,10 @@ impl MySql {
             self.begin_comparison(id, range, ctx);
         }
         let overdue = |asked: SimTime| ctx.monotonic().since(asked) >= ASK_AGAIN_AFTER;
-        if self.import.as_ref().is_some_and(|import| import.asked.is_some_and(overdue)) {
+        if let Some(import) = &self.import
+            && import.asked.is_some_and(overdue)
+            && !ctx.is_receiving(import.source)
+        {
             self.pull_range(ctx);
         }
     }

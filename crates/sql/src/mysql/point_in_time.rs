@@ -78,8 +78,9 @@ impl MySql {
             Some(point) if point.number == number => match point.stage {
                 Stage::Done => ctx.send(config, SqlMessage::Restored { number }),
                 Stage::Stores | Stage::Replays { arrived: Some(_), .. } => {}
-                _ if now.since(point.asked) >= ASK_AGAIN_AFTER => self.fetch(ctx),
-                _ => {}
+                _ if now.since(point.asked) < ASK_AGAIN_AFTER => {}
+                _ if self.settings.backup_store.is_some_and(|store| ctx.is_receiving(store)) => {}
+                _ => self.fetch(ctx),
             },
             _ => {
                 if self.is_primary() {

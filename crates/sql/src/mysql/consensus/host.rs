@@ -6,7 +6,7 @@ use crate::message::SqlMessage;
 use crate::mysql::BINLOG;
 use crate::record::{MySqlRecord, SqlRecord};
 use crate::tables::Tables;
-use faultline_engine::{Context, NodeId, SimTime};
+use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 use faultline_raft::{Host, Message, Raft, Record, Synced};
 use faultline_workload::operation::Cell;
 
@@ -30,6 +30,10 @@ impl<P: SqlHost> Host<Tables> for OnServer<'_, '_, P> {
 
     fn send(&mut self, to: usize, message: Message<Tables>) {
         self.ctx.send(self.servers[to], SqlMessage::Raft(message));
+    }
+
+    fn send_backlog(&mut self, to: usize) -> SimDuration {
+        self.ctx.send_backlog(self.servers[to])
     }
 
     /// The relay log is in the same file, so an entry is never applied on disk before Raft has it there.
