@@ -153,15 +153,21 @@ impl ClusterRun {
         awaited.sort_by_key(|(_, requests)| Reverse(*requests));
         awaited.into_iter().find_map(|((caller, node), _)| {
             let here = |trouble| RootCause { node, trouble, through: Vec::new(), overloads: None };
-            if let Some(trouble) = self.outage_of(node).or_else(|| self.link_trouble(caller, node)) {
-                return Some(here(trouble));
+            match self.outage_of(node).or_else(|| self.link_trouble(caller, node)) {
+                Some(Trouble::CutOff { .. }) if self.does_without(node, caller) => {
+                    return Some(RootCause { node: caller, ..here(Trouble::CutOff { from: node }) });
+                }
+                Some(trouble) => return Some(here(trouble)),
+                None => {}
             }
             if !seen.insert(node) {
                 return None;
             }
             self.core_trouble(node).map(here).or_else(|| {
                 let behind = self.follow_waiting(&[node], seen).map(|mut cause| {
-                    cause.through.insert(0, node);
+                    if cause.node != node {
+                        cause.through.insert(0, node);
+                    }
                     cause
                 });
                 behind.or_else(|| self.queue_trouble(node).map(here))
@@ -196,16 +202,17 @@ impl ClusterRun {
         missing.iter().min_by_key(has_stand_in).copied()
     }
 
-    /// Whether a Raft server reaches a majority of its shard, to which the peer belongs: a cut between the two is then the peer's trouble.
+    /// Whether both are servers of one Raft shard, and only the first reaches a majority of it: a cut between them is then the
+    /// trouble of the second.
     fn does_without(&self, node: NodeId, peer: NodeId) -> bool {
-        let Some(server) = self.world.process(node).as_mysql().filter(|server| server.raft().is_some())
-        else {
-            return false;
+        let server = self.world.process(node).as_mysql().filter(|server| server.raft().is_some());
+        let servers = server.map_or(&[][..], |server| server.servers());
+        let has_majority = |own: NodeId| {
+            let is_in_reach =
+                |other: &&NodeId| self.outage_of(**other).or(self.link_trouble(own, **other)).is_none();
+            2 * servers.iter().filter(is_in_reach).count() > servers.len()
         };
-        let servers = server.servers();
-        let is_in_reach =
-            |other: &&NodeId| self.outage_of(**other).or(self.link_trouble(node, **other)).is_none();
-        servers.contains(&peer) && 2 * servers.iter().filter(is_in_reach).count() > servers.len()
+        servers.contains(&peer) && has_majority(node) && !has_majority(peer)
     }
 
     /// A cache that has lately lost its rows, if what is full is a store behind the same service.

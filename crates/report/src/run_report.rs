@@ -116,8 +116,8 @@ pub struct ClusterReport {
     /// What became of every acknowledged write; none behind a service.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ledger: Option<LedgerReport>,
-    /// The longest that replicas took to agree again once a fault was lifted, and rows or logs of replicas
-    /// that still do not.
+    /// The longest that replicas took to get all that was written until a fault was lifted, and rows or logs of replicas
+    /// that still lack some of it.
     pub convergence_ms_max: Option<f64>,
     pub replicas_behind: u64,
     /// Of the lost ones: those that a primary acknowledged after another had been promoted.

@@ -68,6 +68,7 @@ pub fn advice(run: &ClusterRun, cause: &RootCause) -> String {
     let is_raft = |node| run.world().process(node).as_mysql().is_some_and(|server| server.raft().is_some());
     let parts_raft =
         matches!(cause.trouble, Trouble::CutOff { from } if is_raft(from) && is_raft(cause.node));
+    let is_promoted = run.world().process(cause.node).as_mysql().is_some_and(|server| server.is_primary());
     match (cause.trouble, seat.post, content) {
         _ if let Some(stuck) = run.stuck_locks() => match stuck {
             StuckLocks::Idle(_) => text!("ending.next.idle-locks").to_string(),
@@ -93,6 +94,9 @@ pub fn advice(run: &ClusterRun, cause: &RootCause) -> String {
         {
             let (majority, servers) = (sql.replicas.div_ceil(2) + 1, sql.replicas + 1);
             let mut said = text!("ending.next.raft", node, majority, servers);
+            if parts_raft && !sql.raft.check_quorum {
+                said += text!("ending.next.check-quorum");
+            }
             if parts_raft && !sql.raft.pre_vote {
                 said += text!("ending.next.pre-vote");
             }
@@ -100,6 +104,11 @@ pub fn advice(run: &ClusterRun, cause: &RootCause) -> String {
         }
         (_, Post::Mysql { .. }, _) if holds_up_commits => text!("ending.next.awaited-copy", node),
         (Trouble::Slow, ..) => text!("ending.next.slow", node),
+        (_, Post::Mysql { member: 2.., .. }, Content::Database(sql))
+            if sql.config_nodes == 0 && !is_promoted =>
+        {
+            text!("ending.next.dead-replica", node)
+        }
         (_, Post::Mysql { .. }, Content::Database(sql)) if sql.replicas == 0 || sql.config_nodes == 0 => {
             text!("ending.next.no-failover", node, has_copy = sql.replicas > 0)
         }

@@ -225,20 +225,42 @@ fn advice_names_no_setting_that_the_caller_lacks_or_has_already() {
     }
 }
 
+/// The advice against the worst cause, after ten seconds of a fault in a database.
+fn advice_for(database: Value, fault: Value) -> Option<String> {
+    let session = run(scenario(&json!({
+        "version": 1, "name": "advice", "title": "Advice", "duration_ms": 20_000, "workload": {"rate_per_s": 100},
+        "clusters": [{"design": {"parts": {"people": {"users": {}}, "db": {"database": database}}, "wires": [["people", "db"]]}}],
+        "faults": [{"at_ms": 2_000, "for_ms": 10_000, "do": fault}]
+    })));
+    let run = &session.clusters()[0];
+    run.most_blamed().map(|blamed| faultline_session::root_cause_words::advice(run, &blamed.cause))
+}
+
+fn servers(members: &[u32]) -> Value {
+    json!({"nodes": Vec::from_iter(members.iter().map(|member| format!("db-mysql-1-{member}")))})
+}
+
 #[test]
-fn a_follower_that_unseats_its_leader_gets_the_advice_to_ask_first() {
-    let next = |pre_vote: bool| {
-        let database = json!({"replication": "raft", "replicas": 2, "raft": {"pre_vote": pre_vote}});
-        let groups = json!([{"nodes": ["db-mysql-1-3"]}, {"nodes": ["db-mysql-1-1", "db-mysql-1-2"]}]);
-        let session = run(scenario(&json!({
-            "version": 1, "name": "advice", "title": "Advice", "duration_ms": 20_000, "workload": {"rate_per_s": 100},
-            "clusters": [{"design": {"parts": {"people": {"users": {}}, "db": {"database": database}}, "wires": [["people", "db"]]}}],
-            "faults": [{"at_ms": 2_000, "for_ms": 10_000, "do": {"partition": {"groups": groups}}}]
-        })));
-        let run = &session.clusters()[0];
-        run.most_blamed().map(|blamed| faultline_session::root_cause_words::advice(run, &blamed.cause))
-    };
-    let advice = next(false).expect("requests fail");
-    assert!(advice.contains("**db-mysql-1-3**") && advice.contains("(pre-vote)"), "{advice}");
-    assert_eq!(next(true), None, "the advice helps");
+fn a_cut_in_a_raft_shard_names_the_server_without_a_majority_and_the_setting_that_is_off() {
+    let raft = |raft: Value| json!({"replication": "raft", "replicas": 2, "raft": raft});
+    let cut = |one: &[u32], other: &[u32]| json!({"partition": {"groups": [servers(one), servers(other)]}});
+    let deaf = json!({"one_way_cut": {"from": servers(&[2, 3]), "to": servers(&[1])}});
+    for (settings, fault, named, words) in [
+        (json!({"pre_vote": false}), cut(&[3], &[1, 2]), "**db-mysql-1-3**", "(pre-vote)"),
+        (json!({}), cut(&[1], &[2, 3]), "**db-mysql-1-1**", "A shorter election time-out"),
+        (json!({"check_quorum": false}), deaf, "**db-mysql-1-1**", "(check-quorum)"),
+        // Each server reaches a majority, and either end of the cut is right.
+        (json!({"pre_vote": false, "check_quorum": false}), cut(&[1], &[3]), "**db-mysql-1-", "(pre-vote)"),
+    ] {
+        let advice = advice_for(raft(settings), fault.clone()).unwrap_or_default();
+        assert!(advice.contains(named) && advice.contains(words), "{fault}: {advice}");
+    }
+    assert_eq!(advice_for(raft(json!({})), cut(&[3], &[1, 2])), None, "pre-vote helps");
+}
+
+#[test]
+fn nobody_is_asked_to_take_over_from_a_replica() {
+    let advice =
+        advice_for(json!({"replicas": 1, "reads": "replica"}), json!({"crash": {"nodes": servers(&[2])}}));
+    assert!(advice.as_ref().is_some_and(|advice| advice.starts_with("Reads went on asking")), "{advice:?}");
 }
