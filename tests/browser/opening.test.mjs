@@ -210,7 +210,7 @@ test("a lesson and an interview open on their pages, beside those of the site, a
   await drop(opened, "wrong.md", '+++\ntitle = "A"\nabout = "B"\n+++\n\n<b>bold</b>\n');
   await opened.page.getByRole("alert").filter({ hasText: "line 6: HTML cannot be shown" }).waitFor();
 
-  const question = (await site("interviews/guided/url-shortener.json")).replace('"title": "A URL shortener"', '"title": "My shortener"');
+  const question = (await site("interviews/guided/url-shortener.json")).replace('"A URL shortener"', '"My shortener"');
   await drop(opened, "q", question);
   await opened.page.getByText("My shortener").first().waitFor();
   await opened.page.getByRole("link", { name: /^Next:/ }).click();
