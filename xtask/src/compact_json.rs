@@ -22,7 +22,7 @@ pub fn run(site: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Reading and writing it again would sort the keys, whose order the page shows.
+/// Reading and writing it again would sort the keys.
 fn compact(json: &str) -> String {
     let (mut in_string, mut is_escaped) = (false, false);
     let is_kept = |letter: &char| {

@@ -182,7 +182,7 @@ impl<'a, P: Process> Context<'a, P> {
         Some(self.kernel.network.wire_clear(self.id, to)).filter(|clear| *clear > self.kernel.now)
     }
 
-    /// How long that is from now.
+    /// How long what it has sent to a peer still waits for the wire.
     pub fn send_backlog(&mut self, to: NodeId) -> SimDuration {
         self.sending_until(to).map_or(SimDuration::ZERO, |until| until.since(self.kernel.now))
     }
