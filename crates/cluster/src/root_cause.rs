@@ -63,6 +63,8 @@ pub enum Trouble {
     LeavesOut {
         backend: NodeId,
     },
+    /// It restores its shard from a backup.
+    Restoring,
 }
 
 impl Trouble {
@@ -85,6 +87,7 @@ impl Trouble {
             Trouble::Errors => "errors",
             Trouble::Cold => "cold",
             Trouble::LeavesOut { .. } => "leaves_out",
+            Trouble::Restoring => "restoring",
         }
     }
 
@@ -202,15 +205,16 @@ impl ClusterRun {
         missing.iter().min_by_key(has_stand_in).copied()
     }
 
-    /// Whether both are servers of one Raft shard, and only the first reaches a majority of it: a cut between them is then the
-    /// trouble of the second.
+    /// Whether both are servers of one Raft shard, and only the first reaches a majority of its voters: a cut between them is
+    /// then the trouble of the second.
     fn does_without(&self, node: NodeId, peer: NodeId) -> bool {
-        let server = self.world.process(node).as_mysql().filter(|server| server.raft().is_some());
-        let servers = server.map_or(&[][..], |server| server.servers());
+        let Some(server) = self.world.process(node).as_mysql() else { return false };
+        let Some(voters) = server.raft().map(|raft| raft.voters()) else { return false };
+        let servers = server.servers();
         let has_majority = |own: NodeId| {
             let is_in_reach =
-                |other: &&NodeId| self.outage_of(**other).or(self.link_trouble(own, **other)).is_none();
-            2 * servers.iter().filter(is_in_reach).count() > servers.len()
+                |other: NodeId| self.outage_of(other).or(self.link_trouble(own, other)).is_none();
+            voters.has_majority(|voter| is_in_reach(servers[voter]))
         };
         servers.contains(&peer) && has_majority(node) && !has_majority(peer)
     }
@@ -272,6 +276,7 @@ impl ClusterRun {
             Role::Service(service) if service.is_shedding() => Some(Trouble::NoRoom),
             Role::ThirdParty(provider) if provider.throttles(self.world.now()) => Some(Trouble::NoRoom),
             Role::ThirdParty(provider) if provider.error_share() > 0.0 => Some(Trouble::Errors),
+            Role::MySql(server) if server.is_going_back() => Some(Trouble::Restoring),
             Role::Queue(queue) if queue.is_full() => Some(Trouble::NoRoom),
             _ => None,
         }
@@ -336,6 +341,7 @@ impl ClusterRun {
             Role::MySql(server) => {
                 let settings = server.settings();
                 self.is_primary_by_map(node)
+                    || server.is_going_back()
                     || settings.reads != ReadRouting::Primary
                     || settings.confirmations() > 0
             }

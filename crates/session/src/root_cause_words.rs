@@ -29,6 +29,7 @@ pub fn describe(run: &ClusterRun, cause: &RootCause) -> String {
         Trouble::HotRow => text!("said.root.hot_row", node),
         Trouble::TableLock => text!("said.root.table_lock", node),
         Trouble::Cold => text!("said.root.cold", node),
+        Trouble::Restoring => text!("said.root.restoring", node),
         Trouble::Errors => text!("said.root.errors", node),
         Trouble::LeavesOut { backend } => text!("said.root.leaves_out", node, other = name(run, backend)),
     };
@@ -77,6 +78,7 @@ pub fn advice(run: &ClusterRun, cause: &RootCause) -> String {
         (Trouble::RetryStorm, ..) => text!("ending.next.retry-storm", node),
         (Trouble::CatchingUp, ..) => text!("ending.next.catching-up", node),
         (Trouble::TableLock, ..) => text!("ending.next.table-lock", node),
+        (Trouble::Restoring, ..) => text!("ending.next.restoring", node),
         (Trouble::Errors, ..) => text!("ending.next.errors", node),
         (_, Post::ThirdParty | Post::Queue, _) => text!("ending.next.decouple", node),
         (Trouble::Cold, ..) => text!("ending.next.cold", node),

@@ -264,3 +264,33 @@ fn nobody_is_asked_to_take_over_from_a_replica() {
         advice_for(json!({"replicas": 1, "reads": "replica"}), json!({"crash": {"nodes": servers(&[2])}}));
     assert!(advice.as_ref().is_some_and(|advice| advice.starts_with("Reads went on asking")), "{advice:?}");
 }
+
+#[test]
+fn servers_without_a_vote_make_no_majority() {
+    let removed = |node: &str| json!({"at_ms": 1_000, "do": {"remove_voter": {"node": node}}});
+    let cut = json!({"partition": {"groups": [servers(&[1, 4, 5]), servers(&[2, 3])]}});
+    let database = json!({"replication": "raft", "replicas": 4});
+    let session = run(scenario(&json!({
+        "version": 1, "name": "voters", "title": "Voters", "duration_ms": 12_000, "workload": {"rate_per_s": 100},
+        "clusters": [{"design": {"parts": {"people": {"users": {}}, "db": {"database": database}}, "wires": [["people", "db"]]}}],
+        "faults": [removed("db-mysql-1-4"), removed("db-mysql-1-5"), {"at_ms": 4_000, "for_ms": 6_000, "do": cut}]
+    })));
+    let cause = first_cause(&session).unwrap_or_default();
+    assert!(cause.starts_with("The cause: **db-mysql-1-1** is cut off"), "{cause}");
+}
+
+#[test]
+fn requests_that_a_restore_turns_away_are_put_down_to_it() {
+    let database = json!({"replicas": 1, "config_nodes": 1, "backups": {"snapshot_every_ms": 10_000}});
+    let session = run(scenario(&json!({
+        "version": 1, "name": "restore", "title": "Restore", "duration_ms": 30_000,
+        "network": {"bandwidth_mbit_per_s": 2},
+        "workload": {"rate_per_s": 40, "reads": 0.5, "keys": 2_000, "zipf_theta": 0, "payload_bytes": 2_000},
+        "clusters": [{"design": {"parts": {"people": {"users": {}}, "db": {"database": database}}, "wires": [["people", "db"]]}}],
+        "faults": [{"at_ms": 18_000, "do": {"restore": {"shard": 1}}}]
+    })));
+    let cause = first_cause(&session).unwrap_or_default();
+    assert!(cause.contains("restores its shard from a backup"), "{cause}");
+    let next = ending_of(&session).next;
+    assert!(next.contains("Take snapshots more often"), "{next}");
+}

@@ -100,7 +100,7 @@ impl MySql {
     }
 
     /// Whether it is about to become what a backup has, and not there yet.
-    pub(super) fn is_going_back(&self) -> bool {
+    pub fn is_going_back(&self) -> bool {
         self.point_in_time.as_ref().is_some_and(|point| !matches!(point.stage, Stage::Done))
     }
 
