@@ -43,6 +43,16 @@ impl Acknowledged {
         let operation = OperationId(self.content.value);
         Witness { operation, invoked: self.invoked, completed: self.completed }
     }
+
+    /// Whether it comes after some content, whose own write is `other` if that is remembered. Real time decides, and
+    /// where it cannot, the version does.
+    fn is_after(&self, content: &Versioned, other: Option<&Acknowledged>) -> bool {
+        match other {
+            Some(other) if other.completed < self.invoked => true,
+            Some(other) if self.completed < other.invoked => false,
+            _ => self.content.is_newer_than(content),
+        }
+    }
 }
 
 /// How stale a read was.
@@ -163,6 +173,23 @@ impl AcknowledgedWrites {
             .filter(move |content| content.is_newer_than(&survivor))
     }
 
+    /// Acknowledged writes of a key that come after each of these copies of it. A log that has lost its end gives the same
+    /// versions again, so real time goes before versions.
+    pub fn missed_by<const N: usize>(
+        &self,
+        key: KeyId,
+        copies: [Option<Versioned>; N],
+    ) -> impl Iterator<Item = Witness> + '_ {
+        let writes = self.keys.get(key as usize).and_then(|writes| writes.as_deref());
+        let writes = writes.map_or(&[][..], Vec::as_slice);
+        let write_of = |copy: Versioned| writes.iter().rev().find(|write| write.content.value == copy.value);
+        let copies = copies.map(|copy| copy.map(|copy| (copy, write_of(copy))));
+        let is_missed = move |write: &&Acknowledged| {
+            copies.iter().flatten().all(|(copy, other)| write.is_after(copy, *other))
+        };
+        writes.iter().filter(is_missed).map(Acknowledged::witness)
+    }
+
     /// The keys that have an acknowledged write, in ascending order.
     pub fn written_keys(&self) -> impl Iterator<Item = KeyId> + '_ {
         (0..).zip(self.keys.iter()).filter(|(_, writes)| writes.is_some()).map(|(key, _)| key)
@@ -206,14 +233,7 @@ fn judge(writes: &[Acknowledged], read: &Completed, siblings: &[u64]) -> Option<
     let newer = |write: &&Acknowledged| {
         let value = write.content.value;
         let is_seen = value == result.value || siblings.contains(&value) || saw_nothing && write.is_delete;
-        if write.completed >= read.invoked || is_seen {
-            return false;
-        }
-        match returned {
-            Some(returned) if returned.completed < write.invoked => true,
-            Some(returned) if write.completed < returned.invoked => false,
-            _ => write.content.is_newer_than(&result),
-        }
+        write.completed < read.invoked && !is_seen && write.is_after(&result, returned)
     };
     let mut versions = 0;
     let mut oldest: Option<&Acknowledged> = None;

@@ -13,7 +13,7 @@
 //! Of each row the last [`WRITES_REMEMBERED`] are remembered. What is forgotten is older than all of them.
 
 use super::staleness::WRITES_REMEMBERED;
-use faultline_engine::PagedVec;
+use faultline_engine::{PagedVec, SimTime};
 use faultline_workload::data::{Carried, Kinds};
 use faultline_workload::operation::{KeyId, Versioned};
 use std::rc::Rc;
@@ -21,10 +21,14 @@ use std::rc::Rc;
 /// The version of what is forgotten.
 const FORGOTTEN: u64 = 1;
 
+type Sent = (u64, SimTime);
+
 /// The latest writes to every row, as they were taken.
 #[derive(Clone)]
 pub struct WritesBehind {
     keys: PagedVec<Option<Rc<Vec<Versioned>>>>,
+    /// The latest writes of which nobody knows whether they were taken: their values, and when they were sent.
+    unsure: PagedVec<Option<Rc<Vec<Sent>>>>,
     /// Which rows this is so of.
     data: Kinds,
     kinds: Carried,
@@ -33,7 +37,7 @@ pub struct WritesBehind {
 impl WritesBehind {
     /// Of so many keys, as far as they are of these kinds of data.
     pub fn new(keys: usize, data: Kinds, kinds: Carried) -> WritesBehind {
-        WritesBehind { keys: PagedVec::filled(None, keys), data, kinds }
+        WritesBehind { keys: PagedVec::filled(None, keys), unsure: PagedVec::filled(None, keys), data, kinds }
     }
 
     /// Whether writes to a row are taken before its store has them.
@@ -58,12 +62,18 @@ impl WritesBehind {
 
     /// A cache took a write.
     pub fn taken(&mut self, key: KeyId, content: Versioned) {
-        let Some(place) = self.keys.get_mut(key as usize) else { return };
-        let taken = Rc::make_mut(place.get_or_insert_with(Default::default));
-        if taken.len() == WRITES_REMEMBERED {
-            taken.remove(0);
-        }
-        taken.push(content);
+        remember(&mut self.keys, key, content);
+    }
+
+    /// A client has given up on a write, which may be taken all the same.
+    pub fn given_up(&mut self, key: KeyId, value: u64, invoked: SimTime) {
+        remember(&mut self.unsure, key, (value, invoked));
+    }
+
+    /// When the write of a value was sent, if its client has given up on it.
+    pub fn given_up_sent_at(&self, key: KeyId, value: u64) -> Option<SimTime> {
+        let unsure = self.unsure.get(key as usize)?.as_ref()?;
+        unsure.iter().find(|(own, _)| *own == value).map(|(_, invoked)| *invoked)
     }
 
     /// What somebody has of a row, with the version by which it was taken.
@@ -77,4 +87,14 @@ impl WritesBehind {
         let found = taken.iter().rev().find(|taken| taken.value == content.value).copied();
         found.unwrap_or(Versioned { version: FORGOTTEN, ..content })
     }
+}
+
+/// Adds to the latest of a row, and forgets the oldest.
+fn remember<T: Clone>(rows: &mut PagedVec<Option<Rc<Vec<T>>>>, key: KeyId, new: T) {
+    let Some(place) = rows.get_mut(key as usize) else { return };
+    let latest = Rc::make_mut(place.get_or_insert_with(Default::default));
+    if latest.len() == WRITES_REMEMBERED {
+        latest.remove(0);
+    }
+    latest.push(new);
 }

@@ -1,32 +1,35 @@
 //! Acknowledged writes that neither their store has nor whoever took them for it: a cache that writes behind, or an event log.
 //!
 //! Both answer before the store has the write. If such a cache crashes, the write is gone; a log drops what is too old, and
-//! workers can forget what they were about to do. The store can lose it later, by a promotion or with its disk. Once in each
-//! bucket of the series it is looked for such writes. One that was on its way to the store when a cache crashed can still turn
-//! up there: then it is not lost after all. What is lost of a
-//! row stays lost when the row is written again.
+//! workers can forget what they were about to do. The store can lose it later, by a promotion or with its disk. The
+//! [pace](super::pace) says when it is looked for such writes. One that was on its way to the store when a cache crashed can still turn
+//! up there: then it is not lost after all. What is lost of a row stays lost when the row is written again.
 
 use super::logged::Logged;
 use super::losses::left_of;
 use super::run::ClusterRun;
 use super::watcher::Notable;
-use faultline_check::violation::{Broken, Violation};
-use faultline_engine::NodeId;
+use faultline_check::violation::{Broken, Violation, Witness};
+use faultline_engine::{NodeId, SimTime};
 use faultline_measure::effort::Incident;
 use faultline_scenario::kind::Kind;
 use faultline_workload::operation::{KeyId, Versioned};
+use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
 /// Acknowledged writes of one row that are gone.
 #[derive(Clone, Copy, Default)]
 struct Row {
-    /// How many there are that nobody can have any more, and the newest of them.
+    /// How many there are that nobody can have any more, and when the last of them was acknowledged.
     lost: u64,
-    settled: u64,
-    /// How many further ones nobody has now, and the newest of them.
+    settled: SimTime,
+    /// How many further ones nobody has now, and the last of them.
     missing: u64,
-    newest: u64,
+    last: Option<Witness>,
 }
+
+/// What there is of a row: in a cache or a log, at the uncommitted end of a log, and in the store.
+type Copies = [Option<Versioned>; 3];
 
 /// All acknowledged writes that are gone.
 #[derive(Clone, Default)]
@@ -41,25 +44,26 @@ impl Gone {
         self.rows.values().map(|row| row.lost + row.missing).sum()
     }
 
-    /// Takes in what is left of a row, and the acknowledged writes that are newer.
-    fn look(&mut self, key: KeyId, left: &Versioned, newer: impl Iterator<Item = Versioned>) {
-        let mut newer = newer.peekable();
-        if newer.peek().is_none() && !self.rows.contains_key(&key) {
+    /// Takes in what is left of a row, and the acknowledged writes that come after it.
+    fn look(&mut self, key: KeyId, left: &Copies, missed: Vec<Witness>) {
+        if missed.is_empty() && !self.rows.contains_key(&key) {
             return;
         }
         let row = self.rows.entry(key).or_default();
-        if left.version > row.newest {
-            (row.lost, row.settled) = (row.lost + row.missing, row.newest);
+        let is_overwritten = |last: &Witness| {
+            !missed.contains(last) && left.iter().flatten().all(|copy| copy.value != last.operation.0)
+        };
+        if let Some(last) = row.last.filter(is_overwritten) {
+            (row.lost, row.settled) = (row.lost + row.missing, last.completed);
         }
-        let missing = newer.map(|write| write.version).filter(|version| *version > row.settled);
-        (row.missing, row.newest) =
-            missing.fold((0, row.settled), |(count, newest), version| (count + 1, newest.max(version)));
+        let missing = missed.iter().filter(|write| write.completed > row.settled);
+        (row.missing, row.last) = (missing.clone().count() as u64, missing.last().copied());
     }
 
-    /// The row that lost a write last, with the version of that write.
-    fn latest(&self) -> Option<(KeyId, u64)> {
-        let missing = self.rows.iter().filter(|(_, row)| row.missing > 0);
-        missing.map(|(key, row)| (*key, row.newest)).max_by_key(|(_, newest)| *newest)
+    /// The write that was acknowledged last of those that are missing, with its row.
+    fn latest(&self) -> Option<(KeyId, Witness)> {
+        let missing = self.rows.iter().filter_map(|(key, row)| Some((*key, row.last?)));
+        missing.max_by_key(|(_, write)| write.completed)
     }
 }
 
@@ -74,8 +78,9 @@ impl ClusterRun {
             let lost = count - gone.told;
             self.watcher.incidents.count(Incident::LostWrites);
             self.watcher.tell(now, Notable::Gone { lost, is_of_ring: false });
-            if let Some(violation) = self.evidence(&gone, lost) {
-                self.watcher.tell(now, Notable::Violated(violation));
+            if let Some((key, write)) = gone.latest() {
+                let broken = Broken::Gone { writes: lost };
+                self.watcher.tell(now, Notable::Violated(Violation { broken, key, witnesses: vec![write] }));
             }
             gone.told = count;
         }
@@ -85,21 +90,37 @@ impl ClusterRun {
     fn gone_now(&self, mut gone: Gone) -> Gone {
         let (recorder, left) = (self.recorder(), self.left_behind());
         let acknowledged = recorder.acknowledged();
+        let under_way = LazyCell::new(|| self.sent_and_unanswered());
+        let sent_at = |key: KeyId, copy: &Versioned| {
+            recorder
+                .behind()?
+                .given_up_sent_at(key, copy.value)
+                .or_else(|| under_way.get(&copy.value).copied())
+        };
         for key in acknowledged.written_keys().filter(|key| recorder.is_behind(*key)) {
             // While no server answers, nobody knows what it has.
             let Some(left) = left(key) else { continue };
-            let is_deleted = left.version == 0 && acknowledged.is_deleted(key);
+            let is_deleted =
+                left.iter().flatten().all(|copy| copy.version == 0) && acknowledged.is_deleted(key);
             if !is_deleted {
-                gone.look(key, &left, acknowledged.newer_than(key, &left));
+                // A write that is not acknowledged replaces those before it too.
+                let is_replaced = |write: &Witness| {
+                    left.iter().flatten().any(|copy| sent_at(key, copy) > Some(write.completed))
+                };
+                gone.look(
+                    key,
+                    &left,
+                    acknowledged.missed_by(key, left).filter(|write| !is_replaced(write)).collect(),
+                );
             }
         }
         gone
     }
 
-    fn evidence(&self, gone: &Gone, writes: u64) -> Option<Violation> {
-        let (key, newest) = gone.latest()?;
-        let witness = self.recorder().acknowledged().find(key, |content| content.version == newest)?;
-        Some(Violation { broken: Broken::Gone { writes }, key, witnesses: vec![witness] })
+    /// When the operations that are under way were sent, by the values that they write.
+    fn sent_and_unanswered(&self) -> BTreeMap<u64, SimTime> {
+        let clients = self.world.node_ids().filter_map(|node| self.world.process(node).as_client());
+        clients.flat_map(|client| client.open_operations()).map(|open| (open.id.0, open.invoked)).collect()
     }
 
     /// What somebody has of a row for its store, which has it not yet: a cache, or an event log.
@@ -117,19 +138,22 @@ impl ClusterRun {
         }
     }
 
-    /// What is left of a row, by the version with which it was taken: in a cache or a log, else in the store. None while nobody
-    /// answers who could know.
-    fn left_behind(&self) -> impl Fn(KeyId) -> Option<Versioned> + '_ {
+    /// What is left of a row, by the versions with which it was taken. None while nobody answers who could know.
+    fn left_behind(&self) -> impl Fn(KeyId) -> Option<Copies> + '_ {
         let blueprint = self.blueprint();
-        let Logged { waiting, is_silent } = self.logged();
+        let Logged { waiting, uncommitted, silent } = self.logged();
         let held = self.held_beside(waiting);
         let left: Vec<_> = (0..blueprint.design.parts.len())
             .map(|part| blueprint.records.first_shard(part).map(|_| self.left_in(part)))
             .collect();
         move |key| {
+            if silent.iter().any(|(log, partition)| log.partition_of(key.into()) == *partition) {
+                return None;
+            }
             let store = blueprint.records.of(key).and_then(|part| left[part].as_ref());
-            let in_store = || store?(key).map(|content| self.recorder().in_order(key, content));
-            held(key).or_else(|| if is_silent { None } else { in_store() })
+            let stored = store.and_then(|row| row(key)).map(|content| self.recorder().in_order(key, content));
+            let held = held(key);
+            held.or(stored).map(|_| [held, uncommitted.get(&key).copied(), stored])
         }
     }
 

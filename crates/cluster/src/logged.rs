@@ -1,8 +1,11 @@
 //! What event logs and queues have for stores that do not have it yet: looked at from outside, as none of their nodes could.
 
+use super::message::Image;
 use super::run::ClusterRun;
 use faultline_engine::{NodeId, SimTime};
 use faultline_event_log::broker::Broker;
+use faultline_event_log::entries::Entry;
+use faultline_event_log::settings::Log;
 use faultline_front::consumer::Consumer;
 use faultline_front::settings::PublishAcks;
 use faultline_scenario::design::Content;
@@ -12,11 +15,13 @@ use std::collections::BTreeMap;
 
 /// Writes that are in event logs, and that no worker has done.
 #[derive(Default)]
-pub(super) struct Logged {
+pub(super) struct Logged<'a> {
     /// By row: the last one.
     pub waiting: BTreeMap<KeyId, Versioned>,
-    /// Of some partition no broker that is up knows what is in it.
-    pub is_silent: bool,
+    /// By row: the last one that some broker has and does not know to be committed. A new leader may yet commit it.
+    pub uncommitted: BTreeMap<KeyId, Versioned>,
+    /// The partitions of which the brokers that are up may not have all.
+    pub silent: Vec<(&'a Log, u16)>,
 }
 
 /// How far an event log is, all partitions together.
@@ -33,6 +38,13 @@ impl LogNow {
         const EVENTS_MIN: f64 = 20.0;
         (self.written - self.done) as f64 > (self.written as f64 / seconds.max(1.0)).max(EVENTS_MIN)
     }
+}
+
+/// The writes of an entry from an offset on, with their rows.
+fn writes_of(entry: &Entry, from: u64) -> impl Iterator<Item = (KeyId, Versioned)> + '_ {
+    let events = entry.stored.batch.events.iter().zip(entry.stored.base..);
+    let due = events.filter(move |(_, offset)| *offset >= from);
+    due.map(|(event, offset)| (event.key, event.written_blindly(offset + 1)))
 }
 
 impl ClusterRun {
@@ -58,7 +70,7 @@ impl ClusterRun {
         (0..design.parts.len()).filter(move |part| design.service().is_none() && is_log(part))
     }
 
-    pub(super) fn logged(&self) -> Logged {
+    pub(super) fn logged(&self) -> Logged<'_> {
         let mut logged = Logged::default();
         let is_acknowledged_early = self.blueprint().design.parts.iter().any(
             |part| matches!(&part.content, Content::Service(service) if service.acks == PublishAcks::Leader),
@@ -71,25 +83,40 @@ impl ClusterRun {
         }
         for (log, workers) in self.logs().filter_map(|log| Some((log, design.writers(log).next()?))) {
             for (partition, knows) in self.partitions_of(log) {
-                let Some(broker) = knows else {
-                    logged.is_silent = true;
-                    continue;
-                };
+                logged.silent.extend(self.waits_for_a_broker(log, partition));
+                let Some(broker) = knows else { continue };
                 let from = self.done_of(workers, partition, broker);
-                // What a leader has acknowledged alone is not lost while a broker still has it.
-                let holders = self.brokers_up(log).filter(|_| is_acknowledged_early);
-                let uncommitted = holders.flat_map(|holder| holder.uncommitted_entries(partition));
-                for entry in broker.committed_from(partition, from).chain(uncommitted) {
-                    for (event, offset) in entry.stored.batch.events.iter().zip(entry.stored.base..) {
-                        if offset >= from {
-                            let content = event.written_blindly(offset + 1);
-                            logged.waiting.insert(event.key, content);
-                        }
+                let committed = broker.committed_from(partition, from);
+                logged.waiting.extend(committed.flat_map(|entry| writes_of(entry, from)));
+                // What a leader has acknowledged alone waits for a worker as if it were committed.
+                let kept = if is_acknowledged_early { &mut logged.waiting } else { &mut logged.uncommitted };
+                let ends = self.brokers_up(log).flat_map(|holder| holder.uncommitted_entries(partition));
+                for (key, content) in ends.flat_map(|entry| writes_of(entry, from)) {
+                    let last = kept.entry(key).or_insert(content);
+                    if content.is_newer_than(last) {
+                        *last = content;
                     }
                 }
             }
         }
         logged
+    }
+
+    /// The partition with the settings of its log, if it has no leader and a broker that is down may bring some of it back.
+    fn waits_for_a_broker(&self, log: usize, partition: u16) -> Option<(&Log, u16)> {
+        let latest = self.brokers_up(log).map(|broker| broker.term(partition)).max();
+        let mut replicas = self.brokers_up(log).filter_map(|broker| broker.replica(partition));
+        if replicas.any(|replica| replica.leads() && Some(replica.term()) == latest) {
+            return None;
+        }
+        self.nodes_of(Some(log)).find_map(|node| {
+            let body = self.world().body(node);
+            // A machine that runs also has what is not on its disk yet.
+            let has_some = !body.is_machine_dead()
+                || matches!(body.disk().image(), Image::Log(disk) if disk.partition(partition).is_some());
+            let broker = self.world().process(node).as_broker().filter(|_| body.is_down() && has_some)?;
+            Some((broker.settings(), partition))
+        })
     }
 
     /// The messages of a queue with their numbers; of one that is down, those on its disk.

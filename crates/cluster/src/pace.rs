@@ -6,15 +6,20 @@
 //! A ring's loss at another moment is told late, and is not counted if its row is written again before the next audit.
 //!
 //! Rows that are [written behind](super::behind) are audited in every bucket: they are lost at any time, and the next write hides it.
+//! A long run has long buckets, so they are also audited ten times in the second after a fault has begun, a node has come or gone,
+//! or one has told of a change such as a promotion.
 
 use super::run::ClusterRun;
 use faultline_engine::random::mix;
-use faultline_engine::{NodeId, SimTime};
+use faultline_engine::{NodeId, SimDuration, SimTime};
 
 /// An audit of so many rows is made in every bucket.
 const ROWS_FREE: usize = 10_000;
 /// There is an audit in one of so many buckets, however large it is.
 const BUCKETS_APART_MAX: usize = 10;
+/// Within a bucket, rows that are written behind are audited so often, and for so long after a change.
+const BEHIND_EVERY: SimDuration = SimDuration::from_ms(100);
+const BEHIND_FOR: SimDuration = SimDuration::from_ms(1_000);
 
 /// What the next audit waits for.
 #[derive(Clone, Copy)]
@@ -26,11 +31,22 @@ pub(super) struct Pace {
     /// A fingerprint of how the nodes stood at the last one.
     standings: u64,
     audits: u32,
+    /// When rows that are written behind were last audited or passed over, and how the nodes stood then.
+    behind_at: SimTime,
+    behind_standings: u64,
 }
 
 impl Pace {
     pub fn until(end: SimTime) -> Pace {
-        Pace { end, events: 0, bucket: 0, standings: 0, audits: 0 }
+        Pace {
+            end,
+            events: 0,
+            bucket: 0,
+            standings: 0,
+            audits: 0,
+            behind_at: SimTime::ZERO,
+            behind_standings: 0,
+        }
     }
 }
 
@@ -45,13 +61,39 @@ impl ClusterRun {
         self.pace.audits
     }
 
-    /// Audits stores and copies at the end of a bucket, unless that can be put off.
-    pub(super) fn audit_writes(&mut self) {
-        self.losses.is_due |= self.watcher.has_skipped;
-        let has_rows = self.losses.is_due && self.watcher.blueprint.service.is_none();
-        if has_rows && self.recorder().has_behind() {
+    /// Where the run stops next: at the end of its bucket, or before that for rows that are written behind.
+    pub(super) fn next_stop(&self, bucket_ends: SimTime) -> SimTime {
+        if self.recorder().has_behind() {
+            bucket_ends.min(self.pace.behind_at + BEHIND_EVERY)
+        } else {
+            bucket_ends
+        }
+    }
+
+    /// Whether rows may have lost writes by now.
+    fn has_rows_to_audit(&self) -> bool {
+        (self.losses.is_due || self.watcher.has_skipped) && self.watcher.blueprint.service.is_none()
+    }
+
+    /// Audits rows that are written behind, at the end of a bucket or soon after a change.
+    pub(super) fn audit_behind_at(&mut self, stop: SimTime, is_end_of_bucket: bool) {
+        self.pace.behind_at = stop;
+        if !self.recorder().has_behind() || !self.has_rows_to_audit() {
+            return;
+        }
+        let standings = self.standings();
+        if std::mem::replace(&mut self.pace.behind_standings, standings) != standings {
+            self.watcher.changed_at = stop;
+        }
+        if is_end_of_bucket || stop.since(self.watcher.changed_at) <= BEHIND_FOR {
             self.audit_behind();
         }
+    }
+
+    /// Audits stores and copies at the end of a bucket, unless that can be put off.
+    pub(super) fn audit_writes(&mut self) {
+        self.audit_behind_at(self.world.now(), true);
+        let has_rows = self.has_rows_to_audit();
         if !has_rows && self.recorder().copies.is_none() {
             return;
         }

@@ -350,19 +350,27 @@ impl ClusterRun {
     /// Processes everything up to and including `until`.
     pub fn run_until(&mut self, until: SimTime) {
         while self.is_here() {
-            let bucket_ends = SimTime(self.bucket.0 * (self.buckets.len() as u64 + 1));
-            let upto = until.min(bucket_ends);
+            let stop = self.next_stop(self.bucket_ends());
+            let upto = until.min(stop);
             if !self.with_runner(|runner, run| runner.run_until(run, upto)) {
                 self.run_world_until(upto);
             }
-            if upto < bucket_ends {
+            if upto < stop {
                 return;
             }
-            self.close_bucket();
+            if stop == self.bucket_ends() {
+                self.close_bucket();
+            } else {
+                self.audit_behind_at(stop, false);
+            }
             if upto == until {
                 return;
             }
         }
+    }
+
+    fn bucket_ends(&self) -> SimTime {
+        SimTime(self.bucket.0 * (self.buckets.len() as u64 + 1))
     }
 
     pub(super) fn run_world_until(&mut self, until: SimTime) {
@@ -380,9 +388,8 @@ impl ClusterRun {
             self.run_until(next);
             return Some(next);
         }
-        let bucket_ends = SimTime(self.bucket.0 * (self.buckets.len() as u64 + 1));
-        if next > bucket_ends {
-            self.run_until(bucket_ends);
+        while self.next_stop(self.bucket_ends()) < next {
+            self.run_until(self.next_stop(self.bucket_ends()));
         }
         let ClusterRun { world, watcher, .. } = self;
         world.step(&mut |now, node, output| watcher.output(now, node, output));
@@ -547,6 +554,7 @@ impl ClusterRun {
         let Blueprint { records, design, .. } = &*self.watcher.blueprint;
         if self.watcher.recorder.has_behind() || may_lose && records.has_rings(design) {
             self.losses.is_due = true;
+            self.watcher.changed_at = self.world.now();
         }
         let ClusterRun { world, watcher, .. } = self;
         let id = world.begin_fault(kind, &mut |now, node, output| watcher.output(now, node, output));

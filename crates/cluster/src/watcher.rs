@@ -195,6 +195,8 @@ pub(super) struct Watcher {
     pub writes_of_deposed: u64,
     /// Whether a worker has skipped an event.
     pub has_skipped: bool,
+    /// When a fault last began, a node came or went, or a node told of a change.
+    pub changed_at: SimTime,
     /// By kind of finding: when evidence of one was last kept, how many there are, and how many are told.
     last_kept: [Option<SimTime>; Findings::KINDS],
     found: [u64; Findings::KINDS],
@@ -214,6 +216,7 @@ impl Watcher {
             wiped: Vec::new(),
             writes_of_deposed: 0,
             has_skipped: false,
+            changed_at: SimTime::ZERO,
             last_kept: [None; Findings::KINDS],
             found: [0; Findings::KINDS],
             told: [0; Findings::KINDS],
@@ -479,6 +482,9 @@ impl Watcher {
     }
 
     pub fn tell(&mut self, now: SimTime, notable: Notable) {
+        if matches!(notable, Notable::Sql(_) | Notable::Ring(_) | Notable::Service(_) | Notable::Front(_)) {
+            self.changed_at = now;
+        }
         if self.notable.len() == NOTABLE_MAX {
             self.notable.pop_front();
         }

@@ -222,6 +222,11 @@ impl Recorder {
         self.behind.is_some()
     }
 
+    /// What is known of the writes to such rows.
+    pub fn behind(&self) -> Option<&WritesBehind> {
+        self.behind.as_ref()
+    }
+
     /// An event log has a write.
     pub fn logged(&mut self, key: KeyId, content: Versioned) {
         if let Some(behind) = &mut self.behind {
@@ -270,6 +275,12 @@ impl Recorder {
     fn ended(&mut self, done: &Completed) -> Option<Finding> {
         if let Some(unseen) = &mut self.unseen {
             unseen.ended(done.id);
+        }
+        if let Some(behind) = self.behind.as_mut().filter(|behind| behind.has(done.key))
+            && done.kind.is_write()
+            && matches!(done.outcome, Outcome::Unknown(_))
+        {
+            behind.given_up(done.key, done.id.0, done.invoked);
         }
         None
     }
@@ -426,7 +437,8 @@ impl Recorder {
             let shard = is_of_shards.then_some(usize::from(write.shard));
             self.restores.acknowledged(shard, now);
         }
-        let shadowed = self.acknowledged.write(write, now);
+        // Workers write what a log has in its order, whatever versions the log gave before it lost its end.
+        let shadowed = self.acknowledged.write(write, now).filter(|_| !self.is_behind(write.key));
         let is_behind_own = shadowed.is_some_and(|shadowed| shadowed.by_own);
         self.overtaken_by = shadowed.map(|shadowed| shadowed.by);
         self.sessions.wrote(write, is_behind_own && !is_of_shards, now);

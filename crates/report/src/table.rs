@@ -105,7 +105,7 @@ pub fn rows(report: &RunReport) -> Vec<Row> {
             some(cluster.sessions.writes_follow_reads)
         }),
         (WHOLE, text!("report.figure.agree_after"), |cluster| milliseconds(cluster.convergence_ms_max)),
-        (PART, text!("report.figure.do_not_agree"), |cluster| some(cluster.replicas_behind)),
+        (WHOLE, text!("report.figure.do_not_agree"), |cluster| some(cluster.replicas_behind)),
         (WHOLE, text!("report.figure.lost_writes"), |cluster| whole(cluster.lost_acknowledged_writes)),
         (PART, text!("report.figure.lost_by_failover"), |cluster| lost(cluster, |lost| lost.failover)),
         (PART, text!("report.figure.lost_by_last_write"), |cluster| {

@@ -11,6 +11,7 @@ mod failure_detection;
 mod gossip;
 mod links;
 mod loaded_designs;
+mod lost_behind;
 mod proportion;
 mod published;
 mod recovery;

@@ -91,7 +91,11 @@ fn a_crash_of_the_cache_loses_acknowledged_writes_and_the_report_says_so() {
     assert_eq!(ledger.acknowledged, ledger.kept + ledger.overwritten + lost, "none of them counts as kept");
     assert!(ledger.overwritten < 10, "{ledger:?}");
     let told: Vec<&str> = session.narration().map(|line| line.text.as_str()).collect();
-    assert!(told.iter().any(|line| line.contains("neither the cache nor the store has them")), "{told:?}");
+    assert!(
+        told.iter()
+            .any(|line| line.contains("neither the store nor a cache, log or queue before it has them")),
+        "{told:?}"
+    );
 }
 
 #[test]
