@@ -13,7 +13,8 @@
 //! - `spare`: whether it counts nodes that stand in for each other. Where there are several now there stay two, which stand in
 //!   different zones, so that the loss of a machine or a zone is survived as before; the exception is the same;
 //! - `writes`: whether it says how writes are confirmed, which traffic without writes does not test;
-//! - `unless`: the knob does nothing where there is something at this path.
+//! - `unless`: the knob does nothing where there is something at this path;
+//! - `needs`: it is turned only in configurations that have something other than 0 at one of these paths.
 //!
 //! Where reads of a ring meet every acknowledged write now (R + W above N), they do in each configuration, with the same
 //! exception.
@@ -66,6 +67,8 @@ pub struct Knob {
     pub now: u8,
     is_more: bool,
     is_of_writes: bool,
+    /// Paths from the cluster's section, as `path` is.
+    needs: Vec<String>,
 }
 
 /// Every configuration of one cluster of a scenario.
@@ -221,13 +224,22 @@ impl Space {
     }
 
     /// A configuration as a scenario; an error if it can't be run: a quorum of more nodes than there are,
-    /// or a fault of the scenario that names a node which is not there any more.
+    /// a machine for proxies that it does not have, or a fault of the scenario that names a node which is not there any more.
     pub fn candidate(&self, configuration: Configuration) -> Result<Candidate, ScenarioError> {
         let mut tree = self.scenario.clone();
         let section = &mut tree["clusters"][self.cluster][self.kind.as_str()];
         for (knob, choice) in self.knobs.iter().zip(&configuration) {
             if *choice != knob.now {
                 put(section, &knob.path, &knob.choices[usize::from(*choice)].value);
+            }
+        }
+        let is_off = |path: &String| value_at(section, path).is_null() || *value_at(section, path) == 0;
+        for (knob, choice) in self.knobs.iter().zip(&configuration) {
+            if *choice != knob.now && !knob.needs.is_empty() && knob.needs.iter().all(is_off) {
+                return Err(ScenarioError::wrong(
+                    &knob.path,
+                    "is of something that the design does not have",
+                ));
             }
         }
         let scenario = from_tree(&tree, None)?;
@@ -328,14 +340,13 @@ fn places(kind: &str, section: &Value) -> Vec<Place> {
 fn knob(entry: &Value, place: &Place, section: &Value) -> Knob {
     let text = |field: &str| entry[field].as_str().unwrap_or_default().to_string();
     let whole = text("path");
-    let mut path = whole[place.within.len()..].to_string();
-    let now = value_at(section, &path);
+    let path = &whole[place.within.len()..];
+    let now = value_at(section, path);
     let part = if place.path == "service" { path.split('.').take(1).collect() } else { place.path.clone() };
     let label =
         if place.name.is_empty() { text("label") } else { format!("{} ({})", text("label"), place.name) };
-    if !place.path.is_empty() {
-        path = format!("{}.{path}", place.path);
-    }
+    let from_cluster =
+        |path: &str| if place.path.is_empty() { path.to_string() } else { format!("{}.{path}", place.path) };
     let list = |field: &str| entry[field].as_array().cloned().unwrap_or_default().into_iter();
     let unit = text("unit");
     let worded = |value: &Value| match value.as_f64() {
@@ -361,7 +372,8 @@ fn knob(entry: &Value, place: &Place, section: &Value) -> Knob {
     });
     Knob {
         label,
-        path,
+        path: from_cluster(path),
+        needs: list("needs").filter_map(|path| path.as_str().map(from_cluster)).collect(),
         part,
         choices,
         now: now_at as u8,

@@ -376,6 +376,23 @@ fn reads_that_meet_every_acknowledged_write_go_on_doing_so() {
 }
 
 #[test]
+fn no_run_goes_to_the_machine_or_the_cache_of_proxies_that_are_not_there() {
+    let drawn = json!([{"design": {"parts": {"people": {"users": {}}, "db": {"database": {}}}, "wires": [["people", "db"]]}}]);
+    let drawn = parse(&counting(drawn, json!([])).to_string()).expect("it is valid");
+    let space = Space::new(&drawn, 0, space::KNOBS);
+    let can_run = |labels: &[&str]| {
+        let turned = |knob: &space::Knob| match labels.contains(&knob.label.as_str()) {
+            true => knob.now + 1,
+            false => knob.now,
+        };
+        space.candidate(space.knobs.iter().map(turned).collect()).is_ok()
+    };
+    assert!(!can_run(&["Proxy machine (db)"]) && !can_run(&["Cache (db)"]));
+    assert!(can_run(&["Proxy machine (db)", "Query proxies (db)"]));
+    assert!(can_run(&["Cache (db)", "Query proxies (db)", "Shard proxies (db)"]));
+}
+
+#[test]
 fn every_knob_turns_something_and_its_machines_are_those_of_the_price_sheet() {
     let knobs: Value = serde_json::from_str(space::KNOBS).expect("JSON");
     let sheet = PriceSheet::bundled("aws-us-east-1-on-demand").expect("a sheet");
