@@ -42,7 +42,9 @@ test("three workers find the faults and the run that the command line finds, als
   await press("Can it be broken?");
   await press("What would have held?");
   await page.locator(".remedies li", { hasText: "The design as it is" }).getByText(titled(broken.harm)).waitFor({ timeout: 90_000 });
-  await page.getByRole("button", { name: /^Use it: Commits wait for a replica/ }).click({ timeout: 90_000 });
+  const use = page.getByRole("button", { name: /^Use it: Commits wait for a replica/ });
+  await page.locator(".remedies li", { has: use }).getByText(/replication = .*semi_synchronous/).waitFor({ timeout: 90_000 });
+  await use.click();
   // The change is a step of the board.
   await page.locator(".tools").getByRole("button", { name: /^Undo/ }).click();
   opened.assertNoProblems();

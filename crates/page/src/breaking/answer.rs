@@ -143,7 +143,12 @@ fn remedies(hunt: &Hunt, act: &Callback<Act>, send: &Callback<Message>) -> Html 
         html! {
             <li data-mark={mark}>
                 { icon(mark) }
-                <div><b>{ label.clone() }</b><p>{ hunt.titles.put_into(&weighed.verdict) }</p><dl>{ for figures }</dl></div>
+                <div>
+                    <b>{ label.clone() }</b>
+                    <p>{ hunt.titles.put_into(&weighed.verdict) }</p>
+                    <dl>{ for figures }</dl>
+                    if number > 0 { <p class="hint sets">{ text!("break.sets") }{ " " }<code>{ weighed.change.clone() }</code></p> }
+                </div>
                 <div class="ways">
                     if number > 0 {
                         <button aria-label={text!("break.use-named", label)} onclick={act.reform(move |_| Act::Use(number))}>{ text!("break.use") }</button>
