@@ -56,8 +56,8 @@ impl Gone {
         if let Some(last) = row.last.filter(is_overwritten) {
             (row.lost, row.settled) = (row.lost + row.missing, last.completed);
         }
-        let missing = missed.iter().filter(|write| write.completed > row.settled);
-        (row.missing, row.last) = (missing.clone().count() as u64, missing.last().copied());
+        let mut missing = missed.iter().filter(|write| write.completed > row.settled);
+        (row.missing, row.last) = (missing.clone().count() as u64, missing.next_back().copied());
     }
 
     /// The write that was acknowledged last of those that are missing, with its row.
