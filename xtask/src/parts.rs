@@ -21,7 +21,7 @@ pub const LOADERS: &str = "./parts.js";
 
 /// Each set of parts that share code has a module, and most of these are a function or two. Modules up to this size travel
 /// together in one file, which saves some two hundred requests.
-const SMALL_BYTES_MAX: u64 = 8 << 10;
+const SMALL_BYTES_MAX: u64 = 12 << 10;
 /// The name of that file.
 const SMALL: &str = "small";
 
