@@ -18,7 +18,7 @@ use std::collections::BTreeMap;
 pub(super) struct Logged<'a> {
     /// By row: the last one.
     pub waiting: BTreeMap<KeyId, Versioned>,
-    /// By row: the last one that some broker has and does not know to be committed. A new leader may yet commit it.
+    /// By row: the last acknowledged one that a broker has and does not know to be committed, as after a change of leader.
     pub uncommitted: BTreeMap<KeyId, Versioned>,
     /// The partitions of which the brokers that are up may not have all.
     pub silent: Vec<(&'a Log, u16)>,
@@ -91,7 +91,10 @@ impl ClusterRun {
                 // What a leader has acknowledged alone waits for a worker as if it were committed.
                 let kept = if is_acknowledged_early { &mut logged.waiting } else { &mut logged.uncommitted };
                 let ends = self.brokers_up(log).flat_map(|holder| holder.uncommitted_entries(partition));
-                for (key, content) in ends.flat_map(|entry| writes_of(entry, from)) {
+                let counts = |(key, content): &(KeyId, Versioned)| {
+                    is_acknowledged_early || self.recorder().acknowledged().has(*key, content.value)
+                };
+                for (key, content) in ends.flat_map(|entry| writes_of(entry, from)).filter(counts) {
                     let last = kept.entry(key).or_insert(content);
                     if content.is_newer_than(last) {
                         *last = content;
