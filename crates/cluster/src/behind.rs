@@ -1,9 +1,12 @@
 //! Acknowledged writes that neither their store has nor whoever took them for it: a cache that writes behind, or an event log.
 //!
 //! Both answer before the store has the write. If such a cache crashes, the write is gone; a log drops what is too old, and
-//! workers can forget what they were about to do. The store can lose it later, by a promotion or with its disk. The
-//! [pace](super::pace) says when it is looked for such writes. One that was on its way to the store when a cache crashed can still turn
-//! up there: then it is not lost after all. What is lost of a row stays lost when the row is written again.
+//! workers can forget what they were about to do. The store can lose it later, by a promotion or with its disk. [`pace`](super::pace)
+//! decides when the audit runs. A write that was on its way to the store when a cache crashed can still turn up there: then it is
+//! not lost after all. What is lost of a row stays lost when the row is written again.
+//!
+//! Left out: the audit samples the rows, so it misses a write that is dropped and replaced between two audits. One audit finds no
+//! more writes of a row than the checker of stale reads remembers.
 
 use super::logged::Logged;
 use super::losses::left_of;

@@ -20,7 +20,7 @@ pub(super) struct Logged<'a> {
     pub waiting: BTreeMap<KeyId, Versioned>,
     /// By row: the last acknowledged one that a broker has and does not know to be committed, as after a change of leader.
     pub uncommitted: BTreeMap<KeyId, Versioned>,
-    /// The partitions of which the brokers that are up may not have all.
+    /// Partitions without a leader, whose acknowledged writes may be only on a broker that is down.
     pub silent: Vec<(&'a Log, u16)>,
 }
 
