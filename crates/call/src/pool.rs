@@ -47,6 +47,11 @@ impl<W: Clone> ConnectionPool<W> {
         self.waiting.len()
     }
 
+    /// The queries that wait for a connection, the oldest first.
+    pub fn queued(&self) -> impl Iterator<Item = &W> {
+        self.waiting.iter().map(|(_, query)| query)
+    }
+
     pub fn ask(&mut self, now: SimTime, settings: &Pool, query: W) -> (Admission, Option<W>) {
         if self.in_use < settings.connections && self.waiting.is_empty() {
             self.in_use += 1;

@@ -3,6 +3,7 @@
 //! What all nodes share and none of them sees. Messages pass through it, and
 //! the faults that act on links; machines and disks are driven by it.
 
+use super::custody::Report;
 use super::disk::Request;
 use super::event::{DiskRequest, Event, RunningJob};
 use super::fault::{ActiveFault, FaultId, FaultKind, Touched};
@@ -37,6 +38,9 @@ pub struct Kernel<P: Process> {
     pub(super) links_faulty: bool,
     pub(super) next_fault: u32,
     pub(super) outputs: Vec<(NodeId, P::Output)>,
+    /// The reports of the latest event, if they are collected.
+    pub reports: Vec<(NodeId, Report)>,
+    pub collects_reports: bool,
     pub(super) events: u64,
     pub(super) done: Vec<P::Token>,
     /// Sender, receiver and a copy of each message that was sent, while somebody asks for that.
@@ -390,6 +394,13 @@ impl<P: Process> Kernel<P> {
             let incarnation = body.incarnation;
             let done = Event::DiskDone { node, incarnation, request: DiskRequest(request) };
             self.queue.push(self.now + duration, done);
+        }
+    }
+
+    #[inline]
+    pub(super) fn record_report(&mut self, node: NodeId, report: Report) {
+        if self.collects_reports {
+            self.reports.push((node, report));
         }
     }
 

@@ -6,6 +6,7 @@
 //! [`encryption`] says what it costs. [`paged`], [`paged_log`], [`lru`] and [`pending`] are containers that processes build on.
 
 mod clock;
+pub mod custody;
 pub mod disk;
 pub mod distribution;
 pub mod encryption;

@@ -43,6 +43,13 @@ impl LruList {
         (self.oldest != NONE).then_some(self.oldest)
     }
 
+    /// All numbers in the list, the oldest first.
+    pub fn iter(&self) -> impl Iterator<Item = u32> + '_ {
+        let newer =
+            |number: &u32| self.links.get(*number).map(|link| link.newer).filter(|next| *next != NONE);
+        std::iter::successors(self.oldest(), newer)
+    }
+
     /// Puts a number at the newest end, whether or not it was in the list.
     pub fn use_now(&mut self, number: u32) {
         if self.newest == number {

@@ -85,6 +85,13 @@ impl<M, K> Machine<M, K> {
         SimDuration(self.busy_ns)
     }
 
+    pub(super) fn queued_messages(&self) -> impl Iterator<Item = &M> {
+        self.queue.iter().filter_map(|(_, job)| match job {
+            Job::Message { message, .. } => Some(message),
+            Job::Work { .. } => None,
+        })
+    }
+
     pub(super) fn has_free_core(&self) -> bool {
         self.busy < self.cores
     }

@@ -100,6 +100,11 @@ impl<P: Process> Body<P> {
         self.is_machine_dead() || self.kills > 0 || self.is_starting
     }
 
+    /// Whether its process has started and has not ended since. Otherwise the node has only what is on its disk.
+    pub fn is_running(&self) -> bool {
+        self.started
+    }
+
     /// Whether its machine has crashed or is switched off, and so answers nothing.
     pub fn is_machine_dead(&self) -> bool {
         self.crashes > 0 || self.off_until.is_some()

@@ -5,6 +5,7 @@
 //! operation or work of its own is done; it answers through its [`Context`].
 //! It never sees the global clock, another process or the scenario.
 
+use super::custody::Report;
 use super::disk::{DiskImage, File, UNSYNCED_RECORDS_MAX};
 use super::event::Event;
 use super::kernel::Kernel;
@@ -302,6 +303,18 @@ impl<'a, P: Process> Context<'a, P> {
     pub fn output(&mut self, output: impl Into<P::Output>) {
         let output = output.into();
         self.kernel.record_output(self.id, output);
+    }
+
+    /// Reports a change in what the node holds. This is observation: it changes neither the run nor its trace hash.
+    #[inline]
+    pub fn report(&mut self, report: Report) {
+        self.kernel.record_report(self.id, report);
+    }
+
+    /// Whether anybody collects reports. If not, a role can save the work of making them.
+    #[inline]
+    pub fn is_reporting(&self) -> bool {
+        self.kernel.collects_reports
     }
 }
 

@@ -4,6 +4,7 @@
 //! clone shares what neither of the two has written since ([`PagedVec`](super::PagedVec)).
 
 mod connections;
+mod custody;
 mod faults;
 mod interception;
 
@@ -79,6 +80,8 @@ impl<P: Process> World<P> {
             links_faulty: false,
             next_fault: 0,
             outputs: Vec::new(),
+            reports: Vec::new(),
+            collects_reports: false,
             events: 0,
             done: Vec::new(),
             sends: None,
@@ -191,6 +194,7 @@ impl<P: Process> World<P> {
         assert!(time >= self.kernel.now, "time never goes back");
         self.kernel.now = time;
         self.kernel.events += 1;
+        self.kernel.reports.clear();
         self.dispatch(event);
         true
     }

@@ -33,6 +33,7 @@ pub mod controller;
 pub mod entries;
 pub mod events;
 pub mod group;
+mod holding;
 pub mod member;
 pub mod message;
 pub mod metadata;

@@ -27,7 +27,9 @@ use super::batch::Batch;
 use super::message::{LogEvent, LogHost, LogMessage, LogRefusal, LogTimer};
 use super::replicas_of;
 use super::settings::{Acks, Log, Producing};
+use crate::holding::visit_batch;
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, SimTime, Ticket};
+use faultline_workload::holding::{Custody, Holder, Medium, Visit, visit_writes};
 use faultline_workload::operation::{Cause, Request};
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -514,4 +516,15 @@ fn next_replica(log: &Log, partition: u16, after: NodeId) -> NodeId {
     let mut replicas = replicas_of(log, partition).skip_while(|node| *node != after).skip(1);
     let next = replicas.next().or_else(|| replicas_of(log, partition).next());
     next.expect("a partition has replicas")
+}
+
+impl Holder for Producer {
+    type Disk = ();
+
+    fn pending(&self, _medium: Medium<()>, visit: Visit) {
+        for lane in &self.lanes {
+            visit_writes(lane.waiting.iter().map(|waiting| &waiting.event), Custody::InTransit, visit);
+            lane.under_way.iter().for_each(|sent| visit_batch(&sent.batch, Custody::InTransit, None, visit));
+        }
+    }
 }

@@ -40,7 +40,7 @@ pub struct Producers {
     /// The last batches of each producer, the newest last.
     known: Table<[Known; BATCHES_KNOWN]>,
     /// By consumer group: the offset up to which it is done.
-    done: Table<u64>,
+    pub(crate) done: Table<u64>,
     /// In the controller's own log: its last decision.
     pub metadata: Option<std::rc::Rc<super::metadata::Metadata>>,
 }

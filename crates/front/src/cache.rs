@@ -25,6 +25,7 @@ use super::settings::{CacheSettings, Callee};
 use super::write_behind::WriteBehind;
 use faultline_call::row_cache::RowCache;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime, Stream};
+use faultline_workload::holding::{Custody, Held, Holder, Medium, Visit};
 use faultline_workload::operation::{Cell, KeyId, Request, Response};
 use faultline_workload::route::Topology;
 use std::rc::Rc;
@@ -154,5 +155,19 @@ impl CacheNode {
         if let Some(behind) = &mut self.behind {
             behind.on_timer(timer, ctx);
         }
+    }
+}
+
+impl Holder for CacheNode {
+    type Disk = ();
+
+    fn row(&self, _medium: Medium<()>, key: KeyId, visit: Visit) {
+        if let Some(cell) = self.rows().peek(key, SimTime::ZERO) {
+            visit(Held::new(key, cell.content, Custody::Cached));
+        }
+    }
+
+    fn pending(&self, medium: Medium<()>, visit: Visit) {
+        self.behind().into_iter().for_each(|behind| behind.pending(medium, visit));
     }
 }

@@ -19,8 +19,10 @@
 
 use crate::message::{FrontHost, FrontMessage, FrontTimer};
 use faultline_call::row_cache::{Room, RowCache};
+use faultline_engine::SimTime;
 use faultline_engine::table::Table;
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, Ticket};
+use faultline_workload::holding::{Custody, Held, Holder, Medium, Visit, visit_writes};
 use faultline_workload::operation::{
     Cause, Cell, KeyId, OperationId, OperationKind, Outcome, Request, Response, Selected, ServedBy,
 };
@@ -328,5 +330,19 @@ impl Edge {
             self.route.avoid(passed.endpoint, ctx.monotonic());
         }
         self.on_response(Response::ended(id, outcome), ctx);
+    }
+}
+
+impl Holder for Edge {
+    type Disk = ();
+
+    fn row(&self, _medium: Medium<()>, key: KeyId, visit: Visit) {
+        if let Some(cell) = self.rows().peek(key, SimTime::ZERO) {
+            visit(Held::new(key, cell.content, Custody::Cached));
+        }
+    }
+
+    fn pending(&self, _medium: Medium<()>, visit: Visit) {
+        visit_writes(self.passed.iter().map(|(_, passed)| &passed.request), Custody::InTransit, visit);
     }
 }

@@ -2,6 +2,7 @@
 
 use crate::message::{CLASS_CHECK, CLASS_FEED, CLASS_FEED_ASKED};
 use faultline_engine::{Ticket, Transport};
+use faultline_workload::holding::{Carrier, Custody, Held, Visit, visit_writes};
 use faultline_workload::operation::{Cell, HEADER_BYTES, KeyId, Request};
 use std::rc::Rc;
 
@@ -95,5 +96,26 @@ impl FeedMessage {
 
     pub fn is_answer(&self) -> bool {
         matches!(self, FeedMessage::Received { .. } | FeedMessage::Changes { .. })
+    }
+}
+
+impl Carrier for FeedMessage {
+    fn carried(&self, visit: Visit) {
+        let mut show = |rows: &[(KeyId, Cell)], custody: Custody| {
+            rows.iter().for_each(|(key, cell)| visit(Held::new(*key, cell.content, custody)));
+        };
+        match self {
+            FeedMessage::Changes { rows, .. } => show(rows, Custody::InTransit),
+            FeedMessage::Row { key, cell, .. } => show(&[(*key, *cell)], Custody::Replicating),
+            FeedMessage::Snapshot { rows, .. } => show(rows, Custody::Replicating),
+            FeedMessage::Received { message, .. } => {
+                visit_writes(message.iter().map(|(_, event)| event), Custody::InTransit, visit);
+            }
+            FeedMessage::Receive { .. }
+            | FeedMessage::Delete { .. }
+            | FeedMessage::Tail { .. }
+            | FeedMessage::Beat { .. }
+            | FeedMessage::Resync => {}
+        }
     }
 }

@@ -56,6 +56,11 @@ pub struct Gate {
 }
 
 impl Gate {
+    /// The requests that wait for a shared counter.
+    pub(crate) fn queued(&self) -> impl Iterator<Item = &Arrival> {
+        self.waiting.iter()
+    }
+
     pub fn new(settings: Rc<Limiting>) -> Gate {
         Gate { settings, own: Counters::default(), waiting: PendingTable::new(COUNT_TIMEOUT, WAITING_MAX) }
     }

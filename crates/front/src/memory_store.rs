@@ -18,8 +18,10 @@ use crate::gate::Counters;
 use crate::journal::{Journal, JournalRecord};
 use crate::message::{FrontEvent, FrontHost, FrontMessage, FrontTimer, FrontToken};
 use crate::settings::CacheNodes;
+use faultline_engine::custody::Report;
 use faultline_engine::{Context, Distribution, NodeId, SimDuration, SimTime, Stream};
 use faultline_event_log::settings::Sync;
+use faultline_workload::holding::{Custody, Held, Holder, Medium, Visit};
 use faultline_workload::operation::{
     Cause, Cell, KeyId, Number, OperationKind, Request, Response, ServedBy, Versioned,
 };
@@ -122,7 +124,24 @@ impl MemoryStore {
         self.rows.clone_from(&journal.rows);
         self.is_primary = self.pair.is_none_or(|(first, _)| first == ctx.id() && ctx.is_first_start());
         (self.sent, self.heard_at) = (ctx.is_first_start().then_some(0), ctx.monotonic());
+        self.report_leading(ctx);
         ctx.set_timer(TICK, FrontTimer::Tick);
+    }
+
+    /// A shard is named by its first primary. A node without a replica is a shard of its own.
+    fn shard_of(&self, own: NodeId) -> u16 {
+        self.pair.map_or(own, |(first, _)| first).0
+    }
+
+    /// A primary says so again and again: one that was replaced without noticing counts again when its successor is gone.
+    fn report_leading<P: FrontHost>(&self, ctx: &mut Context<P>) {
+        if self.is_primary {
+            ctx.report(Report::Leads {
+                shard: self.shard_of(ctx.id()),
+                epoch: self.epoch,
+                is_restore: false,
+            });
+        }
     }
 
     fn peer(&self, own: NodeId) -> Option<NodeId> {
@@ -149,6 +168,9 @@ impl MemoryStore {
         let content = request.written(before.content.number, self.last_version);
         let cell = Cell { content, bytes: request.bytes, count: 0 };
         self.keep(key, cell, ctx);
+        self.report_leading(ctx);
+        let (shard, version) = (self.shard_of(ctx.id()), content.version);
+        ctx.report(Report::Stored { shard, write: request.as_write(), version });
         ctx.output(FrontEvent::Logged { key, content });
         if self.settings.persistence == Some(Sync::EveryBatch) {
             self.unsynced.push_back((from, answer(&request, content, 0)));
@@ -181,6 +203,9 @@ impl MemoryStore {
                 if self.is_primary || (self.epoch, self.sent) != (epoch, Some(sent)) {
                     self.sent = None;
                     ctx.send(from, FeedMessage::Resync);
+                }
+                if self.is_primary {
+                    ctx.report(Report::Resigns { shard: self.shard_of(ctx.id()) });
                 }
                 (self.is_primary, self.heard_at) = (false, ctx.monotonic());
             }
@@ -221,6 +246,7 @@ impl MemoryStore {
             (self.is_primary, self.epoch, self.sent) = (true, now.0, Some(0));
             ctx.output(FrontEvent::Promoted { node: ctx.id() });
         }
+        self.report_leading(ctx);
         if let (true, Some(pair), Some(peer)) = (self.is_primary, self.pair, self.peer(ctx.id())) {
             ctx.send(peer, FeedMessage::Beat { epoch: self.epoch, sent: self.sent.unwrap_or(0) });
             // Again and again, because a caller that starts again knows only the first primary.
@@ -229,6 +255,26 @@ impl MemoryStore {
             }
         }
         ctx.set_timer(TICK, FrontTimer::Tick);
+    }
+}
+
+impl Holder for MemoryStore {
+    type Disk = Journal;
+
+    /// A row that has expired is visited too, because the store still has it.
+    fn row(&self, medium: Medium<Journal>, key: KeyId, visit: Visit) {
+        let rows = match medium {
+            Medium::Memory => &self.rows,
+            Medium::Disk(journal) => &journal.rows,
+        };
+        if let Some(cell) = rows.get(&key) {
+            let partition = Some(self.settings.shards.of(key).0);
+            visit(Held { partition, ..Held::new(key, cell.content, Custody::Table) });
+        }
+    }
+
+    fn shard(&self) -> Option<u16> {
+        self.pair.map(|(first, _)| first.0)
     }
 }
 

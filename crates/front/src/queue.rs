@@ -18,8 +18,10 @@
 use crate::feed::FeedMessage;
 use crate::journal::{Journal, JournalRecord};
 use crate::message::{FrontEvent, FrontHost, FrontTimer, FrontToken};
+use faultline_engine::custody::{Release, Report};
 use faultline_engine::{Context, Distribution, NodeId, SimDuration, SimTime, Stream, Ticket};
 use faultline_workload::data::{Carried, Kinds};
+use faultline_workload::holding::{Custody, Holder, Medium, Visit, visit_writes};
 use faultline_workload::operation::{Cause, KeyId, Request, Response, ServedBy, Versioned};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
@@ -135,6 +137,7 @@ impl Queue {
             ctx.output(FrontEvent::Logged { key: event.key, content: taken(self.last_number, &event) });
         }
         self.unsynced.push_back((from, self.last_number, event));
+        ctx.report(Report::Buffered { shard: 0, write: event.as_write(), merges: false });
         if self.settings.is_durable {
             ctx.disk_append(JournalRecord::Message(self.last_number, Some(event)));
             ctx.disk_sync(FrontToken::Journalled);
@@ -173,6 +176,12 @@ impl Queue {
         self.visible.remove(&number);
         self.by_row.remove(&(event.key, number));
         self.visible.extend(self.first_of(event.key));
+        let why = if matches!(record, JournalRecord::DeadLetter(_)) {
+            Release::DeadLetter
+        } else {
+            Release::Consumed
+        };
+        ctx.report(Report::Released { key: event.key, id: event.value, group: None, why });
         if self.settings.is_durable {
             ctx.disk_append(record);
         }
@@ -227,5 +236,23 @@ impl Queue {
             ctx.disk_sync_background();
         }
         ctx.set_timer(TICK, FrontTimer::Tick);
+    }
+}
+
+impl Holder for Queue {
+    type Disk = Journal;
+
+    fn pending(&self, medium: Medium<Journal>, visit: Visit) {
+        match medium {
+            Medium::Memory => {
+                let unsynced = self.unsynced.iter().map(|(.., event)| event);
+                visit_writes(
+                    self.messages().map(|(_, event)| event).chain(unsynced),
+                    Custody::Buffered,
+                    visit,
+                );
+            }
+            Medium::Disk(journal) => visit_writes(journal.messages.values(), Custody::Buffered, visit),
+        }
     }
 }

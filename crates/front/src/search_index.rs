@@ -16,8 +16,10 @@
 use crate::journal::{Journal, JournalRecord};
 use crate::message::{FrontEvent, FrontHost, FrontMessage, FrontTimer, FrontToken};
 use crate::settings::CacheNodes;
+use faultline_engine::custody::Report;
 use faultline_engine::table::Table;
 use faultline_engine::{Context, Distribution, NodeId, SimDuration, SimTime, Stream};
+use faultline_workload::holding::{Custody, Held, Holder, Medium, Visit, visit_writes};
 use faultline_workload::operation::{Cause, Cell, KeyId, OperationId, Request, Response, ServedBy};
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
@@ -113,6 +115,7 @@ impl IndexNode {
         if request.is_write() {
             self.last_number += 1;
             self.unsynced.push_back((from, self.last_number, request));
+            ctx.report(Report::Buffered { shard: 0, write: request.as_write(), merges: false });
             ctx.disk_append(JournalRecord::Message(self.last_number, Some(request)));
             return ctx.disk_sync(FrontToken::Journalled);
         }
@@ -177,11 +180,34 @@ impl IndexNode {
             self.rows.insert(key, cell);
             ctx.disk_append(JournalRecord::Row(key, cell));
             ctx.disk_append(JournalRecord::Message(number, None));
+            ctx.report(Report::Stored { shard: 0, write: write.as_write(), version: cell.content.version });
             ctx.output(FrontEvent::Applied { node: ctx.id(), key, write: cell.content.value });
         }
         ctx.disk_sync_background();
         let now = ctx.monotonic();
         self.searches.retain(|search| now.since(search.began) < SEARCH_TIMEOUT);
         ctx.set_timer(self.settings.refresh, FrontTimer::Tick);
+    }
+}
+
+impl Holder for IndexNode {
+    type Disk = Journal;
+
+    fn row(&self, medium: Medium<Journal>, key: KeyId, visit: Visit) {
+        let rows = match medium {
+            Medium::Memory => &self.rows,
+            Medium::Disk(journal) => &journal.rows,
+        };
+        rows.get(&key).into_iter().for_each(|cell| visit(Held::new(key, cell.content, Custody::Table)));
+    }
+
+    fn pending(&self, medium: Medium<Journal>, visit: Visit) {
+        match medium {
+            Medium::Memory => {
+                let unsynced = self.unsynced.iter().map(|(.., write)| write);
+                visit_writes(self.unrefreshed().chain(unsynced), Custody::Buffered, visit);
+            }
+            Medium::Disk(journal) => visit_writes(journal.messages.values(), Custody::Buffered, visit),
+        }
     }
 }

@@ -15,6 +15,7 @@
 use crate::message::{FrontEvent, FrontHost, FrontTimer};
 use faultline_call::limiter::{Limit, Limiter};
 use faultline_engine::{Context, Distribution, NodeId, PendingTable, SimDuration, SimTime};
+use faultline_workload::holding::{Custody, Holder, Medium, Visit, visit_writes};
 use faultline_workload::operation::{Cause, DERIVED, Request, Response, ServedBy};
 use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
@@ -127,5 +128,13 @@ impl ThirdParty {
             self.keys.remove(&oldest);
         }
         true
+    }
+}
+
+impl Holder for ThirdParty {
+    type Disk = ();
+
+    fn pending(&self, _medium: Medium<()>, visit: Visit) {
+        visit_writes(self.calls(), Custody::InTransit, visit);
     }
 }

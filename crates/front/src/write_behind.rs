@@ -14,9 +14,11 @@
 use super::message::{FrontEvent, FrontHost, FrontTimer};
 use super::settings::{Behind, Callee};
 use faultline_call::pool::{Admission, ConnectionPool};
+use faultline_engine::custody::{Release, Report};
 use faultline_engine::lru::LruList;
 use faultline_engine::table::Table;
 use faultline_engine::{Context, NodeId, PagedVec, PendingTable, SimTime, Ticket};
+use faultline_workload::holding::{Custody, Holder, Medium, Visit, visit_writes};
 use faultline_workload::operation::{Cause, Cell, KeyId, OperationId, Request, Response, ServedBy};
 use faultline_workload::route::{Route, Topology};
 use std::collections::VecDeque;
@@ -153,6 +155,7 @@ impl WriteBehind {
         self.last_version = version;
         self.taken += 1;
         let content = request.written_blindly(version);
+        ctx.report(Report::Buffered { shard: 0, write: request.as_write(), merges: true });
         ctx.output(FrontEvent::Taken { key: request.key, content });
         ctx.send(from, Response { served_by: ServedBy::Cache, ..Response::ok(request.id, content, 0) });
     }
@@ -237,6 +240,8 @@ impl WriteBehind {
         }
         self.sent.remove(response.id.0);
         self.written += 1;
+        let (key, id) = (sent.request.key, sent.request.value);
+        ctx.report(Report::Released { key, id, group: None, why: Release::Consumed });
         let row = self.has_written(&sent, ctx);
         while self.len() < self.settings.rows_max
             && let Some((from, request)) = self.line.pop_front()
@@ -348,5 +353,17 @@ impl WriteBehind {
         // The connection is closed, and another one opened in its place.
         self.connection_free(endpoint, ctx);
         self.failed(id, ctx);
+    }
+}
+
+impl Holder for WriteBehind {
+    type Disk = ();
+
+    fn pending(&self, _medium: Medium<()>, visit: Visit) {
+        let sent = || self.sent.iter().map(|(_, sent)| &sent.request);
+        let keys = self.queue.iter().chain(sent().map(|request| request.key));
+        let held = keys.filter_map(|key| self.held.get(key as usize)?.as_ref());
+        visit_writes(held.map(|held| &held.request), Custody::Merged, visit);
+        visit_writes(sent().chain(self.line.iter().map(|(_, request)| request)), Custody::InTransit, visit);
     }
 }

@@ -4,6 +4,7 @@
 
 mod connection;
 mod dispatch;
+mod holding;
 mod waiting;
 
 use super::message::{Control, Image, Message, Output, Timer, Token};

@@ -72,6 +72,11 @@ impl Counter {
         self.shards.iter().map(|shard| (shard.actor, shard.sum))
     }
 
+    /// How many changes each actor has made.
+    pub(crate) fn counts(&self) -> impl Iterator<Item = (Actor, u64)> + '_ {
+        self.shards.iter().map(|shard| (shard.actor, u64::from(shard.added) + u64::from(shard.taken)))
+    }
+
     /// The value that people see. It stops at the ends of its range.
     pub fn number(&self) -> Number {
         self.sums().map(|(_, sum)| sum).sum::<i64>().clamp(Number::MIN.into(), Number::MAX.into()) as Number

@@ -60,6 +60,13 @@ impl Hints {
         self.count == 0
     }
 
+    /// Every hint, whomever it is for.
+    pub(crate) fn all(&self) -> impl Iterator<Item = (KeyId, &Row)> {
+        self.kept
+            .iter()
+            .flat_map(|(_, kept)| kept.keys.iter().filter_map(|key| Some((*key, kept.rows.get(*key)?))))
+    }
+
     /// Keeps a write for a replica; false if the window is over or there are too many.
     pub fn keep(&mut self, owner: u16, key: KeyId, row: &Row, now: SimTime, window: SimDuration) -> bool {
         let kept = self.entry(owner);

@@ -18,8 +18,10 @@ use super::message::{ServiceHost, ServiceMessage, ServiceTimer};
 use super::settings::ObjectStoreSpeed;
 use super::view::{DEVICES, VIEW_BYTES, View};
 use super::worker::checkpoint::Checkpoint;
+use faultline_engine::custody::Report;
 use faultline_engine::{Context, NodeId, PagedVec, PendingTable, SimDuration, Stream};
 use faultline_workload::generator::Traffic;
+use faultline_workload::holding::{Custody, Held, Holder, Medium, Visit};
 use faultline_workload::operation::{Cell, KeyId, Number, Request, Response, ServedBy, Versioned};
 use faultline_workload::tally::Tally;
 use std::rc::Rc;
@@ -180,6 +182,7 @@ impl ObjectStore {
             let content = request.written(row.content.number, self.last_version);
             let bytes = if request.is_delete() { 0 } else { request.bytes };
             *row = Cell { content, bytes, count: 0 };
+            ctx.report(Report::Stored { shard: 0, write: request.as_write(), version: content.version });
         }
         self.gets += u64::from(!request.is_write());
         let Cell { content, bytes, .. } = self.row(request.key);
@@ -315,5 +318,16 @@ impl ObjectStore {
     /// It is managed: its machines are none of anybody's business.
     pub fn service_time(&self, _stream: &mut Stream) -> SimDuration {
         SimDuration::ZERO
+    }
+}
+
+impl Holder for ObjectStore {
+    type Disk = ();
+
+    fn row(&self, _medium: Medium<()>, key: KeyId, visit: Visit) {
+        let content = ObjectStore::row(self, key).content;
+        if content.version > 0 {
+            visit(Held::new(key, content, Custody::Table));
+        }
     }
 }

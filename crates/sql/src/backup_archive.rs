@@ -1,8 +1,11 @@
 //! What a backup store keeps of one shard: snapshots, and the binlog after each.
 
 use super::binlog::{Entry, EpochStart, Position, start_epoch};
+use super::holding::visit_rows;
 use super::tables::Tables;
 use faultline_engine::PagedVec;
+use faultline_workload::holding::{Custody, Held, Visit};
+use faultline_workload::operation::KeyId;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
@@ -50,6 +53,27 @@ pub struct Archive {
 }
 
 impl Archive {
+    /// Visits a row as each snapshot has it.
+    pub(crate) fn visit_row(&self, key: KeyId, visit: Visit) {
+        let rows = self.generations.iter().map(|generation| generation.snapshot.tables.row(key).content);
+        rows.filter(|content| content.version > 0)
+            .for_each(|content| visit(Held::new(key, content, Custody::Backup)));
+    }
+
+    /// Visits the rows that the transactions after the snapshots have written.
+    pub(crate) fn visit_entries(&self, visit: Visit) {
+        visit_rows(
+            self.generations.iter().flat_map(|generation| generation.entries.iter()),
+            Custody::Backup,
+            visit,
+        );
+    }
+
+    /// The position of the oldest snapshot.
+    pub(crate) fn start(&self) -> Option<Position> {
+        self.generations.front().map(|oldest| oldest.snapshot.position)
+    }
+
     /// Adds a snapshot, and lets go of the oldest beyond so many.
     pub fn begin(&mut self, snapshot: Rc<Snapshot>, keep: usize) {
         let bytes = snapshot.tables.bytes();

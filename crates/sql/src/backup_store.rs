@@ -20,8 +20,11 @@ use super::message::{Fetch, SqlMessage};
 use super::record::{BackupChange, BackupDisk, BackupRecord, SqlRecord};
 use super::settings::{Backups, SqlSettings};
 use super::tables::{Outline, Tables};
+use faultline_engine::custody::{Release, Report};
 use faultline_engine::{Context, NodeId, SimDuration, SimTime};
+use faultline_workload::holding::{Holder, Medium, Span, Visit};
 use faultline_workload::operation::Cell;
+use faultline_workload::operation::KeyId;
 use std::rc::Rc;
 
 /// A server that says nothing for so long is left for the next.
@@ -193,6 +196,7 @@ impl BackupStore {
             shelf.asked = None;
             shelf.snapshot_due = ctx.monotonic() + self.backups.snapshot_every;
             self.store(shard, BackupChange::Snapshot(Rc::new(snapshot)), ctx);
+            ctx.report(Report::Discarded { key: None, why: Release::Retention });
         }
     }
 
@@ -233,5 +237,35 @@ impl BackupStore {
                 ctx.send(server, SqlMessage::BackupLog { after, entries: entries.into(), is_last });
             }
         }
+    }
+}
+
+impl BackupStore {
+    /// The archives, by shard.
+    fn archives<'s>(&'s self, medium: Medium<'s, BackupDisk>) -> Vec<&'s Archive> {
+        match medium {
+            Medium::Memory => self.shelves.iter().map(|shelf| &shelf.archive).collect(),
+            Medium::Disk(disk) => disk.archives.iter().collect(),
+        }
+    }
+}
+
+impl Holder for BackupStore {
+    type Disk = BackupDisk;
+
+    fn row(&self, medium: Medium<BackupDisk>, key: KeyId, visit: Visit) {
+        self.archives(medium).into_iter().for_each(|archive| archive.visit_row(key, visit));
+    }
+
+    fn pending(&self, medium: Medium<BackupDisk>, visit: Visit) {
+        self.archives(medium).into_iter().for_each(|archive| archive.visit_entries(visit));
+    }
+
+    fn spans(&self, medium: Medium<BackupDisk>) -> Vec<Span> {
+        let span = |(archive, shard): (&Archive, u16)| {
+            let oldest = archive.start()?.version();
+            Some(Span { shard, oldest, position: oldest })
+        };
+        self.archives(medium).into_iter().zip(0..).filter_map(span).collect()
     }
 }

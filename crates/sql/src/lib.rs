@@ -12,6 +12,7 @@ pub mod binlog;
 pub mod config_service;
 pub mod driver;
 pub mod event;
+mod holding;
 mod map_requests;
 pub mod message;
 pub mod mysql;

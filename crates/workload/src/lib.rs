@@ -9,6 +9,7 @@ pub mod client_settings;
 pub mod data;
 pub mod generator;
 pub mod heartbeat;
+pub mod holding;
 pub mod keys;
 pub mod nearest;
 pub mod operation;

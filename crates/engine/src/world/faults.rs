@@ -1,6 +1,7 @@
 //! What faults do to the nodes of a world: crashes, kills, pauses, power, slowness and wrong clocks.
 
 use super::World;
+use crate::custody::Report;
 use crate::event::Event;
 use crate::fault::{ACTIVE_FAULTS_MAX, ActiveFault, FaultId, FaultKind, Reach, Touched};
 use crate::node::NodeId;
@@ -138,6 +139,7 @@ impl<P: Process> World<P> {
             }
         }
         body.disk.crash(disk_lost);
+        self.kernel.record_report(node, Report::Stopped { is_disk_lost: disk_lost });
         place.process = place.pristine.clone();
         body.machine.clear()
     }

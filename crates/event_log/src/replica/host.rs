@@ -6,6 +6,7 @@ use super::serving::Serving;
 use crate::entries::{Dropped, Entry, nothing};
 use crate::message::{LogEvent, LogHost, LogMessage, LogRefusal, LogToken};
 use crate::record::LogRecord;
+use faultline_engine::custody::Report;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 use faultline_raft::{Host, Quorum, Raft, Record, Synced};
 use std::rc::Rc;
@@ -67,6 +68,11 @@ impl<P: LogHost> Host<Dropped> for OnBroker<'_, '_, P> {
     fn elected(&mut self, raft: &Raft<Dropped>) -> Entry {
         self.duties.kept_up_since = None;
         self.duties.serving = Serving::of(raft.entries());
+        self.ctx.report(Report::Leads {
+            shard: self.duties.partition,
+            epoch: raft.term().into(),
+            is_restore: false,
+        });
         self.ctx.output(LogEvent::Leads {
             node: self.ctx.id(),
             partition: self.duties.partition,
@@ -77,6 +83,7 @@ impl<P: LogHost> Host<Dropped> for OnBroker<'_, '_, P> {
 
     fn deposed(&mut self, raft: &Raft<Dropped>) {
         let refusal = LogRefusal::NotLeader { hint: self.duties.leader(raft, self.now()) };
+        self.ctx.report(Report::Resigns { shard: self.duties.partition });
         std::mem::take(&mut self.duties.serving).refuse_all(refusal, self.ctx);
     }
 
@@ -86,6 +93,7 @@ impl<P: LogHost> Host<Dropped> for OnBroker<'_, '_, P> {
 
     fn committed(&mut self, raft: &Raft<Dropped>) {
         self.duties.serving.answer_committed(raft, self.ctx);
+        self.duties.serving.report_consumed(raft, self.ctx);
     }
 
     fn quorum(&self) -> Quorum {

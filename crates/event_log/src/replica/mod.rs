@@ -25,8 +25,10 @@ use super::entries::{Dropped, Entries, Entry, Offsets};
 use super::record::PartitionDisk;
 use super::replicas_of;
 use crate::batch::Batch;
+use crate::holding::events_at;
 use crate::message::LogHost;
 use crate::settings::{Log, Sync};
+use faultline_engine::custody::{Release, Report};
 use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 use faultline_raft::{AppendEntries, Message, Raft, Settings, Synced};
 pub use faultline_raft::{Election, Role};
@@ -134,6 +136,11 @@ impl Replica {
         said.unwrap_or(0).max(self.entries().dropped().done(group))
     }
 
+    /// The same as a leader keeps it for its reports, without a search. None if it does not lead.
+    pub(crate) fn consumed_by(&self, group: u8) -> Option<u64> {
+        self.leads().then(|| self.duties.serving.consumed_by(group))
+    }
+
     /// As leader of the metadata's log: the last that was appended.
     pub fn last_metadata(&self) -> Option<Rc<super::metadata::Metadata>> {
         self.duties.serving.producers.metadata.clone()
@@ -215,6 +222,14 @@ impl Replica {
         let is_dropped =
             |entry: &&Entry| now.since(entry.at) > age || end_offset - entry.stored.base > events;
         let dropped = self.entries().range(0, self.committed()).take_while(is_dropped).count() as u64;
+        if self.leads() && ctx.is_reporting() {
+            let end = self.entries().offset_at(self.entries().first() + dropped);
+            for (key, id) in events_at(self.entries(), 0..end).map(|event| (event.key, event.value)) {
+                for group in self.settings.groups() {
+                    ctx.report(Report::Released { key, id, group: Some(group), why: Release::Retention });
+                }
+            }
+        }
         self.raft.compact(self.entries().first() + dropped, &mut self.duties.host(ctx));
     }
 }

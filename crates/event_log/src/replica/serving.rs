@@ -10,9 +10,12 @@
 use super::{Replica, Stored};
 use crate::batch::Batch;
 use crate::entries::{Appended, Dropped, Entries, Entry, Offsets};
+use crate::holding::events_at;
 use crate::message::{Fetched, LogHost, LogMessage, LogRefusal, WHERE_THE_GROUP_IS};
 use crate::producers::{Novelty, Producers};
 use crate::settings::Acks;
+use faultline_engine::custody::{Release, Report};
+use faultline_engine::table::Table;
 use faultline_engine::{Context, NodeId, SimTime, Ticket};
 use faultline_raft::Raft;
 use std::collections::VecDeque;
@@ -65,12 +68,44 @@ pub struct Serving {
     wait_for_disk: VecDeque<Producer>,
     wait_for_commit: VecDeque<Producer>,
     fetches: Vec<Fetch>,
+    /// For reports only: the entries that were looked through for commits of offsets, and by group the offset that they commit.
+    looked_through: u64,
+    consumed: Table<u64>,
 }
 
 impl Serving {
     /// For a leader that begins with these entries.
     pub(super) fn of(entries: &Entries) -> Serving {
-        Serving { producers: Producers::of(entries), ..Serving::default() }
+        let producers = Producers::of(entries);
+        let consumed = producers.done.clone();
+        Serving { producers, looked_through: entries.end(), consumed, ..Serving::default() }
+    }
+
+    /// The offset that a group has committed, in an entry that is committed itself.
+    pub(super) fn consumed_by(&self, group: u8) -> u64 {
+        self.consumed.get(group.into()).copied().unwrap_or(0)
+    }
+
+    /// Reports the events that newly committed offsets have left behind.
+    pub(super) fn report_consumed<P: LogHost>(&mut self, raft: &Raft<Dropped>, ctx: &mut Context<P>) {
+        if !ctx.is_reporting() || !raft.is_leader() || raft.commit_index() <= self.looked_through {
+            return;
+        }
+        let from = std::mem::replace(&mut self.looked_through, raft.commit_index());
+        for batch in raft.entries().range(from, raft.commit_index()).map(|entry| &entry.stored.batch) {
+            let Some(offset) = batch.done else { continue };
+            let consumed = self.consumed.entry(batch.group.into(), || 0);
+            for event in events_at(raft.entries(), *consumed..offset) {
+                let group = Some(batch.group);
+                ctx.report(Report::Released {
+                    key: event.key,
+                    id: event.value,
+                    group,
+                    why: Release::Consumed,
+                });
+            }
+            *consumed = offset.max(*consumed);
+        }
     }
 
     /// Makes the leader's next entry of a batch.
@@ -135,7 +170,15 @@ impl Replica {
         let (base, end) = match self.duties.serving.producers.novelty(batch.producer, batch.sequence) {
             Novelty::Known(known) => (known.base, known.end),
             Novelty::OutOfSequence => return refuse_batch(node, ticket, LogRefusal::OutOfSequence, ctx),
-            Novelty::New => (self.entries().end_offset(), self.lead_on(batch, ctx)),
+            Novelty::New => {
+                if ctx.is_reporting() {
+                    let shard = self.duties.partition;
+                    for event in batch.events.iter() {
+                        ctx.report(Report::Buffered { shard, write: event.as_write(), merges: false });
+                    }
+                }
+                (self.entries().end_offset(), self.lead_on(batch, ctx))
+            }
         };
         let producer = Producer { node, ticket, base, end };
         let (is_done, waiting) = match acks {

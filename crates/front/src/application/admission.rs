@@ -11,7 +11,7 @@ use std::collections::VecDeque;
 /// Requests that wait for a thread, in the order in which they came. The service does not see who has given up meanwhile.
 #[derive(Clone, Default)]
 pub(super) struct Backlog {
-    waiting: VecDeque<Arrival>,
+    pub waiting: VecDeque<Arrival>,
     /// A request that ends as soon as it begins must not admit the next one from within.
     is_admitting: bool,
 }

@@ -37,6 +37,7 @@
 mod admission;
 mod caching;
 mod connection;
+mod holding;
 mod lease;
 mod pins;
 mod program;
@@ -56,6 +57,7 @@ use admission::Backlog;
 use faultline_call::breaker::{CircuitBreaker, Passage};
 use faultline_call::pool::{Admission, ConnectionPool};
 use faultline_call::retry::{RetryBudget, Verdict, backoff, judge};
+use faultline_engine::custody::Report;
 use faultline_engine::random::mix;
 use faultline_engine::table::Table;
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, Stream, Ticket};
@@ -298,6 +300,10 @@ impl Application {
             None if looks => Step::Look,
             None => self.first_call(&request),
         };
+        if request.is_write() {
+            let first = program.map_or(request.id.0 - u64::from(place), |program| program.0);
+            ctx.report(Report::Handles { request: first, write: request.as_write() });
+        }
         self.tasks.entry(request.id.0, || Task { place, program, ..Task::new(client, request, step) });
         self.go(request.id, ctx);
     }

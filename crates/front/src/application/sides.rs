@@ -7,6 +7,7 @@ use super::{Application, Step, Task};
 use crate::gate::Arrival;
 use crate::message::{FrontEvent, FrontHost};
 use crate::settings::Side;
+use faultline_engine::custody::Report;
 use faultline_engine::{Context, NodeId};
 use faultline_workload::operation::{
     Cause, Operand, OperationId, OperationKind, Outcome, Precondition, Request, Response, Selected,
@@ -98,6 +99,14 @@ impl Application {
         under_way.chain(self.forks.values().flat_map(|fork| &fork.waiting).map(|(_, request)| request))
     }
 
+    /// The requests that wait for those who are consulted.
+    pub(super) fn consulting(&self) -> impl Iterator<Item = &Arrival> {
+        self.forks.values().filter_map(|fork| match &fork.then {
+            Then::Begin(arrival) => Some(arrival),
+            Then::Reply(..) => None,
+        })
+    }
+
     /// Whether anybody is told of writes.
     pub(super) fn notifies(&self) -> bool {
         self.settings.sides.contains(&Side::Notified)
@@ -124,6 +133,7 @@ impl Application {
                     .chain(log.map(|_| Step::Publish))
                     .map(|step| (step, *write)),
             );
+            ctx.report(Report::Handles { request: id.0, write: write.as_write() });
             ctx.output(FrontEvent::Stored { key: write.key, write: write.value });
         }
         self.fork(id, calls, Then::Reply(client, reply), ctx);
@@ -137,7 +147,7 @@ impl Application {
         ctx: &mut Context<P>,
     ) {
         if waiting.is_empty() {
-            return self.join(Fork { waiting, under_way: 0, failure: None, then }, ctx);
+            return self.join(id, Fork { waiting, under_way: 0, failure: None, then }, ctx);
         }
         self.forks.entry(id).or_insert(Fork { waiting, under_way: 0, failure: None, then });
         self.call_sides(id, ctx);
@@ -178,11 +188,15 @@ impl Application {
             return self.call_sides(id, ctx);
         }
         if let Some(fork) = self.forks.remove(&id) {
-            self.join(fork, ctx);
+            self.join(id, fork, ctx);
         }
     }
 
-    fn join<P: FrontHost>(&mut self, fork: Fork, ctx: &mut Context<P>) {
+    fn join<P: FrontHost>(&mut self, id: OperationId, fork: Fork, ctx: &mut Context<P>) {
+        if let Then::Reply(_, reply) = &fork.then {
+            let is_refused = matches!(reply, Reply::One(Response { outcome: Outcome::Failed(_), .. }));
+            ctx.report(Report::Answered { request: id.0, is_refused });
+        }
         match (fork.then, fork.failure) {
             (Then::Begin(arrival), None) => return self.begin(arrival, ctx),
             (Then::Begin((client, request, _)), Some(cause)) => {

@@ -36,6 +36,7 @@ use backend::Backend;
 use faultline_engine::random::mix;
 use faultline_engine::table::Table;
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, SimTime, Stream, Ticket};
+use faultline_workload::holding::{Custody, Holder, Medium, Visit, visit_writes};
 use faultline_workload::operation::{Cause, OperationId, Outcome, Request, Response, Selected};
 use faultline_workload::steps::{Stepped, Steps};
 use std::rc::Rc;
@@ -366,6 +367,20 @@ impl Balancer {
         }
         if let Some(at) = self.calls.arm() {
             ctx.set_timer_at(at, FrontTimer::Calls);
+        }
+    }
+}
+
+impl Holder for Balancer {
+    type Disk = ();
+
+    fn pending(&self, _medium: Medium<()>, visit: Visit) {
+        for (_, passed) in self.passed.iter() {
+            visit_writes(
+                passed.steps.iter().flat_map(Steps::writes).chain([&passed.request]),
+                Custody::InTransit,
+                visit,
+            );
         }
     }
 }

@@ -15,6 +15,7 @@
 //!
 //! Left out: the first snapshot, changes of the schema, rules that resolve conflicts.
 
+use super::holding::report_taken;
 use super::{Consumer, Part, Stage};
 use crate::feed::FeedMessage;
 use crate::journal::{Journal, JournalRecord};
@@ -36,7 +37,7 @@ pub(super) struct Tail {
     /// The first is the one that is asked.
     servers: Vec<NodeId>,
     /// The version up to which it has read.
-    read: u64,
+    pub read: u64,
     is_asking: bool,
     saved_at: SimTime,
 }
@@ -114,7 +115,9 @@ impl Consumer {
             let thread = asked.partition * THREADS + (mix((*key).into()) % u64::from(THREADS)) as u16;
             let Some(part) = self.parts.get_mut(thread.into()) else { continue };
             busy.extend(part.events.is_empty().then_some(thread));
-            part.events.push_back(Request::of_row(OperationId(write).branch(ctx.id().0.into()), *key, *cell));
+            let event = Request::of_row(OperationId(write).branch(ctx.id().0.into()), *key, *cell);
+            report_taken(&event, ctx);
+            part.events.push_back(event);
         }
         if busy.is_empty() {
             ctx.set_timer(POLL, FrontTimer::Retry);

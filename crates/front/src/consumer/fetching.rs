@@ -1,5 +1,6 @@
 //! What it asks of the brokers: it fetches events, and commits its offsets.
 
+use super::holding::{report_moved, report_released, report_taken};
 use super::{Asked, Consumer, Part, Stage};
 use crate::message::{FrontHost, FrontTimer};
 use crate::settings::{Source, Telling};
@@ -79,11 +80,12 @@ impl Consumer {
         let next = part.next.unwrap_or(fetched.from);
         for stored in fetched.batches.iter() {
             let known = (next + part.events.len() as u64).saturating_sub(stored.base) as usize;
-            part.events.extend(stored.batch.events.iter().skip(known).map(named));
+            let events = stored.batch.events.iter().skip(known);
+            part.events.extend(events.inspect(|event| report_taken(event, ctx)).map(named));
         }
         let partition = part.partition;
         if part.is_leaving {
-            part.events.clear();
+            report_released(part.events.drain(..), ctx);
             self.let_go(partition, ctx);
         } else if part.events.is_empty() {
             self.fetch(partition, ctx);
@@ -145,6 +147,7 @@ impl Consumer {
                 let events = next.abs_diff(part.next.unwrap_or(next));
                 ctx.output(LogEvent::Overtaken { node, partition: asked.partition, events });
                 (part.next, part.told) = (Some(next), next);
+                report_moved(ctx);
             }
             LogRefusal::OutOfSequence | LogRefusal::TooFewInSync | LogRefusal::Overloaded => {}
         }

@@ -1,5 +1,6 @@
 //! Its place in the consumer group: heartbeats, the partitions that it is assigned, and those that it gives up.
 
+use super::holding::report_moved;
 use super::{Consumer, Part, Stage};
 use crate::message::FrontHost;
 use crate::settings::Telling;
@@ -13,7 +14,10 @@ impl Consumer {
         match self.member.belonging(&self.source_log(), working.map(|(_, part)| part.fetched_at).min(), ctx) {
             Belonging::Belongs => {}
             Belonging::Evicted => return,
-            Belonging::Returns => self.parts.clear(),
+            Belonging::Returns => {
+                self.parts.clear();
+                report_moved(ctx);
+            }
         }
         let owned = self
             .parts
@@ -37,6 +41,7 @@ impl Consumer {
         let is_past = |part: &Part| wanted(part).is_some_and(|wanted| wanted.generation != part.generation);
         for partition in self.numbers(is_past) {
             self.parts.remove(partition.into());
+            report_moved(ctx);
         }
         for part in self.parts.values_mut() {
             part.is_leaving = wanted(part).is_none();
@@ -63,6 +68,7 @@ impl Consumer {
         if part.next.is_none_or(|next| next <= part.told) {
             self.forget_event(partition);
             self.parts.remove(partition.into());
+            report_moved(ctx);
         } else {
             self.tell(partition, ctx);
         }

@@ -36,6 +36,7 @@
 pub mod capture;
 mod fetching;
 mod group;
+mod holding;
 mod receiving;
 mod writing;
 

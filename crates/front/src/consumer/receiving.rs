@@ -1,5 +1,6 @@
 //! What it asks of a queue: each thread receives one message, and deletes it when it is done, or at once if it delivers at most once.
 
+use super::holding::report_taken;
 use super::{Consumer, Part, Stage};
 use crate::feed::FeedMessage;
 use crate::message::FrontHost;
@@ -44,6 +45,7 @@ impl Consumer {
             }
             part.next = Some(number);
             part.events.push_back(Request { id, ..event });
+            report_taken(&event, ctx);
             if deletes_first {
                 self.delete(thread, ctx);
             }

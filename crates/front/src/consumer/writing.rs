@@ -1,5 +1,6 @@
 //! The events of a partition are written to the stores, one after the other, until each store has taken each.
 
+use super::holding::report_released;
 use super::{Consumer, Part, Stage, TROUBLE_AFTER};
 use crate::message::{FrontEvent, FrontHost, FrontMessage, FrontTimer, FrontToken};
 use crate::settings::{Delivery, Source, Telling};
@@ -223,7 +224,7 @@ impl Consumer {
         }
         if matches!(self.settings.source, Source::Queue { .. }) {
             // The queue delivers it again.
-            part.events.clear();
+            report_released(part.events.drain(..), ctx);
             self.under_way.remove(id.0);
             return self.go_on(partition, ctx);
         }
@@ -263,7 +264,7 @@ impl Consumer {
             self.delete(partition, ctx);
         }
         let Some(part) = self.parts.get_mut(partition.into()) else { return };
-        part.events.pop_front();
+        report_released(part.events.pop_front(), ctx);
         part.next = part.next.map(|next| next + 1);
         self.done += 1;
         if self.settings.telling == Telling::Each {
@@ -280,7 +281,7 @@ impl Consumer {
         let Some(part) = self.parts.get_mut(partition.into()) else { return };
         if part.is_leaving && (part.events.is_empty() || !is_first) {
             (part.stage, part.store) = (Stage::Idle, 0);
-            part.events.clear();
+            report_released(part.events.drain(..), ctx);
             self.let_go(partition, ctx);
         } else if part.events.is_empty() {
             part.stage = Stage::Idle;

@@ -5,6 +5,7 @@
 
 use super::{Role, connection};
 use crate::message::Message;
+use faultline_engine::custody::{Release, Report};
 use faultline_engine::{Context, NodeId};
 use faultline_front::feed::FeedMessage;
 use faultline_front::message::FrontMessage;
@@ -110,6 +111,9 @@ pub(super) fn deliver(role: &mut Role, from: NodeId, message: Message, ctx: &mut
         Message::Feed(message) => match (role, message) {
             (Role::MySql(server), FeedMessage::Tail { ticket, after }) => {
                 let (rows, upto) = server.changes_after(after).unzip();
+                if upto.is_some_and(|upto| upto != after) && server.has_dropped_after(after) {
+                    ctx.report(Report::Discarded { key: None, why: Release::Retention });
+                }
                 ctx.send(from, FeedMessage::Changes { ticket, rows: rows.unwrap_or_default().into(), upto });
             }
             (Role::Queue(queue), message) => queue.on_message(from, &message, ctx),

@@ -4,11 +4,13 @@
 //! (`Hint.isLive`). Simplified: the age of a hint is that of its row's time stamp.
 
 use super::RingNode;
+use super::holding::report_stored;
 use crate::commit_log::{Content, RingRecord};
 use crate::event::RingEvent;
 use crate::message::{RingHost, RingMessage};
 use crate::row::Row;
 use crate::timer::RingTimer;
+use faultline_engine::custody::{Release, Report};
 use faultline_engine::{Context, NodeId, SimDuration};
 use faultline_workload::operation::KeyId;
 use std::rc::Rc;
@@ -36,6 +38,7 @@ impl RingNode {
             return false;
         }
         ctx.disk_append(RingRecord { key, content: Content::Hint { owner, row: row.clone() } });
+        report_stored(key, row, ctx);
         self.arm_handoff(ctx);
         true
     }
@@ -105,6 +108,7 @@ impl RingNode {
         let is_gone = self.hints.delivered(owner, key, stamp);
         if is_gone {
             ctx.disk_append(RingRecord { key, content: Content::HintDone { owner, stamp } });
+            ctx.report(Report::Discarded { key: Some(key), why: Release::Hint });
         }
         is_gone
     }

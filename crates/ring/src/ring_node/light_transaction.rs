@@ -46,7 +46,7 @@ enum Phase {
 #[derive(Clone)]
 pub(super) struct Transaction {
     client: NodeId,
-    request: Request,
+    pub request: Request,
     phase: Phase,
     ballot: u64,
     asked: u16,

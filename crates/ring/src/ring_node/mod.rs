@@ -59,6 +59,7 @@ mod anti_entropy;
 mod batch;
 mod coordinator;
 mod handoff;
+mod holding;
 mod light_transaction;
 mod membership;
 mod moving;

@@ -17,6 +17,7 @@ use crate::settings::Versions;
 use crate::timer::{RingTimer, RingToken};
 use crate::token_ring::{Partitioning, REPLICAS_MAX};
 use crate::view::View;
+use faultline_engine::custody::Report;
 use faultline_engine::random::mix;
 use faultline_engine::{Context, SimDuration};
 use std::rc::Rc;
@@ -130,6 +131,7 @@ impl RingNode {
                 self.former.pop_front();
             }
             self.former.push_back(std::mem::replace(&mut self.view, view));
+            ctx.report(Report::Placement { version: self.view.number });
             self.store_places(ctx);
         }
         self.look(ctx);

@@ -1,6 +1,7 @@
 //! A ring node as replica: keeps what it hears of each key, merged, in memory and in its commit log.
 
 use super::RingNode;
+use super::holding::report_stored;
 use super::storage::AskedRows;
 use crate::commit_log::{Content, RingRecord};
 use crate::event::RingEvent;
@@ -9,6 +10,7 @@ use crate::paxos::ballot_time_us;
 use crate::row::Row;
 use crate::settings::{CommitLogSync, Versions};
 use crate::timer::{RingTimer, RingToken};
+use faultline_engine::custody::Report;
 use faultline_engine::{Context, NodeId, SimDuration, Ticket};
 use faultline_workload::operation::KeyId;
 use std::rc::Rc;
@@ -68,6 +70,7 @@ impl RingNode {
         }
         let Some(storage) = &mut self.storage else {
             self.rows.entry(key).merge(row);
+            report_stored(key, row, ctx);
             ctx.disk_append(RingRecord { key, content: Content::Row(row.clone()) });
             return true;
         };
@@ -75,6 +78,7 @@ impl RingNode {
             return false;
         }
         storage.store.merge(key, row);
+        report_stored(key, row, ctx);
         let generation = storage.store.generation();
         ctx.disk_append(RingRecord { key, content: Content::Logged { generation, row: row.clone() } });
         if storage.store.is_full() {
@@ -177,6 +181,7 @@ impl RingNode {
                 let stamp = row.stamp();
                 *self.rows.entry(key) = Row::default();
                 ctx.disk_append(RingRecord { key, content: Content::Purged { stamp } });
+                ctx.report(Report::Purged { key: Some(key) });
                 purged += 1;
                 if purged == PURGED_AT_ONCE {
                     break;

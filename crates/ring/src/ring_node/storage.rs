@@ -20,6 +20,7 @@
 //! reading the disk; a repair that comes while writes wait is not taken, and comes again.
 
 use super::RingNode;
+use super::holding::visit_row;
 use crate::commit_log::{Content, RingRecord};
 use crate::event::RingEvent;
 use crate::message::{RingHost, RingMessage};
@@ -30,7 +31,9 @@ use crate::storage::log_disk::{Change, LogDisk};
 use crate::storage::sorted_table::SortedTable;
 use crate::storage::{BLOCK_BYTES, Block, Compaction, Store};
 use crate::timer::{RingTimer, RingToken, Step};
+use faultline_engine::custody::Report;
 use faultline_engine::{Context, File, NodeId, PendingTable, SimDuration, SimTime, Ticket};
+use faultline_workload::holding::{Custody, Visit};
 use faultline_workload::operation::KeyId;
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -141,6 +144,12 @@ impl RingNode {
     /// Writes that wait for a flush.
     pub fn writes_stalled(&self) -> usize {
         self.storage.as_ref().map_or(0, |storage| storage.stalled.len())
+    }
+
+    pub(super) fn visit_stalled_writes(&self, visit: Visit) {
+        for write in self.storage.iter().flat_map(|storage| &storage.stalled) {
+            visit_row(write.key, &write.row, Custody::Replicating, visit);
+        }
     }
 
     /// Reads the commit log and replays it; true if there is something to replay.
@@ -300,6 +309,7 @@ impl RingNode {
                 storage.store.install(&compaction);
                 if compaction.tombstones > 0 {
                     let tombstones = compaction.tombstones as u32;
+                    ctx.report(Report::Purged { key: None });
                     ctx.output(RingEvent::Purged { node: ctx.id(), tombstones });
                 }
             }

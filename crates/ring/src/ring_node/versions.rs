@@ -6,12 +6,14 @@
 //! for this one write.
 
 use super::RingNode;
+use super::holding::report_stored;
 use crate::commit_log::{Content, RingRecord};
 use crate::counter::Counter;
 use crate::message::{RingHost, RingMessage};
 use crate::row::Row;
 use crate::settings::Versions;
 use crate::siblings::Siblings;
+use faultline_engine::custody::Report;
 use faultline_engine::{Context, NodeId};
 use faultline_workload::operation::{
     Cause, Cell, KeyId, Number, Operand, OperationKind, Request, Response, Versioned,
@@ -147,6 +149,7 @@ impl RingNode {
         let row = Row::Siblings(Rc::new(siblings));
         if is_replica {
             self.keep_at_once(request.key, &row);
+            report_stored(request.key, &row, ctx);
         }
         Ok((row, cell.content))
     }
@@ -162,7 +165,11 @@ impl RingNode {
             (_, Operand::Add(amount)) => counter.change(actor, amount),
             _ => counter.count(actor, false),
         }
-        let own = Row::Counter(Rc::new(counter.shard(actor)));
+        let own = counter.shard(actor);
+        for (actor, count) in own.counts() {
+            ctx.report(Report::Counted { write: request.as_write(), actor, count });
+        }
+        let own = Row::Counter(Rc::new(own));
         let whole = Row::Counter(Rc::new(counter));
         if is_replica {
             self.keep_at_once(request.key, &own);

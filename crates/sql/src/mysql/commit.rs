@@ -363,6 +363,7 @@ impl MySql {
         while self.pipeline.transactions.front().is_some_and(|first| first.entry.sequence() <= upto) {
             let Transaction { entry, asked, session, .. } =
                 self.pipeline.transactions.pop_front().expect("the front was just seen");
+            self.report_commit(&entry, asked.as_ref().map(|asked| &asked.request), ctx);
             self.execute(&entry);
             self.pipeline.stalled = false;
             if let Some(asked) = &asked {

@@ -56,6 +56,7 @@ mod conclusion;
 mod connections;
 pub mod consensus;
 mod errant;
+mod holding;
 mod locks;
 mod moving;
 mod point_in_time;
@@ -430,6 +431,7 @@ impl MySql {
             }
             if primary == ctx.id() {
                 self.standing = Standing::Primary;
+                self.report_leading(false, ctx);
                 if let Fencing::Lease(length) = self.settings.failover.fencing {
                     self.lease_until = ctx.clock() + length;
                 }

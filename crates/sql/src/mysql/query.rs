@@ -34,7 +34,7 @@ impl Asked {
 /// A query that waits for pages.
 #[derive(Clone)]
 pub(super) struct Suspended {
-    asked: Asked,
+    pub asked: Asked,
     pages: u32,
     /// Pages that are still to be decrypted.
     encrypted: u32,

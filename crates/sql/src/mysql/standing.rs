@@ -10,6 +10,7 @@ use crate::message::{Pong, SqlMessage};
 use crate::record::{MySqlRecord, SqlRecord};
 use crate::settings::Fencing;
 use crate::shard_map::{KeyRange, ShardEntry};
+use faultline_engine::custody::{Release, Report};
 use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 
 impl MySql {
@@ -135,6 +136,7 @@ impl MySql {
         start_epoch(&mut self.epochs, start);
         ctx.disk_append_to(BINLOG, SqlRecord::MySql(MySqlRecord::Epoch(start)));
         ctx.disk_sync_file(BINLOG, SqlToken::EpochStored { epoch });
+        self.report_leading(start.is_restore, ctx);
         ctx.output(SqlEvent::Promoted { shard: self.shard as u8, node: ctx.id(), epoch, base });
     }
 
@@ -191,6 +193,9 @@ impl MySql {
         self.knows_range = true;
         if self.range != entry.range {
             self.range = entry.range;
+            if self.is_primary() {
+                ctx.report(Report::Discarded { key: None, why: Release::Moved });
+            }
             self.roll_back_all(ctx);
             let has = |range: KeyRange| {
                 entry.range.is_some_and(|own| own.contains(range.from) && own.contains(range.to))
@@ -237,6 +242,7 @@ impl MySql {
         self.import = None;
         self.subscribers.clear();
         self.standing = Standing::Replica { source: None };
+        ctx.report(Report::Resigns { shard: self.shard as u16 });
         ctx.output(SqlEvent::SteppedDown { shard: self.shard as u8, node: ctx.id() });
     }
 

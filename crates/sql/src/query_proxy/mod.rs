@@ -42,6 +42,7 @@ use coordinator::Coordinated;
 use faultline_call::breaker::{CircuitBreaker, Passage};
 use faultline_call::retry::{RetryBudget, Verdict, backoff, judge};
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, SimTime, Stream, Ticket};
+use faultline_workload::holding::{Custody, Holder, Medium, Visit, visit_writes};
 use faultline_workload::operation::{Cause, OperationId, OperationKind, Outcome, Request, Response};
 use faultline_workload::transaction::TransactionId;
 use gather::{Gathered, answer_with_rows};
@@ -584,5 +585,13 @@ impl QueryProxy {
         if let Some(at) = self.queries.arm() {
             ctx.set_timer_at(at, SqlTimer::TimeOut);
         }
+    }
+}
+
+impl Holder for QueryProxy {
+    type Disk = ();
+
+    fn pending(&self, _medium: Medium<()>, visit: Visit) {
+        visit_writes(self.queries.iter().map(|query| &query.request), Custody::InTransit, visit);
     }
 }

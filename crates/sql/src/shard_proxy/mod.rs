@@ -29,6 +29,7 @@
 //! Left out: prepared statements, the time to open a connection.
 
 mod connection;
+mod holding;
 mod transactions;
 
 pub use connection::AVOID_REPLICA_FOR;

@@ -19,6 +19,7 @@
 mod connection;
 mod ending;
 mod following;
+mod holding;
 mod scripted;
 mod transaction;
 

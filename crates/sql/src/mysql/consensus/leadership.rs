@@ -5,6 +5,7 @@ use crate::event::{Admin, SqlEvent, SqlHost};
 use crate::message::SqlMessage;
 use crate::mysql::commit::Pipeline;
 use crate::mysql::{MySql, Standing};
+use faultline_engine::custody::Report;
 use faultline_engine::{Context, NodeId, SimDuration};
 use faultline_raft::{Entry as _, Members};
 use faultline_workload::operation::Cell;
@@ -21,6 +22,7 @@ impl MySql {
         group.announces_at = ctx.monotonic();
         (self.standing, self.epoch) = (Standing::Primary, epoch);
         self.pipeline = Pipeline::starting_at(self.executed.sequence);
+        self.report_leading(false, ctx);
         ctx.output(SqlEvent::Promoted { shard: self.shard as u8, node: ctx.id(), epoch, base });
         self.recover_prepared(ctx);
         self.announce_if_due(ctx);
@@ -31,6 +33,7 @@ impl MySql {
         self.standing = Standing::Replica { source: None };
         self.abandon_transactions(ctx);
         self.refuse_unconfirmed(ctx);
+        ctx.report(Report::Resigns { shard: self.shard as u16 });
         ctx.output(SqlEvent::SteppedDown { shard: self.shard as u8, node: ctx.id() });
     }
 

@@ -1,0 +1,78 @@
+//! What a broker holds: the events that a consumer group has not committed. And the events that messages carry.
+
+use crate::batch::Batch;
+use crate::broker::Broker;
+use crate::entries::{Entries, Offsets};
+use crate::message::LogMessage;
+use crate::record::LogDisk;
+use faultline_workload::holding::{Carrier, Custody, Held, Holder, Medium, Reader, Visit};
+use faultline_workload::operation::Request;
+use std::ops::Range;
+
+/// The events of a log at these offsets.
+pub(crate) fn events_at(entries: &Entries, offsets: Range<u64>) -> impl Iterator<Item = Request> + '_ {
+    let (start, end) = (offsets.start, offsets.end);
+    let batches = entries.range(entries.number_of(start), entries.end()).map(|entry| &entry.stored);
+    let events = batches
+        .take_while(move |stored| stored.base < end)
+        .flat_map(|stored| stored.batch.events.iter().zip(stored.base..));
+    events.filter(move |(_, offset)| offsets.contains(offset)).map(|(event, _)| event)
+}
+
+/// The offset that a group has committed last, as far as these entries say.
+fn committed_by(entries: &Entries, group: u8) -> u64 {
+    let newest_first = (entries.first()..entries.end()).rev().filter_map(|number| entries.get(number));
+    let mut batches = newest_first.map(|entry| &entry.stored.batch).filter(|batch| batch.group == group);
+    batches.find_map(|batch| batch.done).unwrap_or(0).max(entries.dropped().done(group))
+}
+
+pub(crate) fn visit_batch(batch: &Batch, custody: Custody, partition: Option<u16>, visit: Visit) {
+    batch.events.iter().for_each(|event| visit(Held { partition, ..Held::of_request(&event, custody) }));
+}
+
+impl Holder for Broker {
+    type Disk = LogDisk;
+
+    fn unread(&self, medium: Medium<LogDisk>, reader: &Reader, visit: Visit) {
+        let group = self.settings().group_of(reader.member);
+        for partition in (0..self.settings().partitions).filter(|partition| (reader.wants)(*partition)) {
+            let (entries, committed) = match medium {
+                Medium::Memory => {
+                    let replica = self.replica(partition);
+                    (
+                        replica.map(|replica| replica.entries()),
+                        replica.and_then(|replica| replica.consumed_by(group)),
+                    )
+                }
+                Medium::Disk(disk) => (disk.partition(partition).map(|durable| &durable.log), None),
+            };
+            let Some(entries) = entries else { continue };
+            let committed = committed.unwrap_or_else(|| committed_by(entries, group));
+            // After the log has lost its end, a consumer can stand before the offset that it had committed.
+            let from = reader.position(partition).map_or(committed, |position| position.min(committed));
+            for event in events_at(entries, from..u64::MAX) {
+                visit(Held { partition: Some(partition), ..Held::of_request(&event, Custody::Buffered) });
+            }
+        }
+    }
+}
+
+impl Carrier for LogMessage {
+    fn carried(&self, visit: Visit) {
+        match self {
+            LogMessage::Produce { batch, .. } => visit_batch(batch, Custody::InTransit, None, visit),
+            LogMessage::Fetched { outcome: Ok(fetched), .. } => {
+                fetched
+                    .batches
+                    .iter()
+                    .for_each(|stored| visit_batch(&stored.batch, Custody::InTransit, None, visit));
+            }
+            LogMessage::Replica { partition, message } => {
+                for entry in message.entries() {
+                    visit_batch(&entry.stored.batch, Custody::Replicating, Some(*partition), visit);
+                }
+            }
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,225 @@
+//! Takes in that holders have given writes up, and decides whether those are lost.
+//!
+//! A write without a known holder is in doubt until a survey finds it again, or finds that not even a message carries it. A later
+//! write does not end a doubt, so the count does not depend on how often a row is written.
+
+use super::Book;
+use super::entry::{Entry, Marks};
+use super::row::Row;
+use crate::loss::{Incident, LossCause};
+use crate::plan::{Home, Order, Places, place_of_part};
+use crate::survey::Found;
+use faultline_engine::custody::Effect;
+use faultline_workload::holding::Custody;
+use faultline_workload::operation::{KeyId, Versioned};
+use std::collections::BTreeMap;
+
+impl Book {
+    /// Some places no longer hold a write, nor the earlier ones that a buffer had merged into it.
+    #[inline]
+    pub fn release(&mut self, home: &Home, (key, id): (KeyId, u64), places: Places, incident: Incident) {
+        let Some(row) = self.row(key).filter(|row| row.has_exposed || row.stored < row.entries.len()) else {
+            return;
+        };
+        let Some(place) = row.position(id).filter(|place| row.has_exposed || *place >= row.stored) else {
+            return;
+        };
+        let first_unsettled = if row.has_exposed { 0 } else { row.stored };
+        let from = if row.entries[place].marks.has(Marks::MERGED) { first_unsettled } else { place };
+        self.vacate(home, key, from..place + 1, places, incident);
+    }
+
+    /// Some places may have lost any write of a row.
+    pub fn discard(&mut self, home: &Home, key: KeyId, places: Places, incident: Incident) {
+        let Some(row) = self.row(key) else { return };
+        let unsettled = if row.has_exposed { 0 } else { row.stored }..row.entries.len();
+        if row.entries[unsettled.clone()]
+            .iter()
+            .any(|entry| entry.is_unsettled() && entry.held_by & places != 0)
+        {
+            self.vacate(home, key, unsettled, places, incident);
+        }
+    }
+
+    fn vacate(
+        &mut self,
+        home: &Home,
+        key: KeyId,
+        range: std::ops::Range<usize>,
+        places: Places,
+        incident: Incident,
+    ) {
+        let Some((row, accounts)) = self.open(key) else { return };
+        for entry in row.entries[range].iter_mut().filter(|entry| !entry.is_safe && entry.trouble().is_none())
+        {
+            let was_held = entry.held_by & places != 0;
+            entry.held_by &= !places;
+            entry.marks.set(
+                Marks::RESTORABLE,
+                entry.marks.has(Marks::RESTORABLE) && incident.cause != LossCause::Restore,
+            );
+            if was_held && entry.held_by & home.route == 0 {
+                accounts.doubt(key, entry, incident);
+            }
+        }
+    }
+
+    /// Whether the newest write of a row is a delete.
+    pub fn is_deleted(&self, key: KeyId) -> bool {
+        self.row(key).and_then(Row::head).is_some_and(|head| head.effect == Effect::Delete)
+    }
+
+    /// A replica has dropped the tombstone of a row. From now on, an empty row stands for the delete.
+    pub fn purge(&mut self, key: KeyId) {
+        let Some((row, _)) = self.open(key) else { return };
+        for entry in row.entries.iter_mut().filter(|entry| entry.is_safe && entry.effect == Effect::Delete) {
+            entry.marks.set(Marks::PURGED, true);
+        }
+    }
+
+    /// Compares a row with what its stores' tables have now. Writes that these no longer stand for come into doubt.
+    pub fn examine(&mut self, home: &Home, key: KeyId, mut tables: Vec<Versioned>, incident: Incident) {
+        let Some(row) = self.row(key) else { return };
+        let is_sequence = matches!(home.order, Order::Applied | Order::Timestamp);
+        if home.order == Order::Timestamp {
+            tables =
+                tables.into_iter().max_by_key(|state| (state.version, state.value)).into_iter().collect();
+        }
+        let last = row.entries[..row.stored].last();
+        let is_as_known = |state: &Versioned| {
+            last.is_some_and(|last| (last.id, last.version) == (state.value, state.version))
+        };
+        if is_sequence
+            && !row.has_exposed
+            && last.is_some_and(|last| last.is_safe)
+            && tables.iter().any(is_as_known)
+        {
+            return;
+        }
+        if tables.is_empty() {
+            let purged =
+                row.entries.iter().filter(|entry| entry.marks.has(Marks::PURGED) && !entry.is_gone());
+            tables.extend(purged.map(|delete| Versioned::of(delete.id, delete.version)));
+        }
+        self.retire_if_expired(home, key, incident.at);
+        if home.order != Order::Counter {
+            for state in tables.iter().filter(|state| state.value != 0) {
+                self.adopt(key, state, home.stores[0], incident.at);
+            }
+        }
+        let Some((row, accounts)) = self.open(key) else { return };
+        row.winner = tables.iter().map(|state| (state.version, state.value)).max().unwrap_or_default();
+        let covered = row.covered_by(home.order, &tables);
+        // A write that a buffer has dropped stays in doubt under a later one, unless that one was at risk with it.
+        let at_risk = |state: &&Versioned| {
+            !is_sequence || row.position_of(state).is_some_and(|place| !row.entries[place].is_safe)
+        };
+        let returned: Vec<Versioned> = tables.iter().filter(at_risk).copied().collect();
+        let rescued = if returned.len() == tables.len() {
+            covered.clone()
+        } else {
+            row.covered_by(home.order, &returned)
+        };
+        let is_crash = matches!(incident.cause, LossCause::Crash | LossCause::DiskLost);
+        for (place, entry) in
+            row.entries[..row.stored].iter_mut().enumerate().filter(|(_, entry)| !entry.is_gone())
+        {
+            match entry.doubt() {
+                Some(_) if rescued[place] && entry.version > 0 => accounts.clear(entry),
+                Some(_) => continue,
+                None if entry.is_safe && !covered[place] => {
+                    accounts.doubt(key, entry, incident);
+                    entry.extra_mut().exposed_by = Some(incident);
+                    entry.marks.set(Marks::RESTORABLE, is_crash);
+                }
+                None => {}
+            }
+            accounts.set_safe(entry, covered[place]);
+        }
+        row.has_exposed = row.entries[..row.stored].iter().any(Entry::is_unsettled);
+    }
+
+    /// Ends the doubts about a row's writes that buffers are found to hold.
+    pub fn find_holders(&mut self, home: &Home, key: KeyId, found: &[Found]) {
+        let Some((row, accounts)) = self.open(key) else { return };
+        let mut by_place: BTreeMap<(Places, bool), Vec<Found>> = BTreeMap::new();
+        for found in found.iter().filter(|found| found.is_at_rest() && found.place & home.route != 0) {
+            by_place.entry((found.place, found.custody == Custody::Backup)).or_default().push(*found);
+        }
+        let mut held_by = vec![0; row.entries.len()];
+        for ((place, is_backup), found) in by_place {
+            for ((entry, is_there), held_by) in
+                row.entries.iter().zip(stood_for(row, home, &found)).zip(&mut held_by)
+            {
+                if is_there && (!is_backup || entry.marks.has(Marks::RESTORABLE)) {
+                    *held_by |= place;
+                }
+            }
+        }
+        for (entry, held_by) in row.entries.iter_mut().zip(held_by) {
+            if held_by != 0 && entry.doubt().is_some() {
+                entry.held_by = held_by;
+                accounts.clear(entry);
+            }
+        }
+    }
+
+    /// Counts the writes of a row as lost that are in doubt, and that nothing carries. Returns whether a doubt remains.
+    pub fn conclude(&mut self, home: &Home, key: KeyId, found: &[Found]) -> bool {
+        let Some((row, accounts)) = self.open(key) else { return false };
+        let is_carried = |found: &&Found| {
+            !found.is_at_rest() && (found.place & home.route != 0 || found.custody == Custody::Requested)
+        };
+        let carriers: Vec<Found> = found.iter().filter(is_carried).copied().collect();
+        let carried = stood_for(row, home, &carriers);
+        // A client that has read a value can still write one that builds upon it.
+        let builds = matches!(home.order, Order::ReadModifyWrite | Order::Siblings);
+        let requests = carriers.iter().filter(|found| builds && found.custody == Custody::Requested);
+        let first_request = requests.map(|request| request.content.version).min();
+        let mut remains = false;
+        for (place, is_carried) in carried.into_iter().enumerate() {
+            let Some(incident) = row.entries[place].doubt() else { continue };
+            if is_carried || first_request.is_some_and(|began| began <= incident.at.0) {
+                remains = true;
+                continue;
+            }
+            let rival = rival_of(row, place).filter(|_| incident.cause.is_by_another_write()).cloned();
+            accounts.lose(key, &mut row.entries[place], incident, rival.as_ref());
+        }
+        row.has_exposed = row.entries[..row.stored].iter().any(Entry::is_unsettled);
+        remains
+    }
+}
+
+/// By entry: whether it is among these writes, or would be superseded by them where they are.
+fn stood_for(row: &Row, home: &Home, found: &[Found]) -> Vec<bool> {
+    let stores = home.stores.iter().fold(0, |places, store| places | place_of_part(*store));
+    let builds = matches!(home.order, Order::ReadModifyWrite | Order::Siblings);
+    let is_state = |found: &&Found| match found.custody {
+        Custody::Unapplied | Custody::Backup | Custody::Replicating => found.place & stores != 0,
+        _ => builds,
+    };
+    let states: Vec<Versioned> = found.iter().filter(is_state).map(|found| found.content).collect();
+    let mut stood_for = row.covered_by(home.order, &states);
+    let mut ids: Vec<(u64, bool)> =
+        found.iter().map(|found| (found.id(), found.custody != Custody::Buffered)).collect();
+    ids.sort_unstable();
+    let mut is_merged_into_later = false;
+    for (entry, stood_for) in row.entries.iter().zip(&mut stood_for).rev() {
+        let merges = ids.binary_search(&(entry.id, true)).is_ok();
+        let is_merged = entry.marks.has(Marks::MERGED);
+        *stood_for |= merges
+            || ids.binary_search(&(entry.id, false)).is_ok()
+            || is_merged && is_merged_into_later && entry.effect != Effect::Add;
+        is_merged_into_later |= is_merged && merges && !entry.is_safe;
+    }
+    stood_for
+}
+
+/// The write that took the place of one that another write has made lose.
+fn rival_of(row: &Row, place: usize) -> Option<&Entry> {
+    let bases = row.entries[place].bases();
+    let shares_basis =
+        |other: &&Entry| other.is_safe && other.bases().iter().any(|basis| bases.contains(basis));
+    row.entries.iter().rev().find(shares_basis).or(row.head())
+}

@@ -1,0 +1,233 @@
+//! Takes in that a buffer has a write, or that a store has applied one.
+
+use super::accounts::{Accounts, Change};
+use super::entry::{Entry, Marks};
+use super::row::Row;
+use super::{Book, has_expired};
+use crate::loss::{Incident, LossCause};
+use crate::plan::{Home, Order, Places};
+use faultline_engine::custody::{Effect, Write};
+use faultline_engine::{NodeId, SimTime};
+use faultline_workload::operation::{KeyId, Versioned};
+
+/// A write as a node of a store has applied it.
+#[derive(Clone, Copy)]
+pub(crate) struct Applied {
+    pub write: Write,
+    pub version: u64,
+    pub store: usize,
+    pub shard: u16,
+    pub node: NodeId,
+    pub at: SimTime,
+}
+
+impl Book {
+    /// Finds a write in its row, or adds it.
+    #[inline]
+    pub(super) fn find_or_add(&mut self, write: Write, now: SimTime) -> Option<usize> {
+        let known = self.row(write.key).and_then(|row| row.position(write.id));
+        known.or_else(|| self.add(write.key, Entry::new(write, now)))
+    }
+
+    /// A buffer holds a write from now on.
+    pub fn buffer(&mut self, write: Write, places: Places, merges: bool, now: SimTime) {
+        let Some(place) = self.find_or_add(write, now) else { return };
+        let Some((row, accounts)) = self.open(write.key) else { return };
+        let entry = &mut row.entries[place];
+        entry.held_by |= places;
+        entry.marks.set(Marks::BUFFERED | if merges { Marks::MERGED } else { 0 }, true);
+        if write.effect == Effect::Add {
+            entry.effect = Effect::Add;
+        }
+        if entry.trouble().is_some() {
+            accounts.clear(entry);
+            row.has_exposed |= place < row.stored;
+        }
+    }
+
+    /// A leader that was replaced has taken a write. That counts for nothing, and it is the cause if nobody else has the write.
+    pub fn stray(&mut self, write: Write, node: NodeId, now: SimTime) {
+        let Some(place) = self.find_or_add(write, now) else { return };
+        let Some((row, accounts)) = self.open(write.key) else { return };
+        let (entry, incident) =
+            (&mut row.entries[place], Incident { at: now, node, cause: LossCause::ReplacedPrimary });
+        if entry.marks.has(Marks::BUFFERED) {
+            entry.extra_mut().exposed_by = Some(incident);
+        } else if entry.is_unsettled() && !entry.is_acknowledged() {
+            accounts.lose(write.key, entry, incident, None);
+        }
+    }
+
+    /// A store has applied a write. Returns whether only a look at its replicas can tell what that means.
+    #[inline]
+    pub fn store(&mut self, home: &Home, applied: Applied) -> bool {
+        let Applied { write, version, at, .. } = applied;
+        if home.expiry.is_some() {
+            self.retire_if_expired(home, write.key, at);
+        }
+        let stamp = (version, write.id);
+        let row = self.row(write.key);
+        let known = row.and_then(|row| Some((row, row.position(write.id)?)));
+        let place = match known.map(|(row, place)| (row, place, &row.entries[place])) {
+            // A further replica has the same.
+            Some((row, _, entry)) if home.order != Order::Applied && entry.version >= version => {
+                let is_in_order = home.order == Order::Timestamp && !row.has_exposed;
+                if is_in_order || entry.trouble().is_none() || entry.is_acknowledged() {
+                    return !is_in_order;
+                }
+                known.map(|(_, place)| place)
+            }
+            Some((.., entry)) if entry.effect == Effect::Add && entry.is_safe => {
+                self.add(write.key, Entry::new(Write { effect: Effect::Add, ..write }, at))
+            }
+            Some((_, place, _)) => Some(place),
+            None => self.add(write.key, Entry::new(write, at)),
+        };
+        let is_of_copy = self.is_of_copy;
+        let (Some(place), Some((row, accounts))) = (place, self.open(write.key)) else { return false };
+        let entry = &mut row.entries[place];
+        let rescues = entry.doubt().is_some() && (entry.version > 0 || entry.marks.has(Marks::MERGED));
+        record(entry, accounts, applied, is_of_copy);
+        match home.order {
+            Order::Timestamp if stamp < row.winner => {
+                insert_by_version(row, accounts, place, applied);
+                row.has_exposed
+            }
+            Order::Applied | Order::Timestamp => {
+                (row.winner, row.written_at) = (stamp, at);
+                advance(row, accounts, place, rescues, applied);
+                false
+            }
+            Order::ReadModifyWrite | Order::Siblings | Order::Counter => {
+                if place >= row.stored {
+                    row.move_to(place, row.stored);
+                }
+                true
+            }
+        }
+    }
+
+    /// A replicated counter has taken a write. Its version is the number of the actor's changes.
+    pub fn count(&mut self, actor: u64, applied: Applied) {
+        let Applied { write, at, .. } = applied;
+        let waiting = self
+            .row(write.key)
+            .and_then(|row| row.position(write.id).filter(|place| !row.entries[*place].is_safe));
+        let Some(place) = waiting.or_else(|| self.add(write.key, Entry::new(write, at))) else { return };
+        let is_of_copy = self.is_of_copy;
+        let Some((row, accounts)) = self.open(write.key) else { return };
+        record(&mut row.entries[place], accounts, applied, is_of_copy);
+        row.entries[place].extra_mut().bases = vec![actor];
+        row.move_to(place, row.stored);
+    }
+
+    /// Takes in a state of a row that no primary has reported, such as the last transaction that a promoted replica had received.
+    pub(super) fn adopt(&mut self, key: KeyId, state: &Versioned, store: usize, now: SimTime) {
+        let known = self.row(key).and_then(|row| Some((row, row.position_of(state)?)));
+        let place = match known {
+            Some((row, place)) if row.entries[place].version > 0 || row.entries[place].is_gone() => return,
+            Some((_, place)) => Some(place),
+            None => self.add(key, Entry::new(Write { key, id: state.value, effect: Effect::Set }, now)),
+        };
+        let (Some(place), Some((row, accounts))) = (place, self.open(key)) else { return };
+        let to = row.count_up_to(state);
+        let entry = &mut row.entries[place];
+        (entry.version, entry.store) = (state.version, store as u8);
+        entry.marks.set(Marks::PASSED_OVER, false);
+        accounts.note(Change::Stored { key, id: entry.id, store });
+        row.move_to(place, to);
+    }
+
+    /// Closes the history of a row that has expired: its writes are neither kept nor lost.
+    pub(super) fn retire_if_expired(&mut self, home: &Home, key: KeyId, now: SimTime) {
+        if self.row(key).is_some_and(|row| has_expired(home, row, now))
+            && let Some((row, accounts)) = self.open(key)
+        {
+            for entry in row.entries.iter_mut().filter(|entry| entry.is_safe) {
+                accounts.expired += u64::from(std::mem::take(&mut entry.weight));
+                entry.extra = None;
+            }
+            row.renewed_at = now;
+        }
+    }
+}
+
+/// Gives a write its version, and makes it safe.
+#[inline]
+fn record(entry: &mut Entry, accounts: &mut Accounts, applied: Applied, is_of_copy: bool) {
+    let Applied { write, version, store, shard, .. } = applied;
+    if entry.version == 0 || entry.is_gone() {
+        accounts.note(Change::Stored { key: write.key, id: write.id, store });
+        if is_of_copy {
+            accounts.weigh(entry);
+        }
+    }
+    (entry.version, entry.store, entry.shard) = (version, store as u8, shard);
+    entry.marks.set(Marks::PASSED_OVER | Marks::RESTORABLE, false);
+    if write.effect == Effect::Delete {
+        entry.effect = Effect::Delete;
+    }
+    accounts.clear(entry);
+    accounts.set_safe(entry, true);
+}
+
+/// Makes a write the newest in its store. It supersedes those that wait before it. Writes that were sent after it was
+/// acknowledged are overtaken. `rescues` says that it was in doubt together with the writes that it includes.
+#[inline]
+fn advance(row: &mut Row, accounts: &mut Accounts, place: usize, rescues: bool, applied: Applied) {
+    let overtakes = row.entries[place].acknowledged < row.last_invoked;
+    let from = if row.has_exposed || overtakes || rescues { 0 } else { row.stored };
+    if place < row.stored {
+        row.move_to(place, row.stored);
+    } else {
+        row.stored = place + 1;
+    }
+    let Some((head, earlier)) = row.entries[..row.stored].split_last_mut() else { return };
+    row.has_exposed &= from > 0;
+    for entry in earlier.iter_mut().skip(from).filter(|entry| !entry.is_gone()) {
+        if entry.effect == Effect::Add && !entry.is_safe && !rescues {
+            entry.marks.set(Marks::PASSED_OVER, true);
+        }
+        let is_included = entry.version > 0 || entry.marks.has(Marks::MERGED);
+        match (head.supersedes(entry), entry.doubt()) {
+            (true, Some(_)) if rescues && is_included => {
+                accounts.clear(entry);
+                accounts.set_safe(entry, true);
+            }
+            (true, None) => accounts.set_safe(entry, true),
+            (false, None) if entry.is_safe => {
+                accounts.doubt(applied.write.key, entry, overtaken_by(head, applied))
+            }
+            _ => {}
+        }
+        row.has_exposed |= !entry.is_safe;
+        if entry.is_acknowledged() {
+            row.last_invoked = row.last_invoked.max(entry.invoked);
+        }
+    }
+    if head.is_acknowledged() {
+        row.last_invoked = row.last_invoked.max(head.invoked);
+    }
+}
+
+/// Takes in a write whose timestamp loses against one that the store has already.
+fn insert_by_version(row: &mut Row, accounts: &mut Accounts, place: usize, applied: Applied) {
+    let Applied { write, version, .. } = applied;
+    row.entries[place].version = 0;
+    let to = row.count_up_to(&Versioned::of(write.id, version));
+    let place = row.move_to(place, to);
+    row.entries[place].version = version;
+    let (earlier, later) = row.entries[..row.stored].split_at_mut(place + 1);
+    let entry = &mut earlier[place];
+    if let Some(winner) = later.iter().rev().find(|other| other.is_safe && other.version > 0)
+        && !winner.supersedes(entry)
+    {
+        accounts.doubt(write.key, entry, overtaken_by(winner, applied));
+        row.has_exposed = true;
+    }
+}
+
+fn overtaken_by(winner: &Entry, applied: Applied) -> Incident {
+    let cause = if winner.effect == Effect::Delete { LossCause::Tombstone } else { LossCause::Overtaken };
+    Incident { at: applied.at, node: applied.node, cause }
+}

@@ -1,0 +1,302 @@
+//! The writes that each derived copy is owed: which wait, which are missing, and which came twice.
+//!
+//! A write is owed to the copies that the wires lead to from the parts which it has passed, once its source of truth has it or its
+//! client was told so. It is missing at a copy when no place on the way there holds it. It stops being missing if it arrives after
+//! all, or if the source of truth loses it too.
+
+use crate::id_set::IdSet;
+use crate::plan::{Copies, Copying, Places, Plan, each_of};
+use crate::survey::Survey;
+use faultline_engine::{NodeId, SimDuration, SimTime};
+use faultline_workload::operation::KeyId;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// How a derived copy stands.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct CopyCounts {
+    /// Writes that have taken effect there.
+    pub applied: u64,
+    /// Writes that are on their way.
+    pub waiting: u64,
+    /// Writes that will never arrive, or that the copy has lost again.
+    pub missing: u64,
+    /// Writes that took effect more than once, and their effects after the first.
+    pub repeated: u64,
+    pub extra_effects: u64,
+    /// Writes that took effect there, and that the source of truth has lost.
+    pub orphaned: u64,
+}
+
+/// One write on its way to the copies.
+#[derive(Clone)]
+struct Delivery {
+    key: KeyId,
+    /// When it became owed. Before that, when the ledger first heard of it.
+    since: SimTime,
+    is_committed: bool,
+    /// The copies that its wires lead to; those of them that wait for it; those that lack it.
+    reach: Copies,
+    due: Copies,
+    missing: Copies,
+    held_by: Places,
+}
+
+#[derive(Clone, Default)]
+struct Account {
+    counts: CopyCounts,
+    applied: IdSet,
+    repeated: IdSet,
+}
+
+#[derive(Clone)]
+pub(crate) struct Deliveries {
+    /// By write.
+    open: BTreeMap<u64, Delivery>,
+    /// By copy.
+    accounts: Vec<Account>,
+    /// The copies that writes are delivered to, and not only compared with.
+    followed: Copies,
+    /// The writes that each service works on, by its node and the request.
+    handled: BTreeMap<(NodeId, u64), Vec<u64>>,
+    /// Writes that are due at a copy, and not known to be on the way there.
+    doubted: BTreeSet<u64>,
+    pub has_new_doubt: bool,
+    /// By row, write, origin and destination: writes of a primary that another primary has not got yet.
+    unreplicated: BTreeSet<(KeyId, u64, usize, usize)>,
+    /// Writes that arrived at a primary which had a write of its own to the row that the sender did not know of.
+    pub conflicts: u64,
+    /// Deliveries added since the last compaction.
+    pub added: usize,
+}
+
+impl Deliveries {
+    pub fn new(plan: &Plan) -> Deliveries {
+        let followed = plan.copies.iter().enumerate().filter(|(_, copy)| copy.copying != Copying::DualWrite);
+        Deliveries {
+            open: BTreeMap::new(),
+            accounts: vec![Account::default(); plan.copies.len()],
+            followed: followed.fold(0, |all, (index, _)| all | 1 << index),
+            handled: BTreeMap::new(),
+            doubted: BTreeSet::new(),
+            has_new_doubt: false,
+            unreplicated: BTreeSet::new(),
+            conflicts: 0,
+            added: 0,
+        }
+    }
+
+    pub fn counts(&self, copy: usize) -> CopyCounts {
+        self.accounts[copy].counts
+    }
+
+    pub fn len(&self) -> usize {
+        self.open.len() + self.handled.len() + self.unreplicated.len()
+    }
+
+    /// When the write became owed that has waited longest for a copy.
+    pub fn oldest_waiting(&self, copy: usize) -> Option<SimTime> {
+        self.open
+            .values()
+            .filter(|open| open.is_committed && open.due >> copy & 1 == 1)
+            .map(|open| open.since)
+            .min()
+    }
+
+    /// The rows with a write that a copy waits for.
+    pub fn waiting_rows(&self) -> impl Iterator<Item = KeyId> + '_ {
+        self.open.values().filter(|open| open.is_committed && open.due != 0).map(|open| open.key)
+    }
+
+    /// The copies at which a write has taken effect.
+    pub fn applied_at(&self, id: u64) -> Copies {
+        each_of(self.followed)
+            .filter(|copy| self.accounts[*copy].applied.contains(id))
+            .fold(0, |all, copy| all | 1 << copy)
+    }
+
+    /// The copies that the wires lead to from where a write has been.
+    pub fn reach_of(&self, id: u64) -> Copies {
+        self.open.get(&id).map_or(0, |open| open.reach)
+    }
+
+    /// Some places hold a write, from which the wires lead to these copies.
+    pub fn hold(&mut self, (key, id): (KeyId, u64), places: Places, reach: Copies, now: SimTime) {
+        let new = reach & !self.reach_of(id);
+        let due = if new & self.followed == 0 { 0 } else { new & self.followed & !self.applied_at(id) };
+        if new != 0 {
+            self.added += usize::from(!self.open.contains_key(&id));
+            let fresh =
+                Delivery { key, since: now, is_committed: false, reach: 0, due: 0, missing: 0, held_by: 0 };
+            self.open.entry(id).or_insert(fresh);
+        }
+        let Some(open) = self.open.get_mut(&id) else { return };
+        (open.reach, open.due, open.held_by) = (open.reach | new, open.due | due, open.held_by | places);
+        for copy in each_of(due).filter(|_| open.is_committed) {
+            self.accounts[copy].counts.waiting += 1;
+        }
+    }
+
+    /// A service works on a write as a part of a request.
+    pub fn handle(&mut self, node: NodeId, request: u64, id: u64) {
+        let writes = self.handled.entry((node, request)).or_default();
+        if !writes.contains(&id) {
+            writes.push(id);
+        }
+    }
+
+    /// A service is done with a request. If that surely had no effect, another service may still take it.
+    pub fn answer(&mut self, plan: &Plan, node: NodeId, request: u64, is_refused: bool) {
+        for id in self.handled.remove(&(node, request)).unwrap_or_default() {
+            if is_refused && self.open.get(&id).is_some_and(|open| !open.is_committed) {
+                self.open.remove(&id);
+            }
+            self.release(plan, id, plan.seats[node.index()].place);
+        }
+    }
+
+    /// The source of truth has a write, or its client was told that it is done.
+    pub fn commit(&mut self, plan: &Plan, id: u64, now: SimTime) {
+        let Some(open) = self.open.get_mut(&id).filter(|open| !open.is_committed) else { return };
+        (open.is_committed, open.since) = (true, now);
+        each_of(open.due).for_each(|copy| self.accounts[copy].counts.waiting += 1);
+        self.release(plan, id, 0);
+    }
+
+    /// The source of truth has lost a write, so no copy is owed it.
+    pub fn cancel(&mut self, id: u64) {
+        let Some(open) = self.open.get_mut(&id).filter(|open| open.is_committed) else { return };
+        each_of(open.due).for_each(|copy| self.accounts[copy].counts.waiting -= 1);
+        each_of(open.missing).for_each(|copy| self.accounts[copy].counts.missing -= 1);
+        (open.is_committed, open.due, open.missing) = (false, open.due | open.missing, 0);
+    }
+
+    /// Some places no longer hold a write.
+    pub fn release(&mut self, plan: &Plan, id: u64, places: Places) {
+        let Some(open) = self.open.get_mut(&id) else { return };
+        open.held_by &= !places;
+        if open.is_astray(plan) {
+            self.doubted.insert(id);
+            self.has_new_doubt = true;
+        }
+    }
+
+    /// Some places may have lost any write. If a process has ended, it works on no request any more.
+    pub fn discard(&mut self, plan: &Plan, places: Places, ended: Option<NodeId>) {
+        self.handled.retain(|(node, _), _| Some(*node) != ended);
+        for (id, open) in self.open.iter_mut().filter(|(_, open)| open.held_by & places != 0) {
+            open.held_by &= !places;
+            if open.is_astray(plan) {
+                self.doubted.insert(*id);
+                self.has_new_doubt = true;
+            }
+        }
+    }
+
+    /// A write has taken effect at a copy. If that is its first effect there, returns how long it was owed.
+    pub fn apply(&mut self, copy: usize, id: u64, now: SimTime) -> Option<SimDuration> {
+        let Account { counts, applied, repeated } = &mut self.accounts[copy];
+        if !applied.insert(id) {
+            counts.extra_effects += 1;
+            counts.repeated += u64::from(repeated.insert(id));
+            return None;
+        }
+        counts.applied += 1;
+        let Some(open) = self.open.get_mut(&id) else { return Some(SimDuration::ZERO) };
+        let bit: Copies = 1 << copy;
+        counts.waiting -= u64::from(open.is_committed && open.due & bit != 0);
+        counts.missing -= u64::from(open.missing & bit != 0);
+        (open.due, open.missing) = (open.due & !bit, open.missing & !bit);
+        Some(if open.is_committed { now.since(open.since) } else { SimDuration::ZERO })
+    }
+
+    pub fn has_doubts(&self) -> bool {
+        !self.doubted.is_empty()
+    }
+
+    pub fn doubted_rows(&self) -> impl Iterator<Item = KeyId> + '_ {
+        self.doubted.iter().filter_map(|id| self.open.get(id)).map(|open| open.key)
+    }
+
+    /// Decides the doubts. `is_stored` says whether a copy has a write although its writer has not heard so.
+    pub fn conclude(&mut self, plan: &Plan, survey: &Survey, is_stored: &dyn Fn(usize, KeyId, u64) -> bool) {
+        self.has_new_doubt = false;
+        if self.doubted.is_empty() {
+            return;
+        }
+        // By write: where it rests, and where it is under way.
+        let mut found: BTreeMap<u64, (Places, Places)> =
+            self.doubted.iter().map(|id| (*id, (0, 0))).collect();
+        for item in survey.all() {
+            if let Some((resting, moving)) = found.get_mut(&item.id()) {
+                *(if item.is_at_rest() { resting } else { moving }) |= item.place;
+            }
+        }
+        for ((node, _), writes) in &self.handled {
+            for id in writes {
+                found.entry(*id).and_modify(|(resting, _)| *resting |= plan.seats[node.index()].place);
+            }
+        }
+        for (id, (resting, moving)) in found {
+            let Some(open) = self.open.get_mut(&id).filter(|open| open.is_committed) else {
+                self.doubted.remove(&id);
+                continue;
+            };
+            open.held_by = resting;
+            for copy in each_of(open.due).filter(|copy| (resting | moving) & plan.copies[*copy].route == 0) {
+                let account = &mut self.accounts[copy];
+                open.due &= !(1 << copy);
+                account.counts.waiting -= 1;
+                if is_stored(copy, open.key, id) {
+                    account.counts.applied += u64::from(account.applied.insert(id));
+                } else {
+                    open.missing |= 1 << copy;
+                    account.counts.missing += 1;
+                }
+            }
+            if !open.is_astray(plan) {
+                self.doubted.remove(&id);
+            }
+        }
+    }
+
+    /// A primary has taken a write that it sends to other primaries.
+    pub fn originate(&mut self, (key, id): (KeyId, u64), origin: usize, peers: impl Iterator<Item = usize>) {
+        self.unreplicated.extend(peers.map(|peer| (key, id, origin, peer)));
+    }
+
+    /// A primary has applied the write of another one.
+    pub fn replicate(&mut self, (key, id): (KeyId, u64), at: usize) {
+        let of_write = self.unreplicated.range((key, id, 0, 0)..=(key, id, usize::MAX, usize::MAX));
+        let Some(sent) = of_write.copied().find(|(.., to)| *to == at) else { return };
+        self.unreplicated.remove(&sent);
+        let mut of_row = self.unreplicated.range((key, 0, 0, 0)..=(key, u64::MAX, usize::MAX, usize::MAX));
+        let is_due = |id: &u64| self.open.get(id).is_some_and(|open| open.is_committed && open.due != 0);
+        self.conflicts +=
+            u64::from(of_row.any(|(_, other, from, to)| (*from, *to) == (at, sent.2) && is_due(other)));
+    }
+
+    /// Forgets the writes that no copy waits for and that nobody holds. `held` is sorted.
+    pub fn compact(&mut self, held: &[u64], oldest_request: SimTime) {
+        self.added = 0;
+        let mut missing = 0;
+        self.open.retain(|id, open| {
+            missing += usize::from(open.missing != 0);
+            open.is_committed && open.due != 0
+                || open.missing != 0 && missing <= MISSING_MAX
+                || open.since >= oldest_request
+                || held.binary_search(id).is_ok()
+        });
+        self.unreplicated.retain(|(_, id, ..)| self.open.get(id).is_some_and(|open| open.due != 0));
+    }
+}
+
+/// Missing writes that are remembered in case that they arrive after all. Further ones are only counted.
+const MISSING_MAX: usize = 65_536;
+
+impl Delivery {
+    /// Whether a copy waits for it that no known holder leads to.
+    fn is_astray(&self, plan: &Plan) -> bool {
+        self.is_committed && each_of(self.due).any(|copy| self.held_by & plan.copies[copy].route == 0)
+    }
+}

@@ -1,0 +1,261 @@
+//! The entry point: takes in acknowledgements and reports, and answers for the figures.
+
+mod reports;
+mod surveys;
+
+use crate::book::{Balance, Book, Change};
+use crate::copies::{CopyCounts, Deliveries};
+use crate::loss::{Loss, LossCause};
+use crate::nodes::{Authorities, Observed};
+use crate::plan::{Copying, DerivedCopy, Home, Plan, place_of_feed};
+use crate::survey::{Found, Survey};
+use faultline_engine::custody::Write;
+use faultline_engine::{NodeId, SimDuration, SimTime};
+use faultline_workload::holding::{Custody, Held};
+use faultline_workload::operation::{DERIVED, KeyId, Versioned};
+use std::collections::BTreeSet;
+use std::rc::Rc;
+use surveys::Schedule;
+
+/// A client was told that a write is done.
+#[derive(Clone, Copy, Debug)]
+pub struct Acknowledgement {
+    pub write: Write,
+    /// The version in the answer.
+    pub version: u64,
+    pub invoked: SimTime,
+    /// The node that the client had asked.
+    pub node: NodeId,
+}
+
+/// What the ledger has found since it was last asked.
+pub type News = Vec<Loss>;
+
+/// Follows the writes of one cluster.
+#[derive(Clone)]
+pub struct WriteLedger {
+    plan: Rc<Plan>,
+    authorities: Authorities,
+    sources: Book,
+    /// The books of the copies that keep rows, each with the index of its copy.
+    mirrors: Vec<(usize, Book)>,
+    /// None without derived copies.
+    deliveries: Option<Deliveries>,
+    schedule: Schedule,
+}
+
+impl WriteLedger {
+    pub fn new(plan: Plan) -> WriteLedger {
+        let keeping = plan.copies.iter().enumerate().filter(|(_, copy)| copy.home.is_some());
+        WriteLedger {
+            authorities: Authorities::default(),
+            sources: Book::of_sources(plan.keys, plan.copies.len()),
+            mirrors: keeping.map(|(index, _)| (index, Book::of_copy(plan.keys))).collect(),
+            deliveries: (!plan.copies.is_empty()).then(|| Deliveries::new(&plan)),
+            schedule: Schedule::default(),
+            plan: Rc::new(plan),
+        }
+    }
+
+    pub fn plan(&self) -> &Plan {
+        &self.plan
+    }
+
+    /// Takes in an acknowledgement. Returns the cause if the write is lost already.
+    #[inline]
+    pub fn acknowledge(&mut self, told: Acknowledgement, now: SimTime) -> Option<LossCause> {
+        let home = self.plan.home_of(told.write.key);
+        let lost = if home.stores.is_empty() { None } else { self.sources.acknowledge(home, told, now) };
+        self.pass_on_changes(now);
+        if let Some(deliveries) = &mut self.deliveries
+            && lost.is_none_or(LossCause::is_by_another_write)
+        {
+            deliveries.commit(&self.plan, told.write.id, now);
+        }
+        self.schedule_doubts(now);
+        lost
+    }
+
+    /// A client is about to write a value that builds upon one that it has read: the first of these, or a further sibling.
+    pub fn builds_upon(&mut self, key: KeyId, id: u64, basis: u64, is_first: bool, now: SimTime) {
+        self.sources.builds_upon(key, id, basis, is_first, now);
+    }
+
+    /// A request is about to write a row in which it has seen this.
+    pub fn has_seen(&mut self, id: u64, seen: Versioned, now: SimTime) {
+        self.sources.has_seen(id, seen, now);
+    }
+
+    /// A write has taken effect in a part, as that part or the one that wrote it says. If that is its first effect there, returns
+    /// the index of the copy and how long the write was owed.
+    pub fn applied(
+        &mut self,
+        (part, by): (usize, usize),
+        key: KeyId,
+        id: u64,
+        now: SimTime,
+    ) -> Option<(usize, SimDuration)> {
+        let is_meant = |copy: &DerivedCopy| {
+            copy.part == part && copy.via.unwrap_or(part) == by && copy.copying != Copying::DualWrite
+        };
+        let (copy, id) = (self.plan.copies.iter().position(is_meant)?, id & !DERIVED);
+        let age = self.deliveries.as_mut()?.apply(copy, id, now)?;
+        self.sources.mark_copies(key, id, 0, 1 << copy);
+        Some((copy, age))
+    }
+
+    /// Tells the copies what the sources of truth have stored and lost.
+    #[inline]
+    fn pass_on_changes(&mut self, now: SimTime) {
+        let (Some(deliveries), Some(changes)) = (&mut self.deliveries, &mut self.sources.accounts.changes)
+        else {
+            return;
+        };
+        for change in std::mem::take(changes) {
+            match change {
+                Change::Stored { id, .. } if id & DERIVED != 0 => {}
+                Change::Stored { key, id, store } => {
+                    let binlog = self.plan.feeds_from(store, None) & place_of_feed(store);
+                    deliveries.hold((key, id), binlog, self.plan.owed[store][self.plan.kind_of(key)], now);
+                    deliveries.commit(&self.plan, id, now);
+                    self.sources.mark_copies(key, id, deliveries.reach_of(id), deliveries.applied_at(id));
+                }
+                Change::Gone { id } => deliveries.cancel(id),
+            }
+        }
+    }
+
+    /// The books, each with the home of a row in it, as far as it has that row.
+    fn books_of<'l>(
+        plan: &'l Plan,
+        sources: &'l mut Book,
+        mirrors: &'l mut [(usize, Book)],
+        key: KeyId,
+    ) -> impl Iterator<Item = (&'l mut Book, &'l Home)> {
+        let copies =
+            mirrors.iter_mut().filter_map(|(copy, book)| Some((book, plan.copies[*copy].home.as_ref()?)));
+        std::iter::once((sources, plan.home_of(key)))
+            .filter(|(_, home)| !home.stores.is_empty())
+            .chain(copies)
+    }
+
+    // Figures.
+
+    /// Acknowledged writes that are lost. The number never falls.
+    pub fn lost(&self) -> u64 {
+        self.sources.accounts.lost.iter().sum()
+    }
+
+    pub fn lost_by(&self, cause: LossCause) -> u64 {
+        self.sources.accounts.lost[cause as usize]
+    }
+
+    pub fn acknowledged(&self) -> u64 {
+        self.sources.accounts.acknowledged
+    }
+
+    /// Acknowledged writes that are neither in their store nor lost.
+    pub fn waiting(&self) -> u64 {
+        self.sources.accounts.waiting
+    }
+
+    /// All losses. Their writes add up to [`WriteLedger::lost`].
+    pub fn losses(&self) -> &[Loss] {
+        &self.sources.accounts.losses.0
+    }
+
+    #[inline]
+    pub fn has_news(&self) -> bool {
+        !self.sources.accounts.news.0.is_empty()
+    }
+
+    pub fn take_news(&mut self) -> News {
+        std::mem::take(&mut self.sources.accounts.news.0)
+    }
+
+    /// What became of the acknowledged writes. It goes through all rows.
+    pub fn balance(&self, now: SimTime) -> Balance {
+        let mut balance = self.sources.balance(|key| self.plan.home_of(key), now);
+        // Of two writes in conflict, the one that the ledger heard of first would count as overwritten.
+        let conflicted = self.conflicts().min(balance.overwritten);
+        (balance.conflicted, balance.overwritten) =
+            (balance.conflicted + conflicted, balance.overwritten - conflicted);
+        balance
+    }
+
+    /// Pairs of writes to one row at two primaries, neither of which knew of the other.
+    pub fn conflicts(&self) -> u64 {
+        self.deliveries.as_ref().map_or(0, |deliveries| deliveries.conflicts)
+    }
+
+    /// How a copy stands, by its index in the plan.
+    pub fn copy(&self, copy: usize) -> CopyCounts {
+        let counts = self.deliveries.as_ref().map(|deliveries| deliveries.counts(copy)).unwrap_or_default();
+        let own = self.mirrors.iter().filter(|(index, _)| *index == copy);
+        let lost: u64 = own.flat_map(|(_, book)| book.accounts.lost).sum();
+        CopyCounts { missing: counts.missing + lost, orphaned: self.sources.accounts.ghosts[copy], ..counts }
+    }
+
+    /// When the write became owed that has waited longest for a copy.
+    pub fn oldest_waiting(&self, copy: usize) -> Option<SimTime> {
+        self.deliveries.as_ref()?.oldest_waiting(copy)
+    }
+
+    /// Whether a row has been absent at some time from `since` until now, because it had expired.
+    pub fn was_expired(&self, key: KeyId, since: SimTime, now: SimTime) -> bool {
+        self.sources.was_expired(self.plan.home_of(key), key, since, now)
+    }
+
+    /// How many writes it remembers one by one.
+    pub fn remembered(&self) -> usize {
+        let mirrored: usize = self.mirrors.iter().map(|(_, book)| book.len()).sum();
+        self.sources.len() + mirrored + self.deliveries.as_ref().map_or(0, Deliveries::len)
+    }
+
+    /// The newest state of a row at the nodes of a part that count.
+    pub fn row_at(&self, seen: Observed, part: usize, key: KeyId) -> Versioned {
+        let mut newest = Versioned::default();
+        self.authorities.visit_row(&self.plan, seen, part, key, &mut |held: Held| {
+            if held.custody == Custody::Table && held.content.is_newer_than(&newest) {
+                newest = held.content;
+            }
+        });
+        newest
+    }
+
+    /// Rows that a copy has otherwise than the source of truth. A row does not count while a write to it is under way, nor at a
+    /// copy that is not owed its latest write. None if no copy keeps the same rows.
+    pub fn diverged_rows(&self, seen: Observed) -> Option<u64> {
+        let plan = &*self.plan;
+        let compared = || {
+            plan.copies
+                .iter()
+                .enumerate()
+                .filter(|(_, copy)| matches!(copy.copying, Copying::Rows | Copying::DualWrite))
+        };
+        compared().next()?;
+        let survey = Survey::take(plan, &self.authorities, seen, &|_| true);
+        let is_write = |found: &&Found| !found.is_at_rest() && found.place != 0;
+        let mut open: BTreeSet<KeyId> = survey.all().iter().filter(is_write).map(|found| found.key).collect();
+        open.extend(self.deliveries.iter().flat_map(Deliveries::waiting_rows));
+        let (now, value_at) =
+            (seen.world.now(), |part: usize, key: KeyId| self.row_at(seen, part, key).value & !DERIVED);
+        let differs = |key: &KeyId| {
+            let (home, owed) = (plan.home_of(*key), self.sources.owed_of_head(*key));
+            let is_settled =
+                !open.contains(key) && !self.sources.is_unsettled(*key) && !self.was_expired(*key, now, now);
+            let is_compared = |(index, copy): &(usize, &DerivedCopy)| {
+                let is_settled =
+                    self.mirrors.iter().all(|(own, book)| own != index || !book.is_unsettled(*key));
+                copy.kinds.has(plan.kind_of(*key))
+                    && is_settled
+                    && owed.is_none_or(|owed| owed >> index & 1 == 1)
+            };
+            let is_other = |(_, copy): (usize, &DerivedCopy)| {
+                home.stores.iter().any(|store| value_at(*store, *key) != value_at(copy.part, *key))
+            };
+            is_settled && compared().filter(is_compared).any(is_other)
+        };
+        Some(self.sources.written().filter(differs).count() as u64)
+    }
+}

@@ -1,0 +1,260 @@
+//! Sorts the nodes' reports into the books and the deliveries.
+
+use super::WriteLedger;
+use crate::book::Applied;
+use crate::loss::{Incident, LossCause};
+use crate::nodes::Observed;
+use crate::plan::{Copying, Order, Places, Seat, place_of_feed, place_of_part};
+use faultline_engine::custody::{Release, Report, Write};
+use faultline_engine::{NodeId, SimTime};
+use faultline_workload::holding::Holder;
+use faultline_workload::operation::{DERIVED, KeyId};
+
+impl WriteLedger {
+    /// Takes in the reports of one event or fault, and decides what is due. The world is as that event has left it.
+    pub fn observe(&mut self, reports: &[(NodeId, Report)], seen: Observed) {
+        let now = seen.world.now();
+        // A fault can end several processes at once.
+        for (node, _) in reports.iter().filter(|(_, report)| matches!(report, Report::Stopped { .. })) {
+            self.authorities.depose(*node, None);
+        }
+        let mut examined = 0;
+        for (node, report) in reports {
+            self.take_in(*node, *report, seen, &mut examined);
+            self.pass_on_changes(now);
+        }
+        self.schedule_doubts(now);
+        self.survey_if_due(seen);
+    }
+
+    /// `examined` has the parts whose rows were all examined since a process ended.
+    #[inline]
+    fn take_in(&mut self, node: NodeId, report: Report, seen: Observed, examined: &mut Places) {
+        let (now, seat) = (seen.world.now(), self.plan.seats[node.index()]);
+        let incident = |cause: LossCause| Incident { at: now, node, cause };
+        let applied = |write: Write, shard: u16, version: u64| Applied {
+            write,
+            version,
+            store: seat.part,
+            shard,
+            node,
+            at: now,
+        };
+        match report {
+            Report::Stored { write, .. } if write.id == 0 => {}
+            Report::Stored { shard, write, version } => self.stored(applied(write, shard, version), seen),
+            Report::Counted { write, actor, count } => {
+                for (book, home) in
+                    Self::books_of(&self.plan, &mut self.sources, &mut self.mirrors, write.key)
+                {
+                    if home.stores.contains(&seat.part) {
+                        book.count(actor, applied(write, 0, count));
+                    }
+                }
+            }
+            Report::Buffered { shard, write, merges } => self.buffered(node, shard, write, merges, now),
+            Report::Released { key, id, group, why } => {
+                let places = if group.is_some() {
+                    self.plan.feeds_from(seat.part, group)
+                } else {
+                    self.places_of(seat)
+                };
+                for (book, home) in Self::books_of(&self.plan, &mut self.sources, &mut self.mirrors, key) {
+                    if home.route & places != 0 {
+                        book.release(home, (key, id & !DERIVED), places, incident(LossCause::of(why)));
+                    }
+                }
+                self.deliveries
+                    .iter_mut()
+                    .for_each(|deliveries| deliveries.release(&self.plan, id & !DERIVED, places));
+            }
+            Report::Handles { request, write } => {
+                if let Some(deliveries) = &mut self.deliveries {
+                    deliveries.handle(node, request, write.id & !DERIVED);
+                    self.passed(seat.part, seat.place, write, now);
+                }
+            }
+            Report::Answered { request, is_refused } => {
+                self.deliveries
+                    .iter_mut()
+                    .for_each(|deliveries| deliveries.answer(&self.plan, node, request, is_refused));
+            }
+            Report::Stopped { is_disk_lost } => {
+                let incident = incident(if is_disk_lost { LossCause::DiskLost } else { LossCause::Crash });
+                self.deliveries
+                    .iter_mut()
+                    .for_each(|deliveries| deliveries.discard(&self.plan, 0, Some(node)));
+                let is_led = seen
+                    .role(node)
+                    .shard()
+                    .is_some_and(|shard| self.authorities.leader(seat.part, shard).is_some());
+                let has_rows = !is_led && *examined & seat.place == 0;
+                *examined |= if has_rows { seat.place } else { 0 };
+                self.changed(seat, has_rows, incident, seen);
+            }
+            Report::Leads { shard, epoch, is_restore } => {
+                if self.authorities.elect(seat.part, shard, node, epoch) {
+                    self.changed(
+                        seat,
+                        true,
+                        incident(if is_restore { LossCause::Restore } else { LossCause::Failover }),
+                        seen,
+                    );
+                }
+            }
+            Report::Resigns { shard } => self.authorities.depose(node, Some(shard)),
+            Report::Placement { version } => {
+                if self.authorities.place(seat.part, version, node) {
+                    self.changed(seat, true, incident(LossCause::Moved), seen);
+                }
+            }
+            Report::Discarded { key: None, why } => {
+                self.changed(seat, why == Release::Moved, incident(LossCause::of(why)), seen)
+            }
+            Report::Discarded { key: Some(key), why } => {
+                self.row_changed(seat, key, incident(LossCause::of(why)), seen)
+            }
+            Report::Purged { key } => {
+                let keys: Vec<KeyId> = key.map_or_else(|| self.written_rows(), |key| vec![key]);
+                keys.into_iter().for_each(|key| self.purged(key, incident(LossCause::Resurrected), seen));
+            }
+            _ => unreachable!("the ledger does not know {report:?}"),
+        }
+    }
+
+    /// Where a node's own buffer is, and the feed that it reads. A consumer that lets an event go has also moved past it.
+    fn places_of(&self, seat: Seat) -> Places {
+        let reads = self.plan.feeds.iter().any(|feed| feed.reader == seat.part && feed.log != seat.part);
+        seat.place | if reads { place_of_feed(seat.part) } else { 0 }
+    }
+
+    #[inline]
+    fn stored(&mut self, applied: Applied, seen: Observed) {
+        let Applied { write, store, shard, node, at, .. } = applied;
+        let (plan, key) = (&*self.plan, write.key);
+        let is_leader = self.authorities.speaks_for(store, shard, node);
+        let overwritten = Incident { at, node, cause: LossCause::Overwritten };
+        let home = plan.home_of(key);
+        if home.stores.contains(&store) {
+            let original = write.id & !DERIVED;
+            let is_from_peer =
+                home.stores.len() > 1 && write.id != original && self.sources.knows(key, original);
+            let is_unclear = match () {
+                () if is_from_peer => self.sources.is_unsettled(key),
+                () if is_leader => self.sources.store(home, applied),
+                () => {
+                    self.sources.stray(write, node, at);
+                    false
+                }
+            };
+            if is_unclear {
+                self.sources.examine(home, key, self.authorities.tables(plan, seen, home, key), overwritten);
+            }
+            match self.deliveries.as_mut().filter(|_| home.stores.len() > 1 && is_leader) {
+                Some(deliveries) if write.id == original => {
+                    deliveries.originate(
+                        (key, original),
+                        store,
+                        home.stores.iter().copied().filter(|peer| *peer != store),
+                    );
+                }
+                Some(deliveries) => deliveries.replicate((key, original), store),
+                None => {}
+            }
+        }
+        for (index, book) in self.mirrors.iter_mut().filter(|_| is_leader) {
+            let copy = &plan.copies[*index];
+            let write = match copy.copying {
+                _ if copy.part != store => continue,
+                Copying::DerivedRows if write.id & DERIVED != 0 => write,
+                Copying::Rows if copy.kinds.has(plan.kind_of(key)) => {
+                    Write { id: write.id & !DERIVED, ..write }
+                }
+                _ => continue,
+            };
+            let Some(home) = &copy.home else { continue };
+            if book.store(home, Applied { write, ..applied }) && home.order == Order::Timestamp {
+                book.examine(home, key, self.authorities.tables(plan, seen, home, key), overwritten);
+            }
+        }
+    }
+
+    fn buffered(&mut self, node: NodeId, shard: u16, write: Write, merges: bool, now: SimTime) {
+        let (plan, seat) = (&*self.plan, self.plan.seats[node.index()]);
+        let feeds = plan.feeds.iter().filter(|feed| feed.log == seat.part && feed.group.is_some());
+        let places = feeds.map(|feed| place_of_feed(feed.reader)).reduce(|all, feed| all | feed);
+        let is_leader = places.is_none() || self.authorities.speaks_for(seat.part, shard, node);
+        let (places, home) = (places.unwrap_or(seat.place), plan.home_of(write.key));
+        if home.route & places != 0 && write.id & DERIVED == 0 {
+            match is_leader {
+                true => self.sources.buffer(write, places, merges, now),
+                false => self.sources.stray(write, node, now),
+            }
+        }
+        self.passed(seat.part, if is_leader { places } else { 0 }, write, now);
+    }
+
+    /// A write has reached a part, and is owed to the copies that the wires lead to from there.
+    fn passed(&mut self, part: usize, places: Places, write: Write, now: SimTime) {
+        let Some(deliveries) = &mut self.deliveries else { return };
+        let (key, id) = (write.key, write.id & !DERIVED);
+        // Nothing is owed of a row that was made of another write, and a database passes on only what its connector has read.
+        let is_own = write.id == id && places != place_of_feed(part);
+        let reach = if is_own { self.plan.owed[part][self.plan.kind_of(key)] } else { 0 };
+        let is_new = reach & !deliveries.reach_of(id) != 0;
+        deliveries.hold((key, id), places, reach, now);
+        if is_new && self.sources.is_committed(key, id) && !self.sources.has_lost(key, id) {
+            deliveries.commit(&self.plan, id, now);
+            self.sources.mark_copies(key, id, reach, 0);
+        }
+    }
+
+    fn written_rows(&self) -> Vec<KeyId> {
+        let mut keys: Vec<KeyId> =
+            self.sources.written().chain(self.mirrors.iter().flat_map(|(_, book)| book.written())).collect();
+        if !self.mirrors.is_empty() {
+            keys.sort_unstable();
+            keys.dedup();
+        }
+        keys
+    }
+
+    /// A node may have lost anything that it had buffered, and with `has_rows` anything that its part had stored.
+    fn changed(&mut self, seat: Seat, has_rows: bool, incident: Incident, seen: Observed) {
+        let places = seat.place | self.plan.feeds_of(seat.part);
+        let has_rows = has_rows && seat.place == place_of_part(seat.part);
+        for key in self.written_rows() {
+            for (book, home) in Self::books_of(&self.plan, &mut self.sources, &mut self.mirrors, key) {
+                if has_rows && home.stores.contains(&seat.part) {
+                    book.examine(home, key, self.authorities.tables(&self.plan, seen, home, key), incident);
+                }
+                book.discard(home, key, places, incident);
+            }
+        }
+        self.deliveries.iter_mut().for_each(|deliveries| deliveries.discard(&self.plan, places, None));
+        self.schedule.hurry();
+    }
+
+    fn row_changed(&mut self, seat: Seat, key: KeyId, incident: Incident, seen: Observed) {
+        for (book, home) in Self::books_of(&self.plan, &mut self.sources, &mut self.mirrors, key) {
+            if home.stores.contains(&seat.part) {
+                book.examine(home, key, self.authorities.tables(&self.plan, seen, home, key), incident);
+                book.discard(home, key, seat.place, incident);
+            }
+        }
+    }
+
+    fn purged(&mut self, key: KeyId, incident: Incident, seen: Observed) {
+        let seat = self.plan.seats[incident.node.index()];
+        for (book, home) in Self::books_of(&self.plan, &mut self.sources, &mut self.mirrors, key) {
+            if home.stores.contains(&seat.part) && book.is_deleted(key) {
+                let mut is_there = false;
+                seen.role(incident.node).row(seen.medium(incident.node), key, &mut |_| is_there = true);
+                if !is_there {
+                    book.purge(key);
+                }
+                book.examine(home, key, self.authorities.tables(&self.plan, seen, home, key), incident);
+            }
+        }
+    }
+}

@@ -1,0 +1,214 @@
+//! Decides when every node and message is asked: to settle doubts, and to forget old writes.
+//!
+//! The moments follow from the trace alone. A survey only decides a loss; the loss keeps the time at which its last holder let go.
+
+use super::WriteLedger;
+use crate::book::{Book, Pins};
+use crate::loss::{Incident, LossCause};
+use crate::nodes::{Authorities, Observed};
+use crate::plan::{Home, Plan};
+use crate::survey::{Found, Survey};
+use faultline_engine::{NodeId, SimDuration, SimTime};
+use faultline_workload::holding::{Custody, Held, Holder, Span};
+use faultline_workload::operation::{KeyId, Versioned};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A survey is followed by a pause of this for each write and event that it has looked at, so that surveys stay a small part of a run.
+const PAUSE_PER_ITEM: SimDuration = SimDuration(2_000);
+/// A write that a message carries is looked for again after this, and then after twice as long each time.
+const RECHECK_FIRST: SimDuration = SimDuration::from_ms(1);
+const RECHECK_MAX: SimDuration = SimDuration::from_ms(64);
+/// Writes that are added between two compactions at least.
+const COMPACT_EVERY_MIN: usize = 1_024;
+
+#[derive(Clone)]
+pub(super) struct Schedule {
+    /// When doubts are looked into next.
+    due: SimTime,
+    /// The end of the pause after the last survey.
+    earliest: SimTime,
+    recheck: SimDuration,
+    /// How many writes have to be added until the next compaction.
+    compact_every: usize,
+}
+
+impl Default for Schedule {
+    fn default() -> Schedule {
+        Schedule {
+            due: SimTime::MAX,
+            earliest: SimTime::ZERO,
+            recheck: RECHECK_FIRST,
+            compact_every: COMPACT_EVERY_MIN,
+        }
+    }
+}
+
+impl Schedule {
+    /// Ends the pause: a crash or an election is rare, and its losses are told at once.
+    pub fn hurry(&mut self) {
+        self.earliest = SimTime::ZERO;
+    }
+}
+
+impl WriteLedger {
+    /// Whether [`WriteLedger::observe`] has something to do even without reports.
+    #[inline]
+    pub fn is_due(&self, now: SimTime) -> bool {
+        now >= self.schedule.due
+    }
+
+    #[inline]
+    pub(super) fn schedule_doubts(&mut self, now: SimTime) {
+        let books = std::iter::once(&self.sources).chain(self.mirrors.iter().map(|(_, book)| book));
+        if books.into_iter().any(|book| book.accounts.has_new_doubt)
+            || self.deliveries.as_ref().is_some_and(|deliveries| deliveries.has_new_doubt)
+        {
+            self.schedule.due = self.schedule.due.min(self.schedule.earliest.max(now));
+            self.schedule.recheck = RECHECK_FIRST;
+        }
+    }
+
+    #[inline]
+    pub(super) fn survey_if_due(&mut self, seen: Observed) {
+        if self.is_due(seen.world.now()) {
+            self.settle_doubts(seen);
+        }
+        let added = self.sources.added + self.deliveries.as_ref().map_or(0, |deliveries| deliveries.added);
+        if added + self.mirrors.iter().map(|(_, book)| book.added).sum::<usize>()
+            >= self.schedule.compact_every
+        {
+            self.compact(seen);
+        }
+    }
+
+    #[cold]
+    fn settle_doubts(&mut self, seen: Observed) {
+        let (plan, now) = (&*std::rc::Rc::clone(&self.plan), seen.world.now());
+        let mut rows: BTreeSet<KeyId> = self.sources.accounts.doubted.clone();
+        rows.extend(self.mirrors.iter().flat_map(|(_, book)| &book.accounts.doubted));
+        rows.extend(self.deliveries.iter().flat_map(|deliveries| deliveries.doubted_rows()));
+        let survey = Survey::take(plan, &self.authorities, seen, &|key| rows.contains(&key));
+        for key in rows {
+            for (book, home) in Self::books_of(plan, &mut self.sources, &mut self.mirrors, key) {
+                if book.accounts.doubted.contains(&key) {
+                    settle_row(book, home, key, (plan, &self.authorities, seen), &survey);
+                }
+            }
+        }
+        self.pass_on_changes(now);
+        let mut remains = false;
+        for book in std::iter::once(&mut self.sources).chain(self.mirrors.iter_mut().map(|(_, book)| book)) {
+            book.accounts.has_new_doubt = false;
+            remains |= !book.accounts.doubted.is_empty();
+        }
+        if let Some(deliveries) = &mut self.deliveries {
+            let is_stored = |copy: usize, key: KeyId, id: u64| {
+                self.mirrors.iter().any(|(own, book)| *own == copy && book.is_committed(key, id))
+            };
+            deliveries.conclude(plan, &survey, &is_stored);
+            remains |= deliveries.has_doubts();
+        }
+        let schedule = &mut self.schedule;
+        schedule.earliest = now + SimDuration(PAUSE_PER_ITEM.0 * survey.cost as u64);
+        schedule.due = if remains { schedule.earliest.max(now + schedule.recheck) } else { SimTime::MAX };
+        schedule.recheck = SimDuration(schedule.recheck.0 * 2).min(RECHECK_MAX);
+    }
+
+    #[cold]
+    fn compact(&mut self, seen: Observed) {
+        let plan = &*self.plan;
+        let wants_all = self.deliveries.is_some() || self.sources.has_intents();
+        let survey =
+            Survey::take(plan, &self.authorities, seen, &|key| wants_all || self.sources.is_crowded(key));
+        let floors = floors(plan, seen);
+        let mirrors = self.mirrors.iter_mut().map(|(copy, book)| (book, plan.copies[*copy].home.as_ref()));
+        for (book, own_home) in std::iter::once((&mut self.sources, None)).chain(mirrors) {
+            for key in book.take_crowded() {
+                let home = own_home.unwrap_or_else(|| plan.home_of(key));
+                let mut pins = Pins {
+                    held: Vec::new(),
+                    unsynced_from: None,
+                    floors: &floors,
+                    oldest_request: survey.oldest_request,
+                };
+                pins.held.extend(survey.of_row(key).iter().map(|found| found.content));
+                for store in &home.stores {
+                    self.authorities.visit_replicas(plan, seen, *store, key, &mut |node| {
+                        pin_states(&mut pins, seen, node, key)
+                    });
+                }
+                plan.caches.iter().for_each(|node| pin_states(&mut pins, seen, *node, key));
+                book.compact(home.order, key, &pins);
+            }
+        }
+        let mut held: Vec<u64> = survey.all().iter().map(Found::id).collect();
+        held.sort_unstable();
+        self.sources.forget_intents(survey.oldest_request, |id| held.binary_search(&id).is_ok());
+        self.deliveries.iter_mut().for_each(|deliveries| deliveries.compact(&held, survey.oldest_request));
+        let open = self.deliveries.as_ref().map_or(0, |deliveries| deliveries.len());
+        self.schedule.compact_every = (survey.cost + open).max(COMPACT_EVERY_MIN);
+    }
+}
+
+/// Decides the doubts about one row, as far as they can be decided.
+fn settle_row(
+    book: &mut Book,
+    home: &Home,
+    key: KeyId,
+    (plan, authorities, seen): (&Plan, &Authorities, Observed),
+    survey: &Survey,
+) {
+    let mut found = survey.of_row(key).to_vec();
+    for store in &home.stores {
+        let place = crate::plan::place_of_part(*store);
+        authorities.visit_row(plan, seen, *store, key, &mut |Held { content, custody, .. }| {
+            found.extend(matches!(custody, Custody::Backup | Custody::Unapplied).then_some(Found {
+                key,
+                content,
+                custody,
+                place,
+            }));
+        });
+    }
+    book.find_holders(home, key, &found);
+    // Replicas apply what was in flight without a report. A write that only now turns out to be gone was overwritten there.
+    let incident =
+        Incident { at: seen.world.now(), node: plan.nodes[home.stores[0]][0], cause: LossCause::Overwritten };
+    book.examine(home, key, authorities.tables(plan, seen, home, key), incident);
+    book.find_holders(home, key, &found);
+    if !book.conclude(home, key, &found) {
+        book.accounts.doubted.remove(&key);
+    }
+}
+
+/// Notes the states of a row in a node's memory and on its disk.
+fn pin_states(pins: &mut Pins, seen: Observed, node: NodeId, key: KeyId) {
+    let (role, body) = (seen.role(node), seen.world.body(node));
+    let before = pins.held.len();
+    role.row(seen.medium(node), key, &mut |held| pins.held.push(held.content));
+    if !body.is_running() || body.disk().backlog() == 0 || pins.held.len() == before {
+        return;
+    }
+    let mut durable: Vec<Versioned> = Vec::new();
+    role.row(seen.disk(node), key, &mut |held| durable.push(held.content));
+    if durable != pins.held[before..] {
+        let oldest = durable.iter().map(|state| state.version).min().unwrap_or(0);
+        pins.unsynced_from = Some(pins.unsynced_from.map_or(oldest, |other| other.min(oldest)));
+        pins.held.append(&mut durable);
+    }
+}
+
+/// By part and shard: the oldest version that a server can still pass through. It begins where the server that is furthest behind
+/// stands, and no earlier than a log or a backup reaches back.
+fn floors(plan: &Plan, seen: Observed) -> BTreeMap<(usize, u16), u64> {
+    let mut spans: BTreeMap<(usize, u16), Span> = BTreeMap::new();
+    for node in seen.world.node_ids() {
+        for medium in [seen.medium(node), seen.disk(node)] {
+            for span in seen.role(node).spans(medium) {
+                let all = spans.entry((plan.seats[node.index()].part, span.shard)).or_insert(span);
+                (all.oldest, all.position) = (all.oldest.min(span.oldest), all.position.min(span.position));
+            }
+        }
+    }
+    spans.into_iter().map(|(shard, span)| (shard, span.oldest.max(span.position))).collect()
+}

@@ -1,0 +1,148 @@
+//! What the ledger has to know of a design: where each kind of data belongs, and which holders can bring it there.
+
+use faultline_engine::{NodeId, SimDuration};
+use faultline_workload::data::{Carried, Kinds};
+
+/// A set of places where a write can wait. Bit `n` is part `n`, and bit `32 + n` is the [`Feed`] that part `n` reads.
+pub type Places = u64;
+/// A set of derived copies, by their index in [`Plan::copies`].
+pub type Copies = u128;
+
+const FEEDS_FROM: usize = 32;
+
+/// The place of everything that the nodes of a part hold.
+pub fn place_of_part(part: usize) -> Places {
+    1 << part
+}
+
+/// The place of the events that a part has yet to read.
+pub fn place_of_feed(reader: usize) -> Places {
+    1 << (FEEDS_FROM + reader)
+}
+
+/// How a store decides what a write replaces.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Order {
+    /// One node applies the writes in turn.
+    Applied,
+    /// The highest timestamp wins, whichever replica has it.
+    Timestamp,
+    /// As [`Order::Timestamp`], and a write includes only the value that its client had read.
+    ReadModifyWrite,
+    /// A write includes the siblings that its client had read, and stands beside the others.
+    Siblings,
+    /// Replicas merge what each actor has added.
+    Counter,
+}
+
+/// Where rows of one kind are kept.
+#[derive(Clone, Debug)]
+pub struct Home {
+    /// The parts that keep them. There are several where primaries replicate to each other, and none if nobody stores them.
+    pub stores: Vec<usize>,
+    /// The places from which the design would bring a write to one of these.
+    pub route: Places,
+    pub order: Order,
+    /// A row expires this long after its last write.
+    pub expiry: Option<SimDuration>,
+}
+
+/// A consumer group's view of an event log, or a connector's view of a binlog.
+#[derive(Clone, Debug)]
+pub struct Feed {
+    /// The part that has the log, and the part that reads it. For a connector, both are its database.
+    pub log: usize,
+    pub reader: usize,
+    pub members: Vec<NodeId>,
+    /// The number of the consumer group. A connector has none.
+    pub group: Option<u8>,
+}
+
+/// How writes reach a copy.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Copying {
+    /// It keeps the same rows: a search index, or a store that workers or a connector write to.
+    Rows,
+    /// It keeps other rows, which workers make of each write.
+    DerivedRows,
+    /// It acts on each write, and keeps nothing that the ledger can see.
+    Effects,
+    /// A caller writes to it as well as to the source of truth. It is only compared with that.
+    DualWrite,
+}
+
+/// A derived copy.
+#[derive(Clone, Debug)]
+pub struct DerivedCopy {
+    pub part: usize,
+    /// The part that reports what it writes there. None if the copy reports that itself.
+    pub via: Option<usize>,
+    pub copying: Copying,
+    pub kinds: Carried,
+    /// The places from which the design would bring a write to it.
+    pub route: Places,
+    /// How it keeps rows, unless it keeps none or is a source of truth too.
+    pub home: Option<Home>,
+}
+
+/// What a node belongs to.
+#[derive(Clone, Copy, Debug)]
+pub struct Seat {
+    pub part: usize,
+    /// Where it holds writes: in its part, or for a connector in its feed.
+    pub place: Places,
+}
+
+/// The design, as the ledger sees it.
+#[derive(Clone)]
+pub struct Plan {
+    pub keys: usize,
+    pub data: Kinds,
+    /// By kind of data.
+    pub homes: Vec<Home>,
+    /// By node.
+    pub seats: Vec<Seat>,
+    /// By part.
+    pub nodes: Vec<Vec<NodeId>>,
+    pub feeds: Vec<Feed>,
+    pub copies: Vec<DerivedCopy>,
+    /// By part and kind of data: the copies that are owed a write once the part has it.
+    pub owed: Vec<Vec<Copies>>,
+    /// The nodes that cache rows, if requests read a row before they write it.
+    pub caches: Vec<NodeId>,
+}
+
+impl Plan {
+    /// The index of a row's kind in [`Plan::homes`].
+    #[inline]
+    pub(crate) fn kind_of(&self, key: u32) -> usize {
+        if self.homes.len() == 1 { 0 } else { self.data.of(key).min(self.homes.len() - 1) }
+    }
+
+    #[inline]
+    pub fn home_of(&self, key: u32) -> &Home {
+        &self.homes[self.kind_of(key)]
+    }
+
+    /// The feeds whose log or reader a part is.
+    pub(crate) fn feeds_of(&self, part: usize) -> Places {
+        let own = self.feeds.iter().filter(|feed| feed.log == part || feed.reader == part);
+        own.fold(0, |places, feed| places | place_of_feed(feed.reader))
+    }
+
+    /// The feeds of a part's log, or that of one consumer group.
+    pub(crate) fn feeds_from(&self, log: usize, group: Option<u8>) -> Places {
+        let own =
+            self.feeds.iter().filter(|feed| feed.log == log && (group.is_none() || feed.group == group));
+        own.fold(0, |places, feed| places | place_of_feed(feed.reader))
+    }
+}
+
+/// The indices of the copies in a set.
+pub(crate) fn each_of(mut copies: Copies) -> impl Iterator<Item = usize> {
+    std::iter::from_fn(move || {
+        let index = (copies != 0).then(|| copies.trailing_zeros() as usize)?;
+        copies &= copies - 1;
+        Some(index)
+    })
+}

@@ -1,0 +1,105 @@
+//! Asks every node and every message which writes it holds outside the stores' tables.
+
+use crate::nodes::{Authorities, Observed};
+use crate::plan::{Places, Plan, place_of_feed};
+use faultline_engine::{NodeId, SimTime};
+use faultline_node::message::Message;
+use faultline_workload::holding::{Custody, Held, Holder, Reader};
+use faultline_workload::operation::{DERIVED, KeyId, Versioned};
+
+/// A write that a node holds or a message carries.
+#[derive(Clone, Copy)]
+pub(crate) struct Found {
+    pub key: KeyId,
+    pub content: Versioned,
+    pub custody: Custody,
+    /// Where it is, or where its message goes. Empty if its holder does not count.
+    pub place: Places,
+}
+
+impl Found {
+    /// The write, whichever store has sent it on.
+    pub fn id(&self) -> u64 {
+        self.content.value & !DERIVED
+    }
+
+    /// Whether it stays where it is until somebody reports otherwise.
+    pub fn is_at_rest(&self) -> bool {
+        matches!(self.custody, Custody::Unapplied | Custody::Backup | Custody::Buffered | Custody::Merged)
+    }
+}
+
+/// What was found of the rows that were asked for.
+pub(crate) struct Survey {
+    /// By row.
+    found: Vec<Found>,
+    /// When the oldest operation began that a client still waits for.
+    pub oldest_request: SimTime,
+    /// How many events and writes were looked at.
+    pub cost: usize,
+}
+
+impl Survey {
+    pub fn take(
+        plan: &Plan,
+        authorities: &Authorities,
+        seen: Observed,
+        wants: &dyn Fn(KeyId) -> bool,
+    ) -> Survey {
+        let mut survey = Survey { found: Vec::new(), oldest_request: SimTime::MAX, cost: 0 };
+        let placers: Vec<_> =
+            (0..plan.nodes.len()).map(|part| authorities.placer(plan, seen, part)).collect();
+        for node in seen.world.node_ids() {
+            let (role, seat) = (seen.role(node), plan.seats[node.index()]);
+            let is_member = placers[seat.part].is_none_or(|placer| placer.has_member(node));
+            let counts = is_member && authorities.counts(seat.part, role.shard(), node);
+            role.pending(seen.medium(node), &mut |held| {
+                survey.note(held, if counts { seat.place } else { 0 }, wants);
+            });
+        }
+        for feed in &plan.feeds {
+            let positions = |member: &NodeId| seen.role(*member).positions(seen.medium(*member));
+            let positions: Vec<(u16, u64)> = feed.members.iter().flat_map(positions).collect();
+            for node in &plan.nodes[feed.log] {
+                let counts = |shard: u16| authorities.counts(feed.log, Some(shard), *node);
+                let reader = Reader { member: feed.members[0], positions: &positions, wants: &counts };
+                seen.role(*node).unread(seen.medium(*node), &reader, &mut |held| {
+                    survey.note(held, place_of_feed(feed.reader), wants);
+                });
+            }
+        }
+        let mut read = |to: NodeId, message: &Message| {
+            let (role, seat) = (seen.role(to), plan.seats[to.index()]);
+            role.visit_carried(message, &mut |held| {
+                // A leader has all that it sends to its followers, and takes nothing from a former leader.
+                let shard = held.partition.or(role.shard()).filter(|_| held.custody == Custody::Replicating);
+                let is_in_vain = shard.is_some_and(|shard| authorities.leader(seat.part, shard).is_some());
+                survey.note(held, if is_in_vain { 0 } else { seat.place }, wants);
+            });
+        };
+        seen.held_back.iter().for_each(|(to, message)| read(*to, message));
+        survey.cost += seen.world.visit_messages(&mut read) + seen.world.node_count();
+        survey.found.sort_by_key(|found| found.key);
+        survey
+    }
+
+    fn note(&mut self, held: Held, place: Places, wants: &dyn Fn(KeyId) -> bool) {
+        self.cost += 1;
+        if held.custody == Custody::Requested {
+            self.oldest_request = self.oldest_request.min(SimTime(held.content.version));
+        }
+        if wants(held.key) {
+            self.found.push(Found { key: held.key, content: held.content, custody: held.custody, place });
+        }
+    }
+
+    pub fn of_row(&self, key: KeyId) -> &[Found] {
+        let from = self.found.partition_point(|found| found.key < key);
+        let len = self.found[from..].partition_point(|found| found.key == key);
+        &self.found[from..from + len]
+    }
+
+    pub fn all(&self) -> &[Found] {
+        &self.found
+    }
+}

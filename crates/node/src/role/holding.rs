@@ -1,0 +1,131 @@
+//! Passes the questions of [`Holder`] on to each role, with the part of the disk image that is its own.
+
+use super::Role;
+use crate::message::{Image, Message};
+use faultline_engine::NodeId;
+use faultline_workload::holding::{Carrier, Custody, Holder, Medium, Reader, Span, Visit, visit_writes};
+use faultline_workload::operation::{KeyId, Put};
+
+/// Evaluates `$ask` with `$holder` bound to the role and `$own` to its medium. A node that is down and has nothing on its disk
+/// answers with the default.
+macro_rules! ask {
+    ($role:expr, $medium:expr, |$holder:ident, $own:ident| $ask:expr) => {{
+        macro_rules! on_disk {
+            ($inner:expr, $variant:ident) => {{
+                let $holder = &**$inner;
+                let $own = match $medium {
+                    Medium::Memory => Medium::Memory,
+                    Medium::Disk(Image::$variant(disk)) => Medium::Disk(disk),
+                    Medium::Disk(_) => return Default::default(),
+                };
+                $ask
+            }};
+        }
+        macro_rules! in_memory {
+            ($inner:expr) => {{
+                let ($holder, $own) = (&**$inner, Medium::Memory);
+                if $medium.is_memory() { $ask } else { Default::default() }
+            }};
+        }
+        match $role {
+            Role::MySql(server) => on_disk!(server, MySql),
+            Role::BackupStore(store) => on_disk!(store, Backup),
+            Role::Ring(node) => on_disk!(node, Ring),
+            Role::Broker(broker) => on_disk!(broker, Log),
+            Role::Consumer(consumer) => on_disk!(consumer, Journal),
+            Role::Queue(queue) => on_disk!(queue, Journal),
+            Role::Index(index) => on_disk!(index, Journal),
+            Role::MemoryStore(store) => on_disk!(store, Journal),
+            Role::Client(client) => in_memory!(client),
+            Role::QueryProxy(proxy) => in_memory!(proxy),
+            Role::ShardProxy(proxy) => in_memory!(proxy),
+            Role::ObjectStore(store) => in_memory!(store),
+            Role::LoadBalancer(balancer) => in_memory!(balancer),
+            Role::Service(service) => in_memory!(service),
+            Role::Cache(cache) => in_memory!(cache),
+            Role::Edge(edge) => in_memory!(edge),
+            Role::ThirdParty(provider) => in_memory!(provider),
+            // Views are followed by the counting service's own checker.
+            Role::Collector(_) | Role::Worker(_) | Role::Reader(_) => Default::default(),
+            Role::Config(_) | Role::Autoscaler(_) => Default::default(),
+        }
+    }};
+}
+
+/// For the questions that do not depend on a medium.
+const RUNNING: Medium<Image> = Medium::Memory;
+
+/// Ties the type of an unused medium to its holder.
+fn only<'h, H: Holder>(holder: &'h H, _medium: Medium<H::Disk>) -> &'h H {
+    holder
+}
+
+impl Holder for Role {
+    type Disk = Image;
+
+    fn row(&self, medium: Medium<Image>, key: KeyId, visit: Visit) {
+        ask!(self, medium, |holder, own| Holder::row(holder, own, key, visit))
+    }
+
+    fn pending(&self, medium: Medium<Image>, visit: Visit) {
+        ask!(self, medium, |holder, own| Holder::pending(holder, own, visit))
+    }
+
+    fn unread(&self, medium: Medium<Image>, reader: &Reader, visit: Visit) {
+        ask!(self, medium, |holder, own| Holder::unread(holder, own, reader, visit))
+    }
+
+    fn positions(&self, medium: Medium<Image>) -> Vec<(u16, u64)> {
+        ask!(self, medium, |holder, own| Holder::positions(holder, own))
+    }
+
+    fn spans(&self, medium: Medium<Image>) -> Vec<Span> {
+        ask!(self, medium, |holder, own| Holder::spans(holder, own))
+    }
+
+    fn shard(&self) -> Option<u16> {
+        ask!(self, RUNNING, |holder, own| Holder::shard(only(holder, own)))
+    }
+
+    fn placement(&self) -> Option<u32> {
+        ask!(self, RUNNING, |holder, own| Holder::placement(only(holder, own)))
+    }
+
+    fn replicas(&self, key: KeyId, visit: &mut dyn FnMut(NodeId)) {
+        ask!(self, RUNNING, |holder, own| Holder::replicas(only(holder, own), key, visit))
+    }
+
+    fn has_member(&self, node: NodeId) -> bool {
+        ask!(self, RUNNING, |holder, own| Holder::has_member(only(holder, own), node))
+    }
+}
+
+impl Role {
+    /// Visits the writes that a message to this node carries.
+    pub fn visit_carried(&self, message: &Message, visit: Visit) {
+        match message {
+            Message::Request(request) | Message::Put(Put { request, .. }) => {
+                visit_writes([request], Custody::InTransit, visit);
+            }
+            Message::Steps(steps) => visit_writes(steps.writes(), Custody::InTransit, visit),
+            Message::Sql(message) => message.carried(visit),
+            Message::Ring(message) => {
+                message.carried(visit);
+                self.as_ring().into_iter().for_each(|coordinator| coordinator.visit_answer(message, visit));
+            }
+            Message::Log(message) => message.carried(visit),
+            Message::Feed(message) => message.carried(visit),
+            // Whoever gets a refusal still holds what it had sent, or has lost it already.
+            Message::Refused(_)
+            | Message::Reset
+            | Message::Response(_)
+            | Message::Got(_)
+            | Message::Stepped(_)
+            | Message::Selected(_)
+            | Message::Topology(_)
+            | Message::Heartbeat(_)
+            | Message::Service(_)
+            | Message::Front(_) => {}
+        }
+    }
+}

@@ -1,0 +1,137 @@
+//! What a server holds: rows in its table, transactions that it has yet to apply, and a binlog for connectors.
+
+use super::MySql;
+use crate::binlog::{Change, Entry, Position, Stage};
+use crate::event::SqlHost;
+use crate::holding::visit_rows;
+use crate::record::MySqlDisk;
+use crate::tables::Tables;
+use faultline_engine::Context;
+use faultline_engine::custody::{Effect, Release, Report, Write};
+use faultline_workload::holding::{Custody, Held, Holder, Medium, Reader, Span, Visit, visit_writes};
+use faultline_workload::operation::{KeyId, Request};
+
+impl MySql {
+    fn tables_in<'s>(&'s self, medium: Medium<'s, MySqlDisk>) -> &'s Tables {
+        match medium {
+            Medium::Memory => &self.tables,
+            Medium::Disk(disk) => &disk.tables,
+        }
+    }
+
+    /// Whether a row has moved to another shard, so that what is left of it here only waits to be removed.
+    fn has_given_away(&self, key: KeyId) -> bool {
+        let first = self.settings.first_map.shards[self.shard].range;
+        self.knows_range && self.range != first && {
+            let point = self.settings.point(key);
+            first.is_some_and(|range| range.contains(point))
+                && !self.range.is_some_and(|range| range.contains(point))
+        }
+    }
+
+    /// Whether a connector that has read up to this version finds a gap, because the binlog has dropped what follows.
+    pub fn has_dropped_after(&self, version: u64) -> bool {
+        Position::of_version(version).sequence + 1 < self.log.first()
+    }
+
+    pub(super) fn report_leading<P: SqlHost>(&self, is_restore: bool, ctx: &mut Context<P>) {
+        ctx.report(Report::Leads { shard: self.shard as u16, epoch: self.epoch.into(), is_restore });
+    }
+
+    /// Reports what a transaction does to the rows that the primary holds. It is called just before the commit.
+    pub(super) fn report_commit<P: SqlHost>(
+        &self,
+        entry: &Entry,
+        asked: Option<&Request>,
+        ctx: &mut Context<P>,
+    ) {
+        let shard = self.shard as u16;
+        let single = asked.filter(|request| request.is_write());
+        let effect = single.map_or(Effect::Set, |request| request.as_write().effect);
+        for (key, cell) in entry.writes() {
+            let write = Write { key, id: cell.content.value, effect };
+            ctx.report(Report::Stored { shard, write, version: cell.content.version });
+        }
+        if entry.change == Change::Remove {
+            ctx.report(Report::Discarded { key: Some(entry.key), why: Release::Moved });
+        }
+        let Some(aborted) = entry.transaction.as_ref().filter(|logged| logged.stage == Stage::AbortPrepared)
+        else {
+            return;
+        };
+        for (key, cell) in
+            self.prepared().iter().filter(|part| part.id == aborted.id).flat_map(|part| &part.rows)
+        {
+            ctx.report(Report::Released {
+                key: *key,
+                id: cell.content.value,
+                group: None,
+                why: Release::RolledBack,
+            });
+        }
+    }
+}
+
+impl Holder for MySql {
+    type Disk = MySqlDisk;
+
+    fn row(&self, medium: Medium<MySqlDisk>, key: KeyId, visit: Visit) {
+        let content = self.tables_in(medium).row(key).content;
+        if content.version > 0 && !self.has_given_away(key) {
+            visit(Held::new(key, content, Custody::Table));
+        }
+    }
+
+    fn pending(&self, medium: Medium<MySqlDisk>, visit: Visit) {
+        for (key, cell) in self.tables_in(medium).prepared().iter().flat_map(|part| &part.rows) {
+            visit(Held::new(*key, cell.content, Custody::Buffered));
+        }
+        match medium {
+            Medium::Memory => {
+                // What a primary has begun can still be given up.
+                let custody = if self.is_primary() { Custody::InTransit } else { Custody::Unapplied };
+                visit_rows(MySql::pending(self), custody, visit);
+                let waiting =
+                    self.suspended.iter().map(|suspended| &suspended.asked).chain(self.lock_waiters.iter());
+                let logins = self.logins.iter().map(|(_, request)| request);
+                visit_writes(waiting.map(|asked| &asked.request).chain(logins), Custody::InTransit, visit);
+            }
+            Medium::Disk(disk) => {
+                let unapplied =
+                    disk.raft.iter().flat_map(|raft| raft.log.between(disk.position().sequence, u64::MAX));
+                visit_rows(unapplied, Custody::Unapplied, visit);
+            }
+        }
+    }
+
+    fn unread(&self, medium: Medium<MySqlDisk>, reader: &Reader, visit: Visit) {
+        let shard = self.shard as u16;
+        let after = reader.position(shard).unwrap_or(0);
+        match medium {
+            _ if !(reader.wants)(shard) => {}
+            Medium::Memory => visit_rows(self.entries_after(after), Custody::Buffered, visit),
+            Medium::Disk(disk) => {
+                let newest_first = disk.log.iter().flat_map(|log| log.iter().rev());
+                visit_rows(
+                    newest_first.take_while(|entry| entry.position().version() > after),
+                    Custody::Buffered,
+                    visit,
+                );
+            }
+        }
+    }
+
+    fn spans(&self, medium: Medium<MySqlDisk>) -> Vec<Span> {
+        let (log, position) = match medium {
+            Medium::Memory => (Some(&self.log), self.executed),
+            Medium::Disk(disk) => (disk.log.as_ref(), disk.position()),
+        };
+        let oldest =
+            log.and_then(|log| log.get(log.first())).map_or(u64::MAX, |entry| entry.position().version());
+        vec![Span { shard: self.shard as u16, oldest, position: position.version() }]
+    }
+
+    fn shard(&self) -> Option<u16> {
+        Some(self.shard as u16)
+    }
+}
