@@ -3,6 +3,7 @@
 use crate::checkout::root;
 use std::collections::BTreeSet;
 use std::fs;
+use std::path::{Path, PathBuf};
 
 const PROTOCOLS: [&str; 5] = ["sql", "ring", "event_log", "service", "front"];
 
@@ -15,6 +16,43 @@ fn built_from(name: &str) -> BTreeSet<String> {
         .map(|name| name.replace('-', "_"))
         .flat_map(|name| built_from(&name).into_iter().chain([name]))
         .collect()
+}
+
+/// The Rust files in a folder and below it, each with its code without comment lines.
+fn sources(folder: &Path) -> Vec<(PathBuf, String)> {
+    let paths = fs::read_dir(folder).expect("the folder exists").map(|entry| entry.unwrap().path());
+    let read = |path: PathBuf| {
+        if path.is_dir() {
+            return sources(&path);
+        }
+        let text = fs::read_to_string(&path).expect("a source file is text");
+        let code: Vec<&str> = text.lines().filter(|line| !line.trim_start().starts_with("//")).collect();
+        vec![(path, code.join("\n"))]
+    };
+    paths
+        .filter(|path| path.is_dir() || path.extension().is_some_and(|it| it == "rs"))
+        .flat_map(read)
+        .collect()
+}
+
+#[test]
+fn each_module_of_cluster_uses_only_those_before_it() {
+    // `message` and `role` are re-exports of `node`. Other re-exports could hide a cycle, so they are not allowed.
+    let order = ["message", "role", "building", "measuring", "diagnosing", "script"];
+    for (place, module) in order.iter().enumerate().skip(2) {
+        let folder = root().join("crates/cluster/src").join(module);
+        let files = sources(&folder);
+        assert!(files.len() > 1, "{module} has no files");
+        for (path, code) in files.iter().filter(|(path, _)| !path.starts_with(folder.join("audits"))) {
+            let leaves_by_super = if *path == folder.join("mod.rs") { "super::" } else { "super::super::" };
+            assert!(!code.contains(leaves_by_super), "{path:?} has to name other modules by `crate::`");
+            for rest in code.split("crate::").skip(1) {
+                let used =
+                    rest.split(|letter: char| !letter.is_alphanumeric() && letter != '_').next().unwrap();
+                assert!(order[..=place].contains(&used), "{path:?} uses `crate::{used}`");
+            }
+        }
+    }
 }
 
 #[test]

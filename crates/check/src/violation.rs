@@ -4,9 +4,9 @@
 //! instead; of a lost write, the write and what took its place. Times are on the run's own clock, which no node knows.
 //!
 //! **To let a checker show its evidence.** Its kind in `Broken` (this file) with the operations that contradict each other,
-//! pushed as `Notable::Violated` by `crates/cluster/src/watcher.rs`; its sentence in
+//! pushed as `Notable::Violated` by `crates/cluster/src/measuring/watcher.rs`; its sentence in
 //! `crates/report/src/space_time/of_run.rs`. `faultline explain` and the page's timeline then show it, and `faultline
-//! shrink` looks for smaller runs of it. What a message is about is said in `crates/cluster/src/tap.rs`. Test:
+//! shrink` looks for smaller runs of it. What a message is about is said in `crates/cluster/src/measuring/tap.rs`. Test:
 //! `crates/report/tests/suite/space_time.rs`.
 
 use faultline_engine::SimTime;

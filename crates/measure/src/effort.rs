@@ -18,8 +18,8 @@
 //! development.
 //!
 //! **To add work that people have to do.** Its kind in this file, its words and steps in `static/effort.json`, counted in
-//! `crates/cluster/src/incidents.rs` from events or in `crates/session/src/bill.rs` from faults. A new role gets its
-//! technology there too; what it costs needs nothing but its machine in `crates/cluster/src/blueprint.rs`. Test:
+//! `crates/cluster/src/measuring/incidents.rs` from events or in `crates/session/src/bill.rs` from faults. A new role gets its
+//! technology there too; what it costs needs nothing but its machine in `crates/cluster/src/building/blueprint.rs`. Test:
 //! `crates/report/tests/suite/cost.rs`.
 
 use faultline_scenario::document::parse_tree;

@@ -1,6 +1,6 @@
 //! What a node can run out of, and how much of it a run has used.
 //!
-//! **To add something that can be full.** Its `Resource` in this file, its share in `crates/cluster/src/loads.rs`. Test:
+//! **To add something that can be full.** Its `Resource` in this file, its share in `crates/cluster/src/measuring/capacity.rs`. Test:
 //! `crates/sweep/tests/suite/forecast.rs`.
 
 use faultline_scenario::names::Seat;

@@ -10,7 +10,7 @@
 //!
 //! **To add a change of a ring.** What is said of it in this file, the ring that follows in `crates/ring/src/view.rs`, who
 //! does what in `crates/ring/src/ring_node/moving.rs`; asked for as a fault (`crates/scenario/src/fault.rs`,
-//! `crates/cluster/src/resolve.rs`, `crates/page/src/faults/kind.rs`). Test: drawn in
+//! `crates/cluster/src/building/directory.rs`, `crates/page/src/faults/kind.rs`). Test: drawn in
 //! `crates/session/tests/suite/ring_changes.rs`; leave a barrier out and see it fail.
 
 use std::rc::Rc;

@@ -1,7 +1,7 @@
 //! What a wire does. Each has a usual meaning for the two parts that it joins, which depends on what else they are wired to.
 //!
 //! **To add a meaning of a wire.** Its variant, and its place in [`meanings`]; `usual` says when a plain wire takes it. `flow.rs` follows
-//! data along it, and `crates/cluster/src/front_settings.rs` or `consumer_settings.rs` tells the nodes. Test: `crates/report/tests/suite/architectures.rs`.
+//! data along it, and `crates/cluster/src/building/front_settings.rs` or `consumer_settings.rs` tells the nodes. Test: `crates/report/tests/suite/architectures.rs`.
 
 use crate::design::{Content, Design, Wire};
 use crate::kind::{Kind, is_basic};

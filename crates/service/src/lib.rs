@@ -9,7 +9,7 @@
 //! then the roles along the path: [`collector`], the [event log](faultline_event_log), [`worker`], [`object_store`].
 //!
 //! **To add a mechanism of the counting service.** Its settings go through `crates/scenario/src/service_schema.rs`,
-//! `crates/cluster/src/service_settings.rs` and `crates/service/src/settings.rs`. Tests: on and off in
+//! `crates/cluster/src/building/service_settings.rs` and `crates/service/src/settings.rs`. Tests: on and off in
 //! `crates/report/tests/suite/service_mechanisms.rs`; what it must never do to counts is drawn in
 //! `crates/report/tests/suite/service.rs`.
 

@@ -1,6 +1,6 @@
 //! How each node, part and wire is doing, for the picture.
 //!
-//! The cause of failures is the one that the story tells (`crates/cluster/src/blame.rs`), so the two cannot disagree. Trouble that
+//! The cause of failures is the one that the story tells (`crates/cluster/src/diagnosing/blame.rs`), so the two cannot disagree. Trouble that
 //! costs no request is shown too, as less grave.
 
 use super::answers::{RATE_SPAN, last_second, percent};

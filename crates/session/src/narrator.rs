@@ -3,7 +3,7 @@
 //! Captions, the screen reader's text and the transcript are these sentences.
 //! Names of nodes stand between `**`. A shard is called by the range that it had then.
 //!
-//! **To let something be told.** `crates/cluster/src/watcher.rs` reports it as `Notable`, this file has its sentence. What
+//! **To let something be told.** `crates/cluster/src/measuring/watcher.rs` reports it as `Notable`, this file has its sentence. What
 //! can happen often gets a `Topic` (`crates/session/src/story.rs`): then it is one line, which changes until something else
 //! breaks. Test: `crates/report/tests/suite/story.rs`.
 

@@ -3,7 +3,7 @@
 use super::Focus;
 use super::consensus::{self, Says, Shown};
 use super::holdings::{Value, waiting_events};
-use crate::blueprint::Blueprint;
+use crate::building::blueprint::Blueprint;
 use crate::message::Message;
 use crate::role::Role;
 use faultline_engine::{NodeId, Ticket, World};

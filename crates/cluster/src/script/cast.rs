@@ -1,35 +1,16 @@
 //! What the names of a script mean in one cluster: its keys, its clients, and the request that each step stands for.
 
-use crate::blueprint::Blueprint;
+use crate::building::blueprint::Blueprint;
 use faultline_engine::NodeId;
 use faultline_scenario::design::Content;
 use faultline_scenario::names::Post;
 use faultline_scenario::schema::{PayloadBytes, Scenario};
 use faultline_scenario::script::{Label, Request as Asked, Script, Verb};
 use faultline_workload::client::ScriptedRequest;
-use faultline_workload::data::Kinds;
-use faultline_workload::keys::KeySpace;
 use faultline_workload::operation::{KeyId, Operand, OperationId, OperationKind, Precondition, Request};
 
 /// Rows that a range returns at most.
 const RANGE_ROWS_MAX: u32 = 1_000;
-
-/// The keys and kinds of data of a workload, with those that only the script has.
-pub(crate) fn with_keys_of(
-    scenario: &Scenario,
-    keys: KeySpace,
-    kinds: Kinds,
-    further: Vec<String>,
-) -> (KeySpace, Kinds) {
-    let Some(script) = scenario.script.as_ref().filter(|_| !scenario.counts_views()) else {
-        return (if further.is_empty() { keys } else { keys.with_scripted(further) }, kinds);
-    };
-    let mut own = script.all_keys();
-    own.retain(|key| keys.find(&key.to_string()).is_none());
-    let kinds = kinds
-        .with_scripted(keys.len() as KeyId, own.iter().map(|key| scenario.workload.kind_of(key)).collect());
-    (keys.with_scripted(own.iter().map(ToString::to_string).chain(further).collect()), kinds)
-}
 
 #[derive(Clone, Debug, Default)]
 pub struct Cast {

@@ -2,7 +2,7 @@
 
 use super::Focus;
 use super::holdings::Value;
-use crate::blueprint::Blueprint;
+use crate::building::blueprint::Blueprint;
 use crate::message::Image;
 use crate::role::Role;
 use faultline_engine::{NodeId, SimDuration, SimTime, World};

@@ -1,7 +1,7 @@
 //! What a node holds of a row: each value, and how it is kept. Of a node that is down, that is what its disk has.
 
 use super::moment::Lock;
-use crate::blueprint::Blueprint;
+use crate::building::blueprint::Blueprint;
 use crate::message::Image;
 use crate::role::Role;
 use faultline_engine::process::LOCAL_EPOCH_NS;

@@ -9,12 +9,10 @@ use super::consensus::{self, Election, Says, Turn};
 use super::gate::{Gate, Read};
 use super::holdings::{self, Holding, Keeping};
 use super::moment::{Answer, Happening, Moment, NodeState, Passage, Standing, UnderWay};
-use crate::blueprint::Blueprint;
+use crate::measuring::simulation::Simulation;
 use crate::message::{Control, Message, Output};
 use crate::role::Role;
-use crate::run::ClusterRun;
-use crate::watcher::Watcher;
-use faultline_engine::{NodeId, SimDuration, SimTime, World};
+use faultline_engine::{NodeId, SimDuration, World};
 use faultline_front::message::FrontEvent;
 use faultline_sql::event::SqlEvent;
 use faultline_workload::client_event::ClientEvent;
@@ -67,23 +65,24 @@ impl Observer {
     }
 
     /// Begins to look.
-    pub fn begin(&mut self, run: &mut ClusterRun) {
-        run.world.record_sends(true);
-        self.lost = self.lost_in(run);
-        self.nodes = run.world.node_ids().map(|node| Rc::new(self.state_of(run, node))).collect();
+    pub fn begin(&mut self, simulation: &mut Simulation) {
+        simulation.record_sends(true);
+        self.lost = self.lost_in(simulation);
+        self.nodes =
+            simulation.world().node_ids().map(|node| Rc::new(self.state_of(simulation, node))).collect();
     }
 
     /// Where single operations are followed, only a failover's losses count: those of a ring are found by the second, among all rows.
-    fn lost_in(&self, run: &ClusterRun) -> u64 {
+    fn lost_in(&self, simulation: &Simulation) -> u64 {
         match self.reader.focus.operations {
-            Some(_) => run.recorder().counts.lost_writes,
-            None => run.lost_acknowledged_writes(),
+            Some(_) => simulation.recorder().counts.lost_writes,
+            None => simulation.lost_acknowledged_writes(),
         }
     }
 
     /// Notes the losses that checkers have found since it last looked.
-    pub fn see_losses(&mut self, run: &ClusterRun) {
-        let lost = self.lost_in(run);
+    pub fn see_losses(&mut self, simulation: &Simulation) {
+        let lost = self.lost_in(simulation);
         if lost > self.lost {
             self.happenings.push(Happening::WritesLost { writes: lost - self.lost });
             self.lost = lost;
@@ -122,37 +121,35 @@ impl Observer {
     }
 
     /// Processes the next event.
-    pub fn step(&mut self, run: &mut ClusterRun) {
-        let node = run.world.next_node();
-        self.see_arrival(run);
-        let ClusterRun { world, watcher, tap, .. } = run;
-        let mut hear = |now, node, output| self.hear(watcher, now, node, output);
-        match tap {
-            Some(tap) => tap.step(world, &mut hear),
-            None => drop(world.step(&mut hear)),
-        }
-        self.see_consequences(run, node);
+    pub fn step(&mut self, simulation: &mut Simulation) {
+        let node = simulation.world().next_node();
+        self.see_arrival(simulation);
+        simulation.step(Some(&mut |node, output, is_stale| self.hear(node, output, is_stale)));
+        self.see_consequences(simulation, node);
     }
 
     /// Tells a node something from outside.
-    pub fn tell(&mut self, run: &mut ClusterRun, node: NodeId, control: Control) {
-        let ClusterRun { world, watcher, .. } = run;
-        world.control(node, control, &mut |now, node, output| self.hear(watcher, now, node, output));
-        self.see_consequences(run, Some(node));
+    pub fn tell(&mut self, simulation: &mut Simulation, node: NodeId, control: Control) {
+        simulation.control(
+            node,
+            control,
+            Some(&mut |node, output, is_stale| self.hear(node, output, is_stale)),
+        );
+        self.see_consequences(simulation, Some(node));
     }
 
     /// Looks at what one node holds, and at all messages that were sent.
-    pub fn see_consequences(&mut self, run: &mut ClusterRun, node: Option<NodeId>) {
-        node.into_iter().for_each(|node| self.look_at(run, node));
-        for (from, to, message) in run.world.take_sends() {
-            self.see_send(run, (from, to), &message);
+    pub fn see_consequences(&mut self, simulation: &mut Simulation, node: Option<NodeId>) {
+        node.into_iter().for_each(|node| self.look_at(simulation, node));
+        for (from, to, message) in simulation.take_sends() {
+            self.see_send(simulation, (from, to), &message);
         }
     }
 
-    fn see_arrival(&mut self, run: &ClusterRun) {
-        let world = &run.world;
+    fn see_arrival(&mut self, simulation: &Simulation) {
+        let world = simulation.world();
         let Some((way, message)) = world.next_arrival() else { return };
-        let Some(cargo) = self.reader.read(world, run.blueprint(), (way.from, way.to), message) else {
+        let Some(cargo) = self.reader.read(world, simulation.blueprint(), (way.from, way.to), message) else {
             return;
         };
         let message = UnderWay { from: way.from, to: way.to, cargo, passage: Passage::Travels };
@@ -187,18 +184,19 @@ impl Observer {
         }
     }
 
-    fn see_send(&mut self, run: &mut ClusterRun, (from, to): (NodeId, NodeId), message: &Message) {
-        let cargo = self.reader.read_sent(&run.world, run.blueprint(), (from, to), message);
+    fn see_send(&mut self, simulation: &mut Simulation, (from, to): (NodeId, NodeId), message: &Message) {
+        let cargo = self.reader.read_sent(simulation.world(), simulation.blueprint(), (from, to), message);
         if from == to {
             return;
         }
-        let is_queued = self.at_gate(run, |gate, world, read| gate.queue(world, (from, to), message, read));
+        let is_queued =
+            self.at_gate(simulation, |gate, world, read| gate.queue(world, (from, to), message, read));
         let Some(cargo) = cargo else { return };
         let mut message = UnderWay { from, to, cargo, passage: Passage::Travels };
         message.passage = match () {
-            () if is_cut(&run.world, from, to) => Passage::Cut,
+            () if is_cut(simulation.world(), from, to) => Passage::Cut,
             () if is_queued => Passage::Queued,
-            () => self.at_gate(run, |gate, world, read| gate.screen(world, &message, read)),
+            () => self.at_gate(simulation, |gate, world, read| gate.screen(world, &message, read)),
         };
         if matches!(message.passage, Passage::Cut | Passage::Queued)
             && self.stuck.iter().any(|stuck| is_same(stuck, &message))
@@ -206,7 +204,7 @@ impl Observer {
             return;
         }
         if matches!(message.passage, Passage::Travels | Passage::Cut)
-            && self.is_repeated(&run.world, &message)
+            && self.is_repeated(simulation.world(), &message)
         {
             return;
         }
@@ -224,18 +222,16 @@ impl Observer {
     /// Lets the gate do something with the messages of a run.
     pub fn at_gate<T>(
         &mut self,
-        run: &mut ClusterRun,
+        simulation: &mut Simulation,
         act: impl FnOnce(&mut Gate, &mut World<Role>, Read) -> T,
     ) -> T {
-        let ClusterRun { world, watcher, .. } = run;
-        let (reader, blueprint): (_, &Blueprint) = (&self.reader, &watcher.blueprint);
-        act(&mut self.gate, world, &|world, ends, message| reader.read(world, blueprint, ends, message))
+        let Observer { gate, reader, .. } = self;
+        simulation.edit_network(|world, blueprint| {
+            act(gate, world, &|world, ends, message| reader.read(world, blueprint, ends, message))
+        })
     }
 
-    fn hear(&mut self, watcher: &mut Watcher, now: SimTime, node: NodeId, output: Output) {
-        let before = watcher.recorder.counts;
-        watcher.output(now, node, output);
-        let found = watcher.recorder.counts.since(&before);
+    fn hear(&mut self, node: NodeId, output: Output, is_stale: bool) {
         let focus = &self.reader.focus;
         let happening = match output {
             Output::Client(ClientEvent::Returned { key, number, .. }) => {
@@ -252,11 +248,7 @@ impl Observer {
             Output::Client(
                 ClientEvent::Completed(done) | ClientEvent::Step(done) | ClientEvent::Statement(done),
             ) => {
-                let answer = Answer {
-                    done,
-                    returned: std::mem::take(&mut self.returned),
-                    is_stale: found.stale_reads > 0,
-                };
+                let answer = Answer { done, returned: std::mem::take(&mut self.returned), is_stale };
                 if !focus.has_key(done.key) || !focus.has_operation(done.id) {
                     return;
                 }
@@ -275,8 +267,8 @@ impl Observer {
         self.happenings.push(happening);
     }
 
-    fn state_of(&self, run: &ClusterRun, node: NodeId) -> NodeState {
-        let body = run.world.body(node);
+    fn state_of(&self, simulation: &Simulation, node: NodeId) -> NodeState {
+        let body = simulation.world().body(node);
         let standing = match () {
             () if body.is_machine_dead() => Standing::Crashed,
             () if body.is_starting() => Standing::Starting,
@@ -284,17 +276,18 @@ impl Observer {
             () if body.is_paused() => Standing::Paused,
             () => Standing::Up,
         };
-        let server = run.world.process(node).as_mysql().filter(|_| !body.is_down());
-        let holdings = holdings::of_node(&run.world, run.blueprint(), node, &self.reader.focus.keys);
+        let server = simulation.world().process(node).as_mysql().filter(|_| !body.is_down());
+        let holdings =
+            holdings::of_node(simulation.world(), simulation.blueprint(), node, &self.reader.focus.keys);
         let locks =
             server.map(|server| holdings::locks_of(server, &self.reader.focus.keys)).unwrap_or_default();
-        let raft = consensus::server(&run.world, run.blueprint(), node, &self.reader.focus);
+        let raft = consensus::server(simulation.world(), simulation.blueprint(), node, &self.reader.focus);
         NodeState { standing, is_primary: server.map(|server| server.is_primary()), holdings, locks, raft }
     }
 
     /// Notes what has changed at a node.
-    fn look_at(&mut self, run: &ClusterRun, node: NodeId) {
-        let now = self.state_of(run, node);
+    fn look_at(&mut self, simulation: &Simulation, node: NodeId) {
+        let now = self.state_of(simulation, node);
         if now == *self.nodes[node.index()] {
             return;
         }
@@ -345,25 +338,27 @@ impl Observer {
         );
     }
 
-    pub fn look_at_all(&mut self, run: &ClusterRun) {
-        run.world.node_ids().for_each(|node| self.look_at(run, node));
+    pub fn look_at_all(&mut self, simulation: &Simulation) {
+        simulation.world().node_ids().for_each(|node| self.look_at(simulation, node));
     }
 
     /// Everything about the watched rows that is held, stopped or on its way.
-    pub fn under_way(&self, run: &ClusterRun) -> Vec<UnderWay> {
+    pub fn under_way(&self, simulation: &Simulation) -> Vec<UnderWay> {
         let read = |(from, to, message): (NodeId, NodeId, &Message), passage| {
-            let cargo = self.reader.read(&run.world, run.blueprint(), (from, to), message)?;
+            let cargo = self.reader.read(simulation.world(), simulation.blueprint(), (from, to), message)?;
             (from != to).then_some(UnderWay { from, to, cargo, passage })
         };
         let mut all: Vec<UnderWay> = Vec::new();
-        for stuck in
-            self.gate.held().chain(run.world.stalled().filter_map(|stalled| read(stalled, Passage::Cut)))
+        for stuck in self
+            .gate
+            .held()
+            .chain(simulation.world().stalled().filter_map(|stalled| read(stalled, Passage::Cut)))
         {
             if stuck.passage == Passage::Held || !all.iter().any(|other| is_same(other, &stuck)) {
                 all.push(stuck);
             }
         }
-        let flying = run.world.messages_in_flight();
+        let flying = simulation.world().messages_in_flight();
         let mut flying: Vec<_> = flying
             .filter_map(|(way, message)| {
                 Some((way.arrives, read((way.from, way.to, message), Passage::Travels)?))
@@ -375,19 +370,20 @@ impl Observer {
     }
 
     /// Makes a moment of what has happened. It knows nothing of the steps yet.
-    pub fn take_moment(&mut self, run: &ClusterRun) -> Moment {
-        self.look_at_all(run);
-        let under_way = self.under_way(run);
+    pub fn take_moment(&mut self, simulation: &Simulation) -> Moment {
+        self.look_at_all(simulation);
+        let under_way = self.under_way(simulation);
         self.stuck =
             under_way.iter().filter(|message| message.passage != Passage::Travels).cloned().collect();
-        let faults = run.world.active_faults().iter().map(|fault| &fault.kind);
-        let servers = run.world.node_ids().filter(|node| self.nodes[node.index()].raft.is_some());
-        let timers: Vec<_> =
-            servers.filter_map(|node| consensus::timer(&run.world, node, &self.reader.focus)).collect();
+        let faults = simulation.world().active_faults().iter().map(|fault| &fault.kind);
+        let servers = simulation.world().node_ids().filter(|node| self.nodes[node.index()].raft.is_some());
+        let timers: Vec<_> = servers
+            .filter_map(|node| consensus::timer(simulation.world(), node, &self.reader.focus))
+            .collect();
         self.election_time = timers.iter().map(|timer| timer.longest).max().unwrap_or_default();
         Moment {
             timers,
-            at: run.world.now(),
+            at: simulation.world().now(),
             happenings: std::mem::take(&mut self.happenings),
             nodes: self.nodes.clone(),
             under_way,

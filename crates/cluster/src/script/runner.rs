@@ -13,14 +13,14 @@ use super::gate::Gate;
 use super::holdings::Keeping;
 use super::moment::{Answer, Happening, Moment, Passage};
 use super::observer::Observer;
-use crate::blueprint::Blueprint;
+use crate::building::blueprint::Blueprint;
+use crate::measuring::simulation::Simulation;
 use crate::role::Role;
-use crate::run::ClusterRun;
 use faultline_engine::{FaultId, NodeId, SimDuration, SimTime, World};
 use faultline_scenario::Scenario;
 use faultline_scenario::script::{Action, Script};
 use faultline_workload::client::Client;
-use faultline_workload::operation::OperationId;
+use faultline_workload::operation::{KeyId, Number, OperationId};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -120,10 +120,10 @@ impl Runner {
     }
 
     /// One without steps, which watches from now on.
-    pub(crate) fn watching(focus: Focus, run: &mut ClusterRun) -> Runner {
+    pub(crate) fn watching(focus: Focus, simulation: &mut Simulation) -> Runner {
         // A step that never comes keeps it from settling.
         let mut runner = Runner { wait: Some((SimTime(u64::MAX), 0.0)), ..Runner::new(focus) };
-        runner.begin(run);
+        runner.begin(simulation);
         runner
     }
 
@@ -201,32 +201,46 @@ impl Runner {
     }
 
     /// Processes the events of a run up to and including `until`, and the steps among them.
-    pub(crate) fn run_until(&mut self, run: &mut ClusterRun, until: SimTime) {
+    pub(crate) fn run_until(&mut self, simulation: &mut Simulation, until: SimTime) {
         loop {
             if self.phase == Phase::Playing {
-                self.react(run);
+                self.react(simulation);
             }
-            let due = self.next_due().map(|due| due.max(run.world.now())).filter(|due| *due <= until);
+            let due =
+                self.next_due().map(|due| due.max(simulation.world().now())).filter(|due| *due <= until);
             let limit = due.unwrap_or(until);
-            if self.is_watching() && run.world.next_event_time().is_some_and(|time| time <= limit) {
-                self.observer.step(run);
+            if self.is_watching() && simulation.world().next_event_time().is_some_and(|time| time <= limit) {
+                self.observer.step(simulation);
                 continue;
             }
-            run.run_world_until(limit);
+            simulation.run_until(limit);
             match due {
-                Some(now) => self.on_due(run, now),
+                Some(now) => self.on_due(simulation, now),
                 None => return,
             }
         }
     }
 
     /// A fault has begun or ended that is no step of the script.
-    pub(crate) fn notice_fault(&mut self, run: &mut ClusterRun) {
+    pub(crate) fn notice_fault(&mut self, simulation: &mut Simulation) {
         if self.phase == Phase::Playing {
-            self.observer.look_at_all(run);
-            self.observer.see_consequences(run, None);
-            self.react(run);
+            self.observer.look_at_all(simulation);
+            self.observer.see_consequences(simulation, None);
+            self.react(simulation);
         }
+    }
+
+    /// The rows whose total the script has to conserve, with their initial values.
+    pub(crate) fn conserved_rows(&self) -> Vec<(KeyId, Number)> {
+        let initial =
+            |label| self.script.rows.iter().find(|(row, _)| row == label).map_or(0, |(_, number)| *number);
+        let keys = self.cast.keys.iter().filter(|_| self.script.keeps_total);
+        keys.map(|(label, key)| (*key, initial(label))).collect()
+    }
+
+    /// Ends the script, and delivers the messages that it holds.
+    pub(crate) fn abandon(mut self, simulation: &mut Simulation) {
+        simulation.edit_network(|world, _| self.observer.gate.deliver_all(world));
     }
 
     /// Held messages stay held after the last step, and so do those behind them.
@@ -273,71 +287,71 @@ impl Runner {
         })
     }
 
-    fn on_due(&mut self, run: &mut ClusterRun, now: SimTime) {
+    fn on_due(&mut self, simulation: &mut Simulation, now: SimTime) {
         match self.phase {
-            Phase::Loading => self.load(run),
-            Phase::Waiting => self.stop_traffic(run),
-            Phase::Lead => self.begin(run),
+            Phase::Loading => self.load(simulation),
+            Phase::Waiting => self.stop_traffic(simulation),
+            Phase::Lead => self.begin(simulation),
             Phase::Playing | Phase::Settled(_) => {
                 if let Some(fault) =
                     self.faults.iter().position(|(.., ends)| ends.is_some_and(|ends| ends <= now))
                 {
-                    run.lift_fault(self.faults.remove(fault).1);
-                    self.notice_fault(run);
+                    simulation.lift_fault(self.faults.remove(fault).1);
+                    self.notice_fault(simulation);
                 } else if let Some((_, ms)) = self.wait.take_if(|(ends, _)| *ends <= now) {
                     self.observer.happenings.push(Happening::Waited { ms });
                 } else if self.earliest_request.take_if(|earliest| *earliest <= now).is_some() {
-                    self.react(run);
+                    self.react(simulation);
                 } else if self.check.take_if(|check| *check <= now).is_some() {
-                    self.find_blocked(run);
+                    self.find_blocked(simulation);
                 } else {
-                    self.settle(run);
+                    self.settle(simulation);
                 }
             }
         }
     }
 
-    fn load(&mut self, run: &mut ClusterRun) {
+    fn load(&mut self, simulation: &mut Simulation) {
         for (label, number) in &self.script.rows {
             let Some(key) = self.cast.key(label) else { continue };
-            run.load(key, *number);
+            simulation.load(key, *number);
         }
         self.phase = Phase::Waiting;
     }
 
-    fn stop_traffic(&mut self, run: &mut ClusterRun) {
-        self.silence = (!self.script.traffic).then(|| run.stop_traffic());
+    fn stop_traffic(&mut self, simulation: &mut Simulation) {
+        self.silence = (!self.script.traffic).then(|| simulation.stop_traffic());
         self.phase = Phase::Lead;
     }
 
-    fn begin(&mut self, run: &mut ClusterRun) {
+    fn begin(&mut self, simulation: &mut Simulation) {
         self.phase = Phase::Playing;
-        self.observer.begin(run);
-        self.keep_moment(run, 0);
+        self.observer.begin(simulation);
+        self.keep_moment(simulation, 0);
     }
 
     /// Nothing more happens: a step that waited for more moments comes now, or the script is over.
-    fn settle(&mut self, run: &mut ClusterRun) {
+    fn settle(&mut self, simulation: &mut Simulation) {
         if self.interruption.take().is_some() && self.next_step().is_some() {
             return;
         }
-        self.phase = Phase::Settled(run.world.now());
-        run.world.record_sends(!self.observer.gate.is_idle());
+        self.phase = Phase::Settled(simulation.world().now());
+        simulation.record_sends(!self.observer.gate.is_idle());
     }
 
     /// Makes a moment of what has happened, and sends the steps that are due then.
-    fn react(&mut self, run: &mut ClusterRun) {
-        self.observer.see_losses(run);
-        self.find_locked(run);
+    fn react(&mut self, simulation: &mut Simulation) {
+        self.observer.see_losses(simulation);
+        self.find_locked(simulation);
         if !self.observer.happenings.is_empty() {
-            self.keep_moment(run, self.since_step + 1);
+            self.keep_moment(simulation, self.since_step + 1);
         }
         loop {
             let is_over =
                 self.wait.is_none() && self.open.iter().all(|open| open.is_blocked || open.is_locked);
             self.open.iter_mut().for_each(|open| open.was_blocked |= is_over);
             if is_over && self.turn.is_none() {
-                self.turn = Some(run.world.now());
+                self.turn = Some(simulation.world().now());
                 self.moments.last_mut().into_iter().for_each(|moment| Rc::make_mut(moment).is_turn = true);
             }
             let is_due = self.interruption.map_or(is_over, |moments| self.since_step >= moments);
@@ -346,9 +360,9 @@ impl Runner {
                 return;
             }
             (self.wait, self.turn) = (None, None);
-            self.send(run, step);
-            self.find_locked(run);
-            self.keep_moment(run, 0);
+            self.send(simulation, step);
+            self.find_locked(simulation);
+            self.keep_moment(simulation, 0);
         }
     }
 
@@ -364,20 +378,24 @@ impl Runner {
         })
     }
 
-    fn keep_moment(&mut self, run: &ClusterRun, since_step: u32) {
+    fn keep_moment(&mut self, simulation: &Simulation, since_step: u32) {
         for happening in &self.observer.happenings {
             if let Happening::Answered { client, answer } = happening
                 && let Some(open) =
                     self.open.iter().find(|open| (open.client, open.id) == (*client, answer.done.id))
             {
                 self.results[open.step].answer = Some(answer.clone());
-                self.earliest_request = Some(run.world.now() + THINK);
+                self.earliest_request = Some(simulation.world().now() + THINK);
             }
         }
-        let ended: Vec<Open> = self.open.extract_if(.., |open| !awaits(&run.world, open)).collect();
+        let ended: Vec<Open> = self.open.extract_if(.., |open| !awaits(simulation.world(), open)).collect();
         for ended in ended {
             if self.results[ended.step].is_statement
-                && !run.world.process(ended.client).as_client().is_some_and(Client::is_in_transaction)
+                && !simulation
+                    .world()
+                    .process(ended.client)
+                    .as_client()
+                    .is_some_and(Client::is_in_transaction)
             {
                 self.skip_rest(ended.step);
             }
@@ -385,25 +403,26 @@ impl Runner {
                 self.order.iter().rfind(|step| !matches!(self.script.steps[**step].action, Action::Next(_)));
             self.results[ended.step].blocked_until = last.copied().filter(|_| ended.was_blocked);
         }
-        (self.since_step, self.last_moment) = (since_step, run.world.now());
+        (self.since_step, self.last_moment) = (since_step, simulation.world().now());
         let moment = Moment {
             faults: self.faults.iter().map(|(step, ..)| *step).collect(),
-            has_other_faults: self.all_faults(run).len() > self.faults.len(),
+            has_other_faults: self.all_faults(simulation).len() > self.faults.len(),
             steps_sent: self.order.len(),
             since_step,
-            ..self.observer.take_moment(run)
+            ..self.observer.take_moment(simulation)
         };
         if self.moments.len() < MOMENTS_MAX {
             self.moments.push(Rc::new(moment));
         }
         let may_be_blocked = self.observer.gate.holds_any()
             && self.open.iter().any(|open| !open.is_blocked && !open.is_locked);
-        self.check = may_be_blocked.then(|| run.world.now() + PAUSE);
+        self.check = may_be_blocked.then(|| simulation.world().now() + PAUSE);
     }
 
     /// Every fault that lasts, whoever began it.
-    pub(super) fn all_faults(&self, run: &ClusterRun) -> Vec<FaultId> {
-        run.world
+    pub(super) fn all_faults(&self, simulation: &Simulation) -> Vec<FaultId> {
+        simulation
+            .world()
             .active_faults()
             .iter()
             .map(|fault| fault.id)
@@ -411,12 +430,12 @@ impl Runner {
             .collect()
     }
 
-    fn find_locked(&mut self, run: &ClusterRun) {
+    fn find_locked(&mut self, simulation: &Simulation) {
         if self.open.is_empty() {
             return;
         }
-        let servers = run.world.node_ids().filter(|node| !run.world.body(*node).is_down());
-        let servers = servers.filter_map(|node| run.world.process(node).as_mysql());
+        let servers = simulation.world().node_ids().filter(|node| !simulation.world().body(*node).is_down());
+        let servers = servers.filter_map(|node| simulation.world().process(node).as_mysql());
         let waits = servers.flat_map(|server| {
             server.blocked_statements().map(move |(id, holder)| (id, server.operation_of(holder)))
         });
@@ -433,17 +452,20 @@ impl Runner {
         }
     }
 
-    fn find_blocked(&mut self, run: &ClusterRun) {
-        if self.observer.under_way(run).iter().any(|message| message.passage == Passage::Travels) {
-            self.check = Some(run.world.now() + PAUSE);
+    fn find_blocked(&mut self, simulation: &Simulation) {
+        if self.observer.under_way(simulation).iter().any(|message| message.passage == Passage::Travels) {
+            self.check = Some(simulation.world().now() + PAUSE);
             return;
         }
         for open in self.open.iter_mut().filter(|open| !open.is_blocked && !open.is_locked) {
-            let (mut world, mut gate) = (run.world.clone(), self.observer.gate.clone());
+            let (mut world, mut gate) = (simulation.world().clone(), self.observer.gate.clone());
             gate.deliver_all(&mut world);
-            let Some(answered) = ends_by(world, gate, open, run.world.now() + LOOK_AHEAD) else { continue };
+            let Some(answered) = ends_by(world, gate, open, simulation.world().now() + LOOK_AHEAD) else {
+                continue;
+            };
             open.is_blocked =
-                ends_by(run.world.clone(), self.observer.gate.clone(), open, answered + MARGIN).is_none();
+                ends_by(simulation.world().clone(), self.observer.gate.clone(), open, answered + MARGIN)
+                    .is_none();
             if open.is_blocked && !std::mem::replace(&mut open.was_blocked, true) {
                 self.observer.happenings.push(Happening::Blocked { client: open.client });
             }

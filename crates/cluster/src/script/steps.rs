@@ -3,8 +3,8 @@
 use super::gate::Filter;
 use super::moment::{Happening, Passage, UnderWay};
 use super::runner::{Open, Runner};
+use crate::measuring::simulation::Simulation;
 use crate::message::Control;
-use crate::run::ClusterRun;
 use faultline_engine::SimDuration;
 use faultline_engine::fault::ACTIVE_FAULTS_MAX;
 use faultline_scenario::fault::FaultSpec;
@@ -14,7 +14,7 @@ use std::rc::Rc;
 
 impl Runner {
     /// Sends a step, and the `next` that interrupts it.
-    pub(super) fn send(&mut self, run: &mut ClusterRun, index: usize) {
+    pub(super) fn send(&mut self, simulation: &mut Simulation, index: usize) {
         let script = Rc::clone(&self.script);
         self.interruption = match script.steps.get(index + 1).map(|step| &step.action) {
             Some(Action::Next(moments)) => Some(*moments),
@@ -27,45 +27,48 @@ impl Runner {
         let mut messages = Vec::new();
         let action = &script.steps[index].action;
         match action {
-            Action::Send(request) => drop(self.request(run, index, request)),
-            Action::Do { fault, for_ms } => self.begin_fault(run, index, fault, *for_ms),
+            Action::Send(request) => drop(self.request(simulation, index, request)),
+            Action::Do { fault, for_ms } => self.begin_fault(simulation, index, fault, *for_ms),
             Action::Lift(Lifted::All) => {
                 self.faults.clear();
-                for fault in self.all_faults(run) {
-                    run.lift_fault(fault);
+                for fault in self.all_faults(simulation) {
+                    simulation.lift_fault(fault);
                 }
             }
             Action::Lift(Lifted::Step(lifted)) => {
                 for (_, fault, _) in self.faults.extract_if(.., |(step, ..)| step == lifted) {
-                    run.lift_fault(fault);
+                    simulation.lift_fault(fault);
                 }
             }
-            Action::Wait { ms } => self.wait = Some((run.world.now() + SimDuration::from_ms_f64(*ms), *ms)),
-            Action::Hold(named) => messages = self.decide(run, named, Passage::Held),
-            Action::Lose(named) => messages = self.decide(run, named, Passage::Lost),
-            Action::Deliver(named) => messages = self.decide(run, named, Passage::Travels),
-            Action::Ask { client, node } => drop(self.ask(run, client, node.as_deref())),
+            Action::Wait { ms } => {
+                self.wait = Some((simulation.world().now() + SimDuration::from_ms_f64(*ms), *ms))
+            }
+            Action::Hold(named) => messages = self.decide(simulation, named, Passage::Held),
+            Action::Lose(named) => messages = self.decide(simulation, named, Passage::Lost),
+            Action::Deliver(named) => messages = self.decide(simulation, named, Passage::Travels),
+            Action::Ask { client, node } => drop(self.ask(simulation, client, node.as_deref())),
             Action::Next(_) | Action::Nothing => {}
         }
         if matches!(action, Action::Do { .. } | Action::Lift(_) | Action::Lose(_) | Action::Deliver(_)) {
             self.open.iter_mut().for_each(|open| open.is_blocked = false);
         }
-        self.observer.see_consequences(run, None);
+        self.observer.see_consequences(simulation, None);
         self.observer.happenings.insert(0, Happening::Step { index, messages });
     }
 
     /// None if its client is down or stands still.
-    fn request(&mut self, run: &mut ClusterRun, step: usize, asked: &Request) -> Option<()> {
-        let client = self.cast.client(&asked.client).filter(|client| run.could_answer(*client))?;
-        let process = run.world.process(client).as_client()?;
+    fn request(&mut self, simulation: &mut Simulation, step: usize, asked: &Request) -> Option<()> {
+        let client =
+            self.cast.client(&asked.client).filter(|client| simulation.view().could_answer(*client))?;
+        let process = simulation.world().process(client).as_client()?;
         let id = process.next_id();
         self.results[step].is_statement = process.is_in_transaction() && asked.key.is_some();
         let request = ScriptedRequest {
             asks: self.asks.get(&client).copied(),
-            ..self.cast.request((asked, self.key_of(step, asked)?), id, run.blueprint())?
+            ..self.cast.request((asked, self.key_of(step, asked)?), id, simulation.blueprint())?
         };
         self.open.push(Open { step, client, id, is_blocked: false, is_locked: false, was_blocked: false });
-        self.observer.tell(run, client, Control::Scripted(request));
+        self.observer.tell(simulation, client, Control::Scripted(request));
         Some(())
     }
 
@@ -101,30 +104,40 @@ impl Runner {
         }
     }
 
-    fn ask(&mut self, run: &ClusterRun, client: &Label, node: Option<&str>) -> Option<()> {
+    fn ask(&mut self, simulation: &Simulation, client: &Label, node: Option<&str>) -> Option<()> {
         let client = self.cast.client(client)?;
         self.asks.remove(&client);
-        self.asks.insert(client, run.blueprint().directory.find(node?)?);
+        self.asks.insert(client, simulation.blueprint().directory.find(node?)?);
         Some(())
     }
 
-    fn begin_fault(&mut self, run: &mut ClusterRun, step: usize, fault: &FaultSpec, for_ms: Option<f64>) {
-        if run.world.active_faults().len() >= ACTIVE_FAULTS_MAX {
+    fn begin_fault(
+        &mut self,
+        simulation: &mut Simulation,
+        step: usize,
+        fault: &FaultSpec,
+        for_ms: Option<f64>,
+    ) {
+        if simulation.world().active_faults().len() >= ACTIVE_FAULTS_MAX {
             return;
         }
-        let id = run.begin_fault(fault);
+        let id = simulation.begin_fault(fault);
         if fault.is_instant() {
-            run.lift_fault(id);
+            simulation.lift_fault(id);
         } else {
-            self.faults.push((step, id, for_ms.map(|ms| run.world.now() + SimDuration::from_ms_f64(ms))));
+            self.faults.push((
+                step,
+                id,
+                for_ms.map(|ms| simulation.world().now() + SimDuration::from_ms_f64(ms)),
+            ));
         }
     }
 
     /// Holds, loses or delivers the messages that a step names, and returns them.
-    fn decide(&mut self, run: &mut ClusterRun, named: &Messages, passage: Passage) -> Vec<UnderWay> {
-        let Some(filter) = self.filter(run, named) else { return Vec::new() };
+    fn decide(&mut self, simulation: &mut Simulation, named: &Messages, passage: Passage) -> Vec<UnderWay> {
+        let Some(filter) = self.filter(simulation, named) else { return Vec::new() };
         let mut found: Vec<UnderWay> =
-            self.observer.under_way(run).into_iter().filter(|message| filter.fits(message)).collect();
+            self.observer.under_way(simulation).into_iter().filter(|message| filter.fits(message)).collect();
         if let Some(nth) = named.nth {
             found = found.into_iter().nth(nth as usize).into_iter().collect();
         }
@@ -134,7 +147,7 @@ impl Runner {
             Passage::Queued => true,
             Passage::Cut | Passage::Lost => false,
         });
-        self.observer.at_gate(run, |gate, world, read| {
+        self.observer.at_gate(simulation, |gate, world, read| {
             match (found.is_empty(), passage) {
                 (true, Passage::Travels) => gate.forget_holds(filter),
                 (true, _) if named.nth.is_none() => gate.await_next(filter, passage),
@@ -157,9 +170,9 @@ impl Runner {
     }
 
     /// None if it names a node that this cluster does not have.
-    fn filter(&self, run: &ClusterRun, named: &Messages) -> Option<Filter> {
+    fn filter(&self, simulation: &Simulation, named: &Messages) -> Option<Filter> {
         let node = |end: &Option<Label>| match end {
-            Some(label) => self.cast.node(label, run.blueprint()).map(Some),
+            Some(label) => self.cast.node(label, simulation.blueprint()).map(Some),
             None => Some(None),
         };
         let key = named.key.as_ref().and_then(|key| self.cast.key(key));

@@ -8,7 +8,7 @@
 //!
 //! **To add a failure detector.** Its file in `crates/ring/src/failure_detector` and its variant in `FailureDetection`;
 //! `crates/ring/src/membership.rs` asks it. Its settings in `crates/scenario/src/membership_schema.rs`, brought there by
-//! `crates/cluster/src/ring_settings.rs`. Tests: `crates/session/tests/suite/failure_detection.rs`, drawn in
+//! `crates/cluster/src/building/ring_settings.rs`. Tests: `crates/session/tests/suite/failure_detection.rs`, drawn in
 //! `crates/session/tests/suite/swarm.rs`.
 
 pub mod local_health;

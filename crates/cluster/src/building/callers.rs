@@ -1,0 +1,127 @@
+//! Sets up the parts between users and stores: everything but databases and rings.
+
+use super::consumer_settings::{connector_settings, consumer_settings};
+use super::front_settings::{app_settings, balancer_settings, cache_settings};
+use super::part_settings::{
+    autoscaler_settings, edge_settings, index_settings, memory_settings, queue_settings, third_party_settings,
+};
+use super::service_settings::{log_of, speed};
+use super::world::{Plan, Setup};
+use crate::role::Role;
+use faultline_engine::NodeId;
+use faultline_event_log::broker::Broker;
+use faultline_front::application::Application;
+use faultline_front::autoscaler::Autoscaler;
+use faultline_front::balancer::Balancer;
+use faultline_front::cache::CacheNode;
+use faultline_front::consumer::Consumer;
+use faultline_front::edge::Edge;
+use faultline_front::memory_store::MemoryStore;
+use faultline_front::queue::Queue;
+use faultline_front::search_index::IndexNode;
+use faultline_front::third_party::ThirdParty;
+use faultline_scenario::design::Content;
+use faultline_scenario::names::{Post, Seat};
+use faultline_service::collector::Collector;
+use faultline_service::object_store::ObjectStore;
+use faultline_service::reader::Reader;
+use faultline_service::settings::ServiceSettings;
+use faultline_service::worker::Worker;
+use std::rc::Rc;
+
+/// A part that passes requests on, does them, remembers rows or keeps them for others.
+pub(super) fn set_up(plan: &Plan, part: usize, stores: &[Option<Setup>]) -> Option<Setup> {
+    match &plan.design.parts[part].content {
+        Content::LoadBalancer(balancer) => {
+            Some(Setup::LoadBalancer(Rc::new(balancer_settings(plan, part, balancer))))
+        }
+        Content::Service(service) => Some(Setup::Service(Rc::new(app_settings(plan, part, service, stores)))),
+        Content::Cache(cache) if plan.design.is_store(part) => {
+            Some(Setup::MemoryStore(Rc::new(memory_settings(plan, part, cache))))
+        }
+        Content::Cache(cache) => Some(Setup::Cache(Rc::new(cache_settings(plan, part, cache, stores)))),
+        Content::EventLog(log) => Some(Setup::EventLog(Rc::new(log_of(plan, part, log)))),
+        Content::Workers(workers) => {
+            Some(Setup::Workers(Rc::new(consumer_settings(plan, part, workers, stores))))
+        }
+        Content::ObjectStore(store) => Some(Setup::ObjectStore(Rc::new(speed(store)))),
+        Content::Cdn(cdn) => Some(Setup::Cdn(Rc::new(edge_settings(plan, part, cdn)))),
+        Content::Queue(queue) => Some(Setup::Queue(Rc::new(queue_settings(plan, part, queue)))),
+        Content::SearchIndex(index) => Some(Setup::SearchIndex(Rc::new(index_settings(plan, part, index)))),
+        Content::ThirdParty(provider) => Some(Setup::ThirdParty(Rc::new(third_party_settings(provider)))),
+        _ => None,
+    }
+}
+
+/// What a node of such a part runs.
+pub(super) fn role(plan: &Plan, (node, seat): (NodeId, Seat), setup: &Setup) -> Role {
+    let name = plan.design.node_name(seat);
+    let region = || plan.scenario.region_of(plan.design, seat);
+    match setup {
+        Setup::LoadBalancer(settings) => Role::LoadBalancer(Box::new(Balancer::new(Rc::clone(settings)))),
+        Setup::Service(_) if seat.post == Post::Autoscaler => Role::Autoscaler(Box::new(Autoscaler::new(
+            Rc::new(autoscaler_settings(plan, usize::from(seat.part))),
+        ))),
+        Setup::Service(settings) => {
+            let node = (node, name.as_str());
+            Role::Service(Box::new(Application::new(Rc::clone(settings), plan.seed, node, region())))
+        }
+        Setup::Cache(settings) => {
+            Role::Cache(Box::new(CacheNode::new(Rc::clone(settings), plan.seed, &name, region())))
+        }
+        Setup::EventLog(log) => {
+            Role::Broker(Box::new(Broker::new(Rc::clone(log), seat.post.numbers().1 as usize - 1)))
+        }
+        Setup::Workers(settings) => {
+            Role::Consumer(Box::new(Consumer::new(Rc::clone(settings), plan.seed, (node, &name), region())))
+        }
+        Setup::ObjectStore(speed) => {
+            let store = ObjectStore::new(Rc::clone(speed), 0, plan.traffic.keys.len());
+            Role::ObjectStore(Box::new(store.with_sizes(Rc::clone(plan.traffic))))
+        }
+        Setup::MemoryStore(settings) => {
+            let has_replica = matches!(&plan.design.parts[usize::from(seat.part)].content, Content::Cache(cache) if cache.replica);
+            let first = node.0 - (seat.post.numbers().1 as u16 - 1) % 2;
+            Role::MemoryStore(Box::new(MemoryStore::new(
+                Rc::clone(settings),
+                has_replica.then_some((NodeId(first), NodeId(first + 1))),
+            )))
+        }
+        Setup::Cdn(settings) => Role::Edge(Box::new(Edge::new(
+            Rc::clone(settings),
+            plan.seed,
+            (&name, plan.scenario.zone_of(plan.design, seat)),
+        ))),
+        Setup::Queue(settings) => Role::Queue(Box::new(Queue::new(Rc::clone(settings)))),
+        Setup::SearchIndex(settings) => Role::Index(Box::new(IndexNode::new(Rc::clone(settings)))),
+        Setup::ThirdParty(settings) => Role::ThirdParty(Box::new(ThirdParty::new(Rc::clone(settings)))),
+        Setup::Counting(settings) => counting_role(seat.post, Rc::clone(settings)),
+        Setup::Database(_) | Setup::Ring(_) | Setup::Users(_) => {
+            unreachable!("{:?} is no post of these parts", seat.post)
+        }
+    }
+}
+
+/// The connector of a database.
+pub(super) fn connector(plan: &Plan, (node, seat): (NodeId, Seat), setups: &[Setup]) -> Role {
+    let stores: Vec<Option<Setup>> = setups.iter().cloned().map(Some).collect();
+    let settings = Rc::new(connector_settings(plan, usize::from(seat.part), &stores));
+    let (name, region) = (plan.design.node_name(seat), plan.scenario.region_of(plan.design, seat));
+    Role::Consumer(Box::new(Consumer::new(settings, plan.seed, (node, &name), region)))
+}
+
+fn counting_role(post: Post, settings: Rc<ServiceSettings>) -> Role {
+    match post {
+        Post::Collector(number) => Role::Collector(Box::new(Collector::new(settings, number as usize - 1))),
+        Post::Broker(number) => {
+            Role::Broker(Box::new(Broker::new(Rc::clone(&settings.log), number as usize - 1)))
+        }
+        Post::Worker(number) => Role::Worker(Box::new(Worker::new(settings, number as usize - 1))),
+        Post::Reader(number) => Role::Reader(Box::new(Reader::new(settings, number as usize - 1))),
+        Post::ObjectStore => {
+            let speed = Rc::clone(&settings.object_store);
+            Role::ObjectStore(Box::new(ObjectStore::new(speed, settings.log.partitions, 0)))
+        }
+        _ => unreachable!("{post:?} is no post of a counting service"),
+    }
+}

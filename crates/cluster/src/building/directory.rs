@@ -1,0 +1,361 @@
+//! Resolves the names and selectors of a scenario to node ids, and a [`FaultSpec`] to a fault of the engine.
+
+use crate::message::Control;
+use faultline_engine::fault::GROUP_NONE;
+use faultline_engine::{FaultKind, NodeId, NodeSet, SimDuration};
+use faultline_ring::place::RingAdmin;
+use faultline_scenario::design::{Content, Design};
+use faultline_scenario::fault::{FaultSpec, Selector};
+use faultline_scenario::names::{
+    BROKER, CLIENT, CONFIG, MYSQL, Post, READER, RING_NODE, Seat, WORKER, ring_node_number,
+};
+use faultline_scenario::schema::{RegionSection, Scenario};
+use faultline_service::reader::ReaderControl;
+use faultline_service::worker::WorkerControl;
+use faultline_sql::event::Admin;
+use faultline_sql::shard_map::{hash_point, name_point};
+use faultline_workload::client_event::ClientControl;
+
+/// The nodes of one cluster, as selectors name them.
+#[derive(Clone)]
+pub struct Directory {
+    pub seats: Vec<Seat>,
+    /// Of each node.
+    pub names: Vec<String>,
+    /// Of each part of the design.
+    parts: Vec<String>,
+    /// Whether callers stamp the writes of a ring, so that the clocks of clients can matter.
+    clients_have_clocks: bool,
+    /// The parts that are databases with Raft.
+    raft_parts: Vec<u8>,
+    /// Zone of each node, as an index.
+    pub zones_of: Vec<u8>,
+    pub zone_names: Vec<String>,
+    regions: Vec<RegionSection>,
+}
+
+impl Directory {
+    /// The nodes of a design that is about to be built.
+    pub fn new(scenario: &Scenario, design: &Design, seats: Vec<Seat>) -> Directory {
+        Directory {
+            clients_have_clocks: design
+                .parts
+                .iter()
+                .any(|part| matches!(&part.content, Content::Ring(ring) if ring.client_timestamps)),
+            raft_parts: design
+                .databases()
+                .filter(|(_, sql)| sql.has_raft())
+                .map(|(part, _)| part as u8)
+                .collect(),
+            names: seats.iter().map(|seat| design.node_name(*seat)).collect(),
+            parts: design.parts.iter().map(|part| part.key.clone()).collect(),
+            zones_of: seats.iter().map(|seat| scenario.zone_of(design, *seat)).collect(),
+            zone_names: scenario.zones.clone(),
+            regions: scenario.regions.clone(),
+            seats,
+        }
+    }
+
+    /// The node of a name.
+    pub fn find(&self, name: &str) -> Option<NodeId> {
+        self.names.iter().position(|own| own == name).map(|at| NodeId(at as u16))
+    }
+
+    /// The nodes that a selector names. Clients stand outside of what is broken:
+    /// a role or a node names them, a zone does too (they lose its network), but
+    /// machine faults leave them alone, see [`Directory::machines`].
+    pub fn select(&self, selector: &Selector) -> NodeSet {
+        let chosen = self.seats.iter().enumerate().filter(|(at, seat)| {
+            let zone = &self.zone_names[self.zones_of[*at] as usize];
+            selector.all
+                || selector.zones.contains(zone)
+                || self
+                    .regions
+                    .iter()
+                    .any(|region| selector.regions.contains(&region.name) && region.zones.contains(zone))
+                || selector.roles.iter().any(|role| role == seat.role())
+                || selector.parts.contains(&self.parts[usize::from(seat.part)])
+                || selector.nodes.contains(&self.names[*at])
+        });
+        NodeSet::new(self.seats.len(), chosen.map(|(at, _)| NodeId(at as u16)))
+    }
+
+    /// The same without those that have no machine that could crash or be slow.
+    pub fn machines(&self, selector: &Selector) -> NodeSet {
+        let nodes = self.select(selector);
+        let machines = nodes.iter().filter(|node| self.seats[node.index()].post.has_machine());
+        NodeSet::new(self.seats.len(), machines)
+    }
+
+    /// The named nodes that can answer with errors.
+    fn answering(&self, selector: &Selector) -> NodeSet {
+        let nodes = self.select(selector);
+        let answering = nodes
+            .iter()
+            .filter(|node| matches!(self.seats[node.index()].post, Post::Service(_) | Post::ThirdParty));
+        NodeSet::new(self.seats.len(), answering)
+    }
+
+    /// Whether a node is a server of a Raft shard.
+    pub fn is_raft_server(&self, node: NodeId) -> bool {
+        let seat = self.seats[node.index()];
+        seat.role() == MYSQL && self.raft_parts.contains(&seat.part)
+    }
+
+    /// Whether a fault is an order of an operator that no node here can carry out.
+    pub fn is_order_to_nobody(&self, fault: &FaultSpec) -> bool {
+        matches!(self.resolve(fault), FaultKind::Control { nodes, begin, .. } if nodes.iter().next().is_none()
+            && (matches!(begin, Control::Admin(_)) || matches!(fault, FaultSpec::RemoveVoter { .. })))
+    }
+
+    fn nodes_where(&self, is_meant: impl Fn(NodeId, Seat) -> bool) -> NodeSet {
+        let nodes = (0..).map(NodeId).zip(&self.seats).filter(|(node, seat)| is_meant(*node, **seat));
+        NodeSet::new(self.seats.len(), nodes.map(|(node, _)| node))
+    }
+
+    /// The named nodes that stand for election when a timer runs out.
+    fn candidates(&self, selector: &Selector) -> NodeSet {
+        let named = self.select(selector);
+        self.nodes_where(|node, seat| {
+            named.contains(node) && (self.is_raft_server(node) || [CONFIG, BROKER].contains(&seat.role()))
+        })
+    }
+
+    /// The named nodes whose clock can be wrong.
+    fn clocks(&self, selector: &Selector) -> NodeSet {
+        if self.clients_have_clocks { self.select(selector) } else { self.machines(selector) }
+    }
+
+    /// The group of each node, as a partition has it; the first group that names a node counts.
+    pub fn groups(&self, groups: &[Selector]) -> Vec<u8> {
+        let sets: Vec<NodeSet> = groups.iter().map(|group| self.select(group)).collect();
+        (0..self.seats.len())
+            .map(|at| {
+                let node = NodeId(at as u16);
+                sets.iter().position(|set| set.contains(node)).map_or(GROUP_NONE, |group| group as u8)
+            })
+            .collect()
+    }
+
+    fn clients(&self) -> NodeSet {
+        let clients = self.seats.iter().enumerate().filter(|(_, seat)| seat.role() == CLIENT);
+        NodeSet::new(self.seats.len(), clients.map(|(at, _)| NodeId(at as u16)))
+    }
+
+    /// What an operator asks of the configuration service, and how that is taken back.
+    fn admin(&self, begin: Admin, lift: Admin) -> FaultKind<Control> {
+        let configs = self.seats.iter().enumerate().filter(|(_, seat)| seat.role() == CONFIG);
+        FaultKind::Control {
+            nodes: NodeSet::new(self.seats.len(), configs.map(|(at, _)| NodeId(at as u16))),
+            begin: Control::Admin(begin),
+            lift: Control::Admin(lift),
+        }
+    }
+
+    /// What all nodes of some roles are told, and when it is lifted.
+    fn told(&self, roles: &[&str], begin: Control, lift: Control) -> FaultKind<Control> {
+        let told = self.seats.iter().enumerate().filter(|(_, seat)| roles.contains(&seat.role()));
+        let nodes = NodeSet::new(self.seats.len(), told.map(|(at, _)| NodeId(at as u16)));
+        FaultKind::Control { nodes, begin, lift }
+    }
+
+    /// What an operator asks of a node of a ring.
+    fn ring_admin(&self, name: &str, begin: RingAdmin) -> FaultKind<Control> {
+        let named = self.find(name).filter(|node| self.seats[node.index()].role() == RING_NODE);
+        FaultKind::Control {
+            nodes: NodeSet::new(self.seats.len(), named),
+            begin: Control::Ring(begin),
+            lift: Control::Ring(RingAdmin::GiveUp),
+        }
+    }
+
+    /// A person makes a server primary, and tells everybody.
+    fn arranged(&self, name: &str) -> FaultKind<Control> {
+        let all = self.seats.len();
+        let nothing = FaultKind::Control {
+            nodes: NodeSet::new(all, std::iter::empty()),
+            begin: Control::Nothing,
+            lift: Control::Nothing,
+        };
+        let Some(primary) = self.find(name) else { return nothing };
+        let own = self.seats[primary.index()];
+        let Post::Mysql { shard, .. } = own.post else { return nothing };
+        if self.is_raft_server(primary) {
+            let begin = Control::Admin(Admin::HandOver { shard: shard as u16 - 1, to: primary });
+            return FaultKind::Control {
+                nodes: self.nodes_where(|node, _| self.is_raft_server(node)),
+                begin,
+                lift: Control::Nothing,
+            };
+        }
+        // A configuration service alone promotes.
+        if self.seats.iter().any(|seat| seat.part == own.part && seat.role() == CONFIG) {
+            return nothing;
+        }
+        let is_of_shard = |seat: &Seat| {
+            seat.part == own.part && matches!(seat.post, Post::Mysql { shard: other, .. } if other == shard)
+        };
+        let mut servers = (0..all).filter(|at| is_of_shard(&self.seats[*at])).map(|at| NodeId(at as u16));
+        let first = servers.next().unwrap_or(primary);
+        let last = servers.next_back().unwrap_or(first);
+        FaultKind::Control {
+            nodes: NodeSet::new(all, (0..all).map(|at| NodeId(at as u16))),
+            begin: Control::Arranged { primary, servers: (first, last) },
+            lift: Control::Nothing,
+        }
+    }
+
+    /// What a fault is on this cluster. A restart is a kill that is lifted at once.
+    pub fn resolve(&self, fault: &FaultSpec) -> FaultKind<Control> {
+        match fault {
+            FaultSpec::Crash { nodes, disk_lost } => {
+                FaultKind::Crash { nodes: self.machines(nodes), disk_lost: *disk_lost }
+            }
+            FaultSpec::Kill { nodes } | FaultSpec::Restart { nodes } => {
+                FaultKind::Kill { nodes: self.machines(nodes) }
+            }
+            FaultSpec::Pause { nodes } => FaultKind::Pause { nodes: self.machines(nodes) },
+            FaultSpec::SlowMachine { nodes, factor } => {
+                FaultKind::SlowMachine { nodes: self.machines(nodes), factor: *factor }
+            }
+            FaultSpec::SlowDisk { nodes, factor } => {
+                FaultKind::SlowDisk { nodes: self.machines(nodes), factor: *factor }
+            }
+            FaultSpec::Partition { groups } => FaultKind::Partition { group_of: self.groups(groups).into() },
+            FaultSpec::OneWayCut { from, to } => {
+                FaultKind::OneWayCut { from: self.select(from), to: self.select(to) }
+            }
+            FaultSpec::Loss { from, to, probability } => {
+                FaultKind::Loss { from: self.select(from), to: self.select(to), probability: *probability }
+            }
+            FaultSpec::Delay { from, to, extra } => {
+                FaultKind::Delay { from: self.select(from), to: self.select(to), extra: extra.clone() }
+            }
+            FaultSpec::Duplication { from, to, probability } => FaultKind::Duplication {
+                from: self.select(from),
+                to: self.select(to),
+                probability: *probability,
+            },
+            FaultSpec::ClockSkew { nodes, offset_ms } => {
+                FaultKind::ClockSkew { nodes: self.clocks(nodes), offset_ns: (offset_ms * 1e6) as i64 }
+            }
+            FaultSpec::ClockDrift { nodes, rate } => {
+                FaultKind::ClockDrift { nodes: self.machines(nodes), rate: *rate }
+            }
+            FaultSpec::ElectionTimeout { nodes } => FaultKind::Control {
+                nodes: self.candidates(nodes),
+                begin: Control::ElectionTimeout,
+                lift: Control::Nothing,
+            },
+            FaultSpec::RemoveVoter { node } => {
+                let server = self.find(node).filter(|server| self.is_raft_server(*server));
+                let nodes = self.nodes_where(|node, _| server.is_some() && self.is_raft_server(node));
+                let vote =
+                    |is_voter| server.map_or(Control::Nothing, |server| Control::Vote { server, is_voter });
+                FaultKind::Control { nodes, begin: vote(false), lift: vote(true) }
+            }
+            FaultSpec::Errors { nodes, share } => FaultKind::Control {
+                nodes: self.answering(nodes),
+                begin: Control::Errors(*share),
+                lift: Control::Errors(0.0),
+            },
+            FaultSpec::LoadSpike { factor } => FaultKind::Control {
+                nodes: self.clients(),
+                begin: Control::Client(ClientControl::LoadFactorBegins(*factor)),
+                lift: Control::Client(ClientControl::LoadFactorEnds(*factor)),
+            },
+            FaultSpec::Split { shard, at } => {
+                let shard = shard.saturating_sub(1);
+                let (name_point, hash_point) = (name_point(at, 0), hash_point(at).unwrap_or(0));
+                self.admin(Admin::Split { shard, name_point, hash_point }, Admin::GiveUpMove)
+            }
+            FaultSpec::Merge { shard, into } => {
+                let (shard, into) = (shard.saturating_sub(1), into.saturating_sub(1));
+                self.admin(Admin::Merge { shard, into }, Admin::GiveUpMove)
+            }
+            FaultSpec::SchemaChange { shard } => {
+                let shard = shard.saturating_sub(1);
+                self.admin(Admin::ChangeSchema { shard }, Admin::GiveUpSchemaChange { shard })
+            }
+            FaultSpec::Switchover { shard } => {
+                let begin = Admin::SwitchOver { shard: shard.saturating_sub(1) };
+                let is_of_shard = |seat: Seat| matches!(seat.post, Post::Mysql { shard: own, .. } if own == u32::from(*shard));
+                let nodes = self.nodes_where(|node, seat| {
+                    seat.role() == CONFIG || self.is_raft_server(node) && is_of_shard(seat)
+                });
+                FaultKind::Control { nodes, begin: Control::Admin(begin), lift: Control::Nothing }
+            }
+            FaultSpec::Rebuild { shard } => {
+                let begin = Admin::Rebuild { shard: shard.saturating_sub(1) };
+                self.told(&[MYSQL], Control::Admin(begin), Control::Nothing)
+            }
+            FaultSpec::LongTransaction { shard } => {
+                let shard = shard.saturating_sub(1);
+                let transaction = |is_open| Control::Admin(Admin::LongTransaction { shard, is_open });
+                self.told(&[MYSQL], transaction(true), transaction(false))
+            }
+            FaultSpec::Restore { shard, back_ms } => {
+                let shard = shard.saturating_sub(1);
+                let back = back_ms.map(SimDuration::from_ms_f64);
+                self.admin(Admin::Restore { shard, back }, Admin::GiveUpRestore { shard })
+            }
+            FaultSpec::Poison { share } => FaultKind::Control {
+                nodes: self.clients(),
+                begin: Control::Client(ClientControl::PoisonBegins(*share)),
+                lift: Control::Client(ClientControl::PoisonEnds(*share)),
+            },
+            FaultSpec::CountingBug { device } => {
+                self.told(&[WORKER, READER], Control::Bug(Some(*device)), Control::Bug(None))
+            }
+            FaultSpec::Recount {} => {
+                self.told(&[WORKER], Control::Workers(WorkerControl::Recount), Control::Nothing)
+            }
+            FaultSpec::Rebalance {} => self.told(&[BROKER], Control::Rebalance, Control::Nothing),
+            FaultSpec::ScaleWorkers { workers } => {
+                let scale = |workers| Control::Workers(WorkerControl::Scale { workers });
+                self.told(&[WORKER], scale(Some(*workers as usize)), scale(None))
+            }
+            FaultSpec::AddField { readers_after_ms } => {
+                let after = SimDuration::from_ms_f64(*readers_after_ms);
+                self.told(&[WORKER, READER], Control::AddField { after }, Control::Nothing)
+            }
+            FaultSpec::Rename { channel } => {
+                let begin = Control::Readers(ReaderControl::Rename { channel: *channel });
+                self.told(&[READER], begin, Control::Nothing)
+            }
+            FaultSpec::Join { node } => self.ring_admin(node, RingAdmin::Join),
+            FaultSpec::Leave { node } => self.ring_admin(node, RingAdmin::Leave),
+            FaultSpec::Promote { node } => self.arranged(node),
+            FaultSpec::Replace { node, by } => {
+                let dead = ring_node_number(node).map_or(u16::MAX, |number| (number - 1) as u16);
+                self.ring_admin(by, RingAdmin::Replace { dead })
+            }
+            FaultSpec::HotKey { share } => FaultKind::Control {
+                nodes: self.clients(),
+                begin: Control::Client(ClientControl::HotShareBegins(*share)),
+                lift: Control::Client(ClientControl::HotShareEnds(*share)),
+            },
+        }
+    }
+
+    /// The nodes that a fault acts on, for the picture.
+    pub fn acts_on(&self, fault: &FaultSpec) -> Vec<u16> {
+        let set = |selector: &&Selector| match fault {
+            FaultSpec::Crash { .. }
+            | FaultSpec::Kill { .. }
+            | FaultSpec::Restart { .. }
+            | FaultSpec::Pause { .. }
+            | FaultSpec::SlowMachine { .. }
+            | FaultSpec::ClockDrift { .. }
+            | FaultSpec::SlowDisk { .. } => self.machines(selector),
+            FaultSpec::ElectionTimeout { .. } => self.candidates(selector),
+            FaultSpec::ClockSkew { .. } => self.clocks(selector),
+            FaultSpec::Errors { .. } => self.answering(selector),
+            _ => self.select(selector),
+        };
+        let sets: Vec<NodeSet> = fault.selectors().iter().map(set).collect();
+        (0..self.seats.len() as u16)
+            .filter(|node| sets.iter().any(|set| set.contains(NodeId(*node))))
+            .collect()
+    }
+}

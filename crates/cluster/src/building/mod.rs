@@ -1,0 +1,19 @@
+//! Builds a world from a design.
+//!
+//! [`world`] creates a process and a machine for every node. It takes each part's settings from the `*_settings` modules, and its
+//! endpoints from [`routes`]. What stays fixed during the run is the [`blueprint`], which includes the [`directory`] of nodes and
+//! the source of truth of each row ([`records`]). The other modules of this crate read the result through a [`view`].
+
+pub mod blueprint;
+mod callers;
+mod consumer_settings;
+pub mod directory;
+mod front_settings;
+mod part_settings;
+pub mod records;
+mod ring_settings;
+mod routes;
+mod service_settings;
+mod sql_settings;
+pub mod view;
+pub mod world;

@@ -1,0 +1,104 @@
+//! From CDNs, queues, search indexes, providers, memory stores and autoscaling to what their nodes are set up with.
+
+use super::front_settings::ms;
+use super::routes::{callers, shards, takers, to_any, to_nearest};
+use super::world::Plan;
+use faultline_call::limiter::{Algorithm, Limit};
+use faultline_event_log::settings::Sync;
+use faultline_front::autoscaler::AutoscalerSettings;
+use faultline_front::edge::EdgeSettings;
+use faultline_front::memory_store::MemorySettings;
+use faultline_front::queue::QueueSettings;
+use faultline_front::search_index::IndexSettings;
+use faultline_front::third_party::ThirdPartySettings;
+use faultline_scenario::design::Content;
+use faultline_scenario::kind::Kind;
+use faultline_scenario::names::Post;
+use faultline_scenario::schema::{
+    AppSection, CachePartSection, CdnSection, QueueSection, SearchIndexSection, SyncPolicy, ThirdPartySection,
+};
+use std::rc::Rc;
+
+pub(super) fn edge_settings(plan: &Plan, part: usize, cdn: &CdnSection) -> EdgeSettings {
+    let readers = plan.all(|post| matches!(post, Post::Reader(_)));
+    EdgeSettings {
+        queries_from: (!readers.is_empty()).then(|| plan.traffic.keys.len() as u32),
+        origin: Rc::new(if readers.is_empty() { to_nearest(plan, part) } else { to_any(readers) }),
+        entries: cdn.entries,
+        ttl: ms(cdn.ttl_ms),
+        stale: ms(cdn.stale_ms),
+        joins: cdn.join_requests,
+        purged: if cdn.purge { takers(plan, part) } else { Vec::new() },
+        timeout: ms(cdn.timeout_ms),
+    }
+}
+
+pub(super) fn queue_settings(plan: &Plan, part: usize, queue: &QueueSection) -> QueueSettings {
+    let design = plan.design;
+    QueueSettings {
+        visibility: ms(queue.visibility_ms),
+        deliveries_max: Some(queue.deliveries_max).filter(|most| *most > 0),
+        is_ordered: queue.ordered,
+        is_durable: queue.durable,
+        messages_max: queue.messages_max as usize,
+        taken: plan.kinds_where(|data| {
+            design.parts_of(Kind::Service).any(|service| design.published_to(service, data) == Some(part))
+        }),
+        data: plan.data.clone(),
+        service: queue.service.clone(),
+    }
+}
+
+pub(super) fn index_settings(plan: &Plan, part: usize, index: &SearchIndexSection) -> IndexSettings {
+    IndexSettings {
+        shards: shards(plan, part),
+        refresh: ms(index.refresh_ms),
+        query_service: index.query_service.clone(),
+        write_service: index.write_service.clone(),
+    }
+}
+
+pub(super) fn third_party_settings(provider: &ThirdPartySection) -> ThirdPartySettings {
+    ThirdPartySettings {
+        latency: provider.latency.clone(),
+        errors: provider.errors,
+        limit: provider.calls_per_s.map(|requests| Limit {
+            algorithm: Algorithm::TokenBucket,
+            requests,
+            window: ms(1_000.0),
+        }),
+        has_idempotency_keys: provider.idempotency_keys,
+    }
+}
+
+pub(super) fn memory_settings(plan: &Plan, part: usize, cache: &CachePartSection) -> MemorySettings {
+    let sync = |policy| match policy {
+        SyncPolicy::EveryWrite => Sync::EveryBatch,
+        SyncPolicy::EveryMs(interval_ms) => Sync::Interval(ms(interval_ms)),
+    };
+    MemorySettings {
+        persistence: cache.persistence.map(sync),
+        expiry: cache.expire_ms.map(ms),
+        failover: ms(cache.failover_ms),
+        shards: shards(plan, part),
+        callers: callers(plan, part),
+        service: cache.service.clone(),
+    }
+}
+
+pub(super) fn autoscaler_settings(plan: &Plan, part: usize) -> AutoscalerSettings {
+    let Content::Service(service) = &plan.design.parts[part].content else {
+        unreachable!("only a service has an autoscaler")
+    };
+    let AppSection { nodes, autoscaling: Some(scaling), .. } = &**service else {
+        unreachable!("only autoscaling brings an autoscaler")
+    };
+    AutoscalerSettings {
+        processes: takers(plan, part),
+        least: *nodes as usize,
+        balancers: plan.design.callers_of(part).flat_map(|caller| takers(plan, caller)).collect(),
+        target_per_s: scaling.target_per_s,
+        interval: ms(scaling.interval_ms),
+        boot: ms(scaling.boot_ms),
+    }
+}

@@ -1,0 +1,195 @@
+//! The endpoints that each part calls, derived from the wires of a design.
+
+use super::world::{Plan, Setup};
+use faultline_engine::{NodeId, SimDuration};
+use faultline_front::settings::CacheNodes;
+use faultline_ring::settings::RingSettings;
+use faultline_scenario::design::Content;
+use faultline_scenario::kind::Kind;
+use faultline_scenario::names::Post;
+use faultline_scenario::schema::{ReadFrom, RingSection, SqlSection, VersionsMode};
+use faultline_service::settings::ServiceSettings;
+use faultline_sql::driver;
+use faultline_sql::settings::SqlSettings;
+use faultline_workload::client_settings::{ClientSettings, ServiceEndpoints, Updates};
+use faultline_workload::nearest::Nearest;
+use faultline_workload::probe::ProbeSettings;
+use faultline_workload::route::{Topology, Way};
+use std::rc::Rc;
+
+/// What clients of one part ask, and how.
+pub(super) fn client_settings(
+    plan: &Plan,
+    part: usize,
+    stores: &[Option<Setup>],
+    counting: Option<&ServiceSettings>,
+) -> Rc<ClientSettings> {
+    let called = plan.design.called_by(part).next().map(|wire| wire.to);
+    let calls_counting = plan.design.called_by(part).any(|wire| plan.design.kind_of(wire.to).counts_views());
+    if let Some(service) = counting.filter(|_| calls_counting) {
+        return viewers(plan, part, service);
+    }
+    let Some(called) = called else { return settings(plan, Way::default(), false, Updates::Direct) };
+    let has_choice = plan.design.called_by(part).count() > 1 || plan.design.kind_of(called) == Kind::Cdn;
+    let way = match has_choice || !plan.design.regions.is_empty() && !plan.design.is_store(called) {
+        true => to_nearest(plan, part),
+        // Their addresses are for browsers: a name leads to all of them.
+        false => Way {
+            tries_one_first: plan.design.kind_of(called) == Kind::LoadBalancer,
+            ..way_to(plan, called, stores)
+        },
+    };
+    let (sends_session, updates) = match &plan.design.parts[called].content {
+        Content::Database(sql) => (matches!(sql.reads, ReadFrom::ReadYourWritesWaitMs(_)), Updates::Direct),
+        Content::Ring(ring) => (false, updates(ring)),
+        _ => (false, Updates::Direct),
+    };
+    let reached = plan.kinds_where(|data| plan.design.asked_for(part, data).next().is_some());
+    let reach = (reached != plan.kinds_where(|_| true)).then(|| (plan.data.clone(), reached));
+    Rc::new(ClientSettings { reach, ..ClientSettings::clone(&settings(plan, way, sends_session, updates)) })
+}
+
+fn updates(ring: &RingSection) -> Updates {
+    match ring.versions {
+        VersionsMode::LastWriteWins => Updates::ReadFirst,
+        VersionsMode::Siblings => Updates::WithContext,
+        VersionsMode::GCounter | VersionsMode::PnCounter => Updates::Direct,
+        VersionsMode::CompareAndSet => Updates::CompareAndSet,
+    }
+}
+
+/// The way of users or of a CDN to all the parts that they are wired to.
+pub(super) fn to_nearest(plan: &Plan, router: usize) -> Way {
+    let Plan { scenario, design, seats, .. } = *plan;
+    let endpoints: Vec<NodeId> = design.called_by(router).flat_map(|wire| takers(plan, wire.to)).collect();
+    let places = |parts: Vec<usize>| {
+        let is_meant = |place: &u16| {
+            parts.is_empty()
+                || parts.contains(&usize::from(seats[endpoints[usize::from(*place)].index()].part))
+        };
+        (0..endpoints.len() as u16).filter(is_meant).collect()
+    };
+    let failover_ms = match &design.parts[router].content {
+        Content::Users(users) => users.failover_ms,
+        _ => 0.0,
+    };
+    let place = |node: &NodeId| {
+        (scenario.zone_of(design, seats[node.index()]), matches!(seats[node.index()].post, Post::Edge(_)))
+    };
+    let nearest = Nearest {
+        data: plan.data.clone(),
+        endpoints: design
+            .kinds(&scenario.workload)
+            .map(|data| [false, true].map(|is_write| places(design.routes(router, data, is_write))))
+            .collect(),
+        places: endpoints.iter().map(place).collect(),
+        regions: (0..scenario.zones.len() as u8).map(|zone| scenario.region_of_zone(zone)).collect(),
+        failover: SimDuration::from_ms_f64(failover_ms),
+    };
+    Way { sends_heartbeats: true, nearest: Some(nearest), ..to_any(endpoints) }
+}
+
+/// The nodes of a part that take requests.
+pub(super) fn takers(plan: &Plan, part: usize) -> Vec<NodeId> {
+    plan.nodes(part, |post| post != Post::Autoscaler)
+}
+
+/// The nodes of a cache or an index among which keys are divided. Of a cache with replicas, those are the first primaries.
+pub(super) fn shards(plan: &Plan, part: usize) -> CacheNodes {
+    let has_replicas = matches!(&plan.design.parts[part].content, Content::Cache(cache) if cache.replica && plan.design.is_store(part));
+    CacheNodes::new(
+        takers(plan, part).into_iter().step_by(1 + usize::from(has_replicas)).collect(),
+        plan.traffic.keys.clone(),
+    )
+}
+
+/// The way to a part, as whoever calls it knows it.
+pub(super) fn way_to(plan: &Plan, called: usize, stores: &[Option<Setup>]) -> Way {
+    match (&plan.design.parts[called].content, &stores[called]) {
+        (Content::Ring(ring), Some(Setup::Ring(settings))) => to_ring(ring, settings),
+        (Content::Database(sql), Some(Setup::Database(settings))) => to_database(plan, called, sql, settings),
+        (Content::Cache(_) | Content::SearchIndex(_), _) => {
+            shards(plan, called).way_among(takers(plan, called))
+        }
+        _ => to_any(takers(plan, called)),
+    }
+}
+
+/// Any of some nodes is asked for everything.
+pub(super) fn to_any(endpoints: Vec<NodeId>) -> Way {
+    Way { topology: Rc::new(Topology::any_of(endpoints.len())), endpoints, ..Way::default() }
+}
+
+fn to_ring(ring: &RingSection, settings: &RingSettings) -> Way {
+    let first = settings.atlas.view(settings.atlas.first());
+    Way {
+        endpoints: settings.nodes.clone(),
+        topology: Rc::new(first.topology(&settings.keys, ring.token_aware)),
+        regions: ring.region_aware.then(|| settings.data_centres.clone()),
+        sends_heartbeats: true,
+        stamps_writes: settings.client_timestamps,
+        ..Way::default()
+    }
+}
+
+/// To its query proxies or, where there are none, to whoever has a key.
+fn to_database(plan: &Plan, called: usize, sql: &SqlSection, settings: &SqlSettings) -> Way {
+    if sql.query_proxies > 0 {
+        let proxies = plan.nodes(called, |post| matches!(post, Post::QueryProxy(_)));
+        return Way { sends_heartbeats: true, ..to_any(proxies) };
+    }
+    let topology = driver::topology(settings, &settings.first_map, &[]);
+    Way { endpoints: driver::endpoints(settings), topology: Rc::new(topology), ..Way::default() }
+}
+
+/// Viewers: views go to collectors, questions to readers or to any edge of a CDN before them.
+fn viewers(plan: &Plan, part: usize, service: &ServiceSettings) -> Rc<ClientSettings> {
+    let writers = service.nodes.collectors.len() as u16;
+    let cdn = plan.design.called_by(part).find(|wire| plan.design.kind_of(wire.to) == Kind::Cdn);
+    let asked = cdn.map_or_else(|| service.nodes.readers.clone(), |wire| takers(plan, wire.to));
+    let endpoints = [service.nodes.collectors.clone(), asked].concat();
+    let settings = settings(plan, to_any(endpoints), false, Updates::Direct);
+    let sizes = service.tables.sizes;
+    let service = ServiceEndpoints {
+        writers,
+        follow_every: service.processing.tag_every,
+        window: sizes.window,
+        windows: sizes.windows,
+    };
+    Rc::new(ClientSettings { service: Some(service), probes: None, ..ClientSettings::clone(&settings) })
+}
+
+fn settings(plan: &Plan, way: Way, sends_session: bool, updates: Updates) -> Rc<ClientSettings> {
+    let workload = &plan.scenario.workload;
+    Rc::new(ClientSettings {
+        way: Rc::new(way),
+        sends_session,
+        updates,
+        timeout: SimDuration::from_ms_f64(workload.timeout_ms),
+        in_flight_max: workload.in_flight_max as usize,
+        probes: workload.probes.as_ref().map(|probes| ProbeSettings {
+            listed: probes.at_ms.iter().map(|ms| SimDuration::from_ms_f64(*ms)).collect(),
+            searching: probes.searching,
+        }),
+        service: None,
+        reach: None,
+    })
+}
+
+/// Nodes that call a part of a design themselves, and are told when it changes.
+pub(super) fn callers(plan: &Plan, called: usize) -> Vec<NodeId> {
+    let asks = |post| {
+        matches!(
+            post,
+            Post::Client(_) | Post::Service(_) | Post::Cache(_) | Post::Worker(_) | Post::Connector
+        )
+    };
+    let direct = |part: usize| match plan.design.parts[part].content {
+        Content::Users(_) | Content::Service(_) | Content::Cache(_) | Content::Database(_) => true,
+        // Those of a counting service ask a proxy.
+        Content::Workers(_) => plan.design.service().is_none(),
+        _ => false,
+    };
+    let callers = plan.design.callers_of(called).filter(|part| direct(*part));
+    callers.flat_map(|part| plan.nodes(part, asks)).collect()
+}

@@ -1,0 +1,237 @@
+//! From a sharded SQL cluster's part of a scenario to what its parts are set up with.
+
+use super::front_settings::{breaker, retries};
+use super::routes::callers;
+use super::world::Plan;
+use faultline_call::row_cache::Room;
+use faultline_engine::{NodeId, SimDuration};
+use faultline_scenario::names::Post;
+use faultline_scenario::schema::{
+    AcrossShardsMode, DatabaseEngine, FencingMode, IsolationLevel, LogSyncPolicy, RaftSection, ReadFrom,
+    ReplicationMode, ShardRange, SqlSection,
+};
+use faultline_sql::settings::{
+    AcrossShards, Backups, BufferPool, Buffering, Cache, Connections, Consensus, Engine, Failover, Fencing,
+    Isolation, LogSync, Pool, ReadRouting, Replication, Resharding, SchemaChange, Services, SqlSettings,
+    Storage, Transactions,
+};
+use faultline_sql::shard_map::{KeyRange, ShardEntry, ShardMap, Sharding, name_point};
+use faultline_workload::keys::KeySpace;
+use std::rc::Rc;
+
+/// Queries that a query proxy has under way at most.
+const QUERY_PROXY_IN_FLIGHT_MAX: usize = 16_384;
+
+/// Of one part of a valid design.
+pub(super) fn sql_settings(plan: &Plan, part: usize, sql: &SqlSection, keys: KeySpace) -> SqlSettings {
+    let ms = SimDuration::from_ms_f64;
+    let nodes = |wanted: fn(Post) -> bool| -> Vec<NodeId> { plan.nodes(part, wanted) };
+    let first_map = Rc::new(first_map(sql, plan, part));
+    let mut proxies = nodes(|post| matches!(post, Post::QueryProxy(_)));
+    proxies.extend(nodes(|post| matches!(post, Post::ShardProxy { .. })));
+    let callers = if sql.query_proxies == 0 { callers(plan, part) } else { Vec::new() };
+    SqlSettings {
+        keys,
+        sharding: first_map.sharding,
+        first_map,
+        config: nodes(|post| matches!(post, Post::Config(_))),
+        proxies,
+        callers,
+        tablets: sql.has_tablets(),
+        regions: plan.seats.iter().map(|seat| plan.scenario.region_of(plan.design, *seat)).collect(),
+        backup_store: nodes(|post| matches!(post, Post::BackupStore)).first().copied(),
+        backups: sql.backups.as_ref().map(|backups| Backups {
+            snapshot_every: ms(backups.snapshot_every_ms),
+            snapshots: backups.snapshots as usize,
+            binlog_every: ms(backups.binlog_every_ms),
+        }),
+        failover: Failover {
+            health_interval: ms(sql.health_check.interval_ms),
+            health_timeout: ms(sql.health_check.timeout_ms),
+            health_threshold: sql.health_check.threshold,
+            fencing: match sql.fencing_in_effect() {
+                FencingMode::None => Fencing::None,
+                FencingMode::SemiSync => Fencing::SemiSync,
+                FencingMode::LeaseMs(length) => Fencing::Lease(ms(length)),
+                FencingMode::ShutdownMs(off_for) => Fencing::Shutdown { off_for: ms(off_for) },
+            },
+            block: ms(sql.failover.block_ms),
+            cross_region: sql.failover.cross_region,
+            leader_lease: ms(sql.failover.leader_lease_ms),
+            switchover_max: ms(sql.failover.switchover_ms_max),
+            rebuild_by_hand: sql.failover.rebuild_by_hand,
+        },
+        proxy_timeout: ms(sql.proxy_timeout_ms),
+        proxy_in_flight_max: QUERY_PROXY_IN_FLIGHT_MAX,
+        deadlines: sql.deadlines,
+        retries: sql.retries.as_ref().map(retries),
+        breaker: sql.circuit_breaker.as_ref().map(breaker),
+        buffering: sql.buffering.as_ref().map(|buffering| Buffering {
+            size: buffering.size,
+            planned_only: buffering.planned_only,
+            window: ms(buffering.window_ms),
+            failover_max: ms(buffering.failover_ms_max),
+            failovers_apart: ms(buffering.failovers_apart_ms),
+            drain: buffering.drain_concurrency,
+        }),
+        reads: match sql.reads {
+            ReadFrom::Primary => ReadRouting::Primary,
+            ReadFrom::Replica => ReadRouting::Replica,
+            ReadFrom::WithinLagMs(bound) => ReadRouting::WithinLag(ms(bound)),
+            ReadFrom::ReadYourWritesWaitMs(wait) => ReadRouting::ReadYourWrites { wait: ms(wait) },
+        },
+        cache: Cache {
+            room: Room { entries: sql.cache.entries, bytes: sql.cache.bytes, ttl: ms(sql.cache.ttl_ms) },
+            coalescing: sql.cache.coalescing,
+            ignores_writes: sql.cache.ignores_writes,
+        },
+        pool: Pool {
+            connections: sql.pool_size,
+            queue: sql.pool_queue,
+            timeout: ms(sql.pool_timeout_ms),
+            shed_after: sql.shed_after_ms.map(ms),
+        },
+        connections: Connections {
+            max: sql.connections.max,
+            idle: ms(sql.connections.idle_ms),
+            login: ms(sql.connections.login_ms),
+            pages: sql.connections.pages,
+        },
+        replication: match sql.replication_in_effect() {
+            ReplicationMode::Asynchronous => Replication::Asynchronous,
+            ReplicationMode::SemiSynchronous { replicas, timeout_ms } => {
+                Replication::SemiSynchronous { replicas, timeout: ms(timeout_ms) }
+            }
+            ReplicationMode::Synchronous => Replication::Synchronous,
+            ReplicationMode::Raft => Replication::Raft(consensus(&sql.raft)),
+        },
+        binlog_send: SimDuration::from_ms_f64(sql.binlog_send_ms),
+        appliers: sql.appliers,
+        storage: Storage {
+            redo_log_sync: log_sync(sql.redo_log_sync),
+            binlog_sync: log_sync(sql.binlog_sync),
+            buffer_pool: sql
+                .buffer_pool
+                .as_ref()
+                .map(|pool| BufferPool { pages: pool.pages, rows_per_page: pool.rows_per_page }),
+            checkpoint_every: ms(sql.recovery.checkpoint_every_ms),
+            recovery_service: sql.recovery.service.clone(),
+            lock_wait_timeout: ms(sql.row_locks.wait_timeout_ms),
+            row_queue_max: sql.row_locks.queue,
+        },
+        encryption: sql.encryption.cost(),
+        resharding: Resharding {
+            chunk_rows: sql.resharding.chunk_rows,
+            chunk_every: ms(sql.resharding.chunk_every_ms),
+            write_pause_max: ms(sql.resharding.write_pause_ms_max),
+        },
+        schema_change: SchemaChange {
+            online: sql.schema_change.online && !sql.schema_change.instant,
+            instant: sql.schema_change.instant,
+            lock_wait: sql.schema_change.lock_wait_ms.map(ms),
+            row_service: sql.schema_change.row_service.clone(),
+            chunk_rows: sql.schema_change.chunk_rows,
+            chunk_every: ms(sql.schema_change.chunk_every_ms),
+            lag_max: ms(sql.schema_change.lag_ms_max),
+            cut_over_max: ms(sql.schema_change.cut_over_ms_max),
+        },
+        services: Services {
+            query_proxy: sql.query_proxy_service.clone(),
+            shard_proxy: sql.shard_proxy_service.clone(),
+            read: sql.read_service.clone(),
+            row: sql.row_service.clone(),
+            write: sql.write_service.clone(),
+            apply: sql.apply_service.clone(),
+        },
+        transactions: transactions(plan, sql),
+    }
+}
+
+/// None if the run has only single reads and writes, and nobody has chosen an engine or a level.
+fn transactions(plan: &Plan, sql: &SqlSection) -> Option<Transactions> {
+    let isolation = match sql.isolation_in_effect() {
+        IsolationLevel::ReadUncommitted => Isolation::ReadUncommitted,
+        IsolationLevel::ReadCommitted => Isolation::ReadCommitted,
+        IsolationLevel::Default | IsolationLevel::RepeatableRead => Isolation::RepeatableRead,
+        IsolationLevel::Serializable => Isolation::Serializable,
+    };
+    let is_chosen = (sql.engine, sql.isolation) != (DatabaseEngine::Mysql, IsolationLevel::Default);
+    let is_needed = plan.design.service().is_none() && (is_chosen || plan.scenario.has_transactions());
+    let (ms, section) = (SimDuration::from_ms_f64, &sql.transactions);
+    is_needed.then(|| Transactions {
+        engine: match sql.engine {
+            DatabaseEngine::Mysql => Engine::MySql,
+            DatabaseEngine::Postgresql => Engine::PostgreSql,
+        },
+        isolation,
+        across_shards: match section.across_shards {
+            AcrossShardsMode::Refused => AcrossShards::Refused,
+            AcrossShardsMode::BestEffort => AcrossShards::BestEffort,
+            AcrossShardsMode::TwoPhase => AcrossShards::TwoPhase,
+        },
+        deadlock_timeout: ms(section.deadlock_timeout_ms),
+        idle_timeout: ms(section.idle_timeout_ms),
+        resolve_after: ms(section.resolve_after_ms),
+    })
+}
+
+fn consensus(raft: &RaftSection) -> Consensus {
+    let timeout = SimDuration::from_ms_f64(raft.election_timeout_ms);
+    Consensus {
+        election_timeout: (timeout, timeout.scaled(1.0 + raft.election_spread)),
+        heartbeat: SimDuration::from_ms_f64(raft.heartbeat_ms),
+        pre_vote: raft.pre_vote,
+        check_quorum: raft.check_quorum,
+        lease_reads: raft.lease_reads,
+        entries_kept: raft.entries_kept.into(),
+    }
+}
+
+fn log_sync(policy: LogSyncPolicy) -> LogSync {
+    match policy {
+        LogSyncPolicy::EveryWrite => LogSync::EveryCommit,
+        LogSyncPolicy::EveryWrites(commits) => LogSync::EveryCommits(commits),
+        LogSyncPolicy::EveryMs(interval) => LogSync::Interval(SimDuration::from_ms_f64(interval)),
+    }
+}
+
+/// The map as an operator sets it up.
+fn first_map(sql: &SqlSection, plan: &Plan, part: usize) -> ShardMap {
+    let (sharding, ranges) = match sql.hash_shards {
+        Some(count) => (Sharding::ByHash, hash_ranges(count)),
+        None => (Sharding::ByName, sql.shards.iter().map(name_range).collect()),
+    };
+    let spares = (0..sql.spare_shards).map(|_| None);
+    let ranges = ranges.into_iter().map(Some).chain(spares);
+    let entries = ranges.zip(1..).map(|(range, shard)| {
+        let servers = |post| matches!(post, Post::Mysql { shard: own, .. } if own == shard);
+        let nodes = plan.nodes(part, servers);
+        let proxies = |post| matches!(post, Post::ShardProxy { shard: own, .. } if own == shard);
+        let proxies = plan.nodes(part, proxies);
+        ShardEntry {
+            range,
+            proxies,
+            primary: nodes[0],
+            epoch: 1,
+            stamp: 1,
+            serving: true,
+            switches_over: false,
+            nodes,
+        }
+    });
+    ShardMap::new(1, sharding, entries.collect())
+}
+
+/// All places in equal parts.
+fn hash_ranges(count: u32) -> Vec<KeyRange> {
+    let start = |part: u32| ((u64::from(part) << 32) / u64::from(count)) as u32;
+    let end = |part: u32| if part + 1 == count { u32::MAX } else { start(part + 1) - 1 };
+    (0..count).map(|part| KeyRange { from: start(part), to: end(part) }).collect()
+}
+
+/// Whatever stands before A belongs to the first range, whatever after Z to the last.
+fn name_range(range: &ShardRange) -> KeyRange {
+    let from = if range.from == "A" { 0 } else { name_point(&range.from, 0) };
+    let to = if range.to == "Z" { u32::MAX } else { name_point(&range.to, u8::MAX) };
+    KeyRange { from, to }
+}

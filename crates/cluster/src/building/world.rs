@@ -1,0 +1,459 @@
+//! Builds a world from a design: settings of every part, then a process and a machine for every node.
+//!
+//! Whom a part calls follows from its wires ([`routes`](super::routes)).
+
+use super::blueprint::{machine_of, start_ms_of};
+use super::callers;
+use super::ring_settings::ring_settings;
+use super::routes::client_settings;
+use super::service_settings::service_settings;
+use super::sql_settings::sql_settings;
+use crate::role::Role;
+use faultline_engine::machine::CORES_UNLIMITED;
+use faultline_engine::{
+    DiskSpeed, Distribution, NetworkSpec, NodeId, NodeSpec, Purpose, SimDuration, Stream, World,
+};
+use faultline_event_log::settings::Log;
+use faultline_front::edge::EdgeSettings;
+use faultline_front::memory_store::MemorySettings;
+use faultline_front::queue::QueueSettings;
+use faultline_front::search_index::IndexSettings;
+use faultline_front::settings::{AppSettings, BalancerSettings, CacheSettings, ConsumerSettings};
+use faultline_front::third_party::ThirdPartySettings;
+use faultline_ring::message::{
+    CLASS_READ_REQUEST, CLASS_READ_RESPONSE, CLASS_WRITE_ACKNOWLEDGEMENT, CLASS_WRITE_REQUEST, LAST_CLASS,
+};
+use faultline_ring::ring_node::RingNode;
+use faultline_ring::settings::RingSettings;
+use faultline_ring::token_ring::TokenRing;
+use faultline_scenario::design::{Content, Design, Wire};
+use faultline_scenario::meaning::Meaning;
+use faultline_scenario::names::{Post, Seat, seats};
+use faultline_scenario::requests;
+use faultline_scenario::schema::{
+    DiskSection, LegDelays, MachineSection, PayloadBytes, Scenario, WorkloadSection,
+};
+use faultline_service::settings::{ObjectStoreSpeed, ServiceSettings};
+use faultline_sql::backup_store::BackupStore;
+use faultline_sql::config_service::ConfigService;
+use faultline_sql::mysql::MySql;
+use faultline_sql::query_proxy::QueryProxy;
+use faultline_sql::settings::SqlSettings;
+use faultline_sql::shard_map::ShardMap;
+use faultline_sql::shard_proxy::ShardProxy;
+use faultline_workload::client::Client;
+use faultline_workload::client_settings::ClientSettings;
+use faultline_workload::data::{Carried, Kinds};
+use faultline_workload::generator::{Generated, Generator, QueryShares, Source, Traffic};
+use faultline_workload::keys::KeySpace;
+use faultline_workload::operation::KeyId;
+use faultline_workload::recorded::Recording;
+use faultline_workload::shape::Shape;
+use faultline_workload::zipf::Zipf;
+use std::rc::Rc;
+
+/// The rows that workers make of others where no kind of data is named for them. A new one takes the place of an old one.
+const DERIVED_ROWS: u32 = 1_024;
+
+/// The traffic that all clusters of a run share.
+pub fn traffic(scenario: &Scenario, recording: Option<Rc<Recording>>) -> Rc<Traffic> {
+    let workload = &scenario.workload;
+    let (keys, source) = match recording {
+        Some(recording) => (KeySpace::recorded(recording.keys.clone()), Source::Recorded(recording)),
+        None => {
+            let payload_bytes = match workload.payload_bytes {
+                PayloadBytes::Constant(bytes) => [bytes, bytes],
+                PayloadBytes::Uniform(range) => range,
+            };
+            let generated = Generated {
+                rate_per_s: workload.rate_per_s,
+                reads: workload.reads,
+                deletes: workload.deletes,
+                decrements: workload.decrements,
+                queries: queries(workload),
+                popularity: Zipf::new(workload.keys, workload.zipf_theta),
+                payload_bytes,
+                requests: requests::kinds(workload),
+                contention: workload.contention,
+                shape: Shape {
+                    ramp: workload
+                        .ramp
+                        .as_ref()
+                        .map(|ramp| (ramp.from, SimDuration::from_ms_f64(ramp.over_ms))),
+                    day: workload
+                        .day
+                        .as_ref()
+                        .map(|day| (day.night, SimDuration::from_ms_f64(day.length_ms))),
+                },
+            };
+            (KeySpace::generated(workload.keys), Source::Generated(generated))
+        }
+    };
+    let shares: Vec<f64> = workload.data.values().map(|data| data.share).collect();
+    let derives = |cluster| {
+        Design::of(cluster).wires.iter().any(|wire| wire.meaning == Meaning::Derives && wire.into.is_none())
+    };
+    let derived = if scenario.clusters.iter().any(derives) { DERIVED_ROWS } else { 0 };
+    let name = |row: u32| format!("{}-derived-{row}", char::from(b'A' + (row % 26) as u8));
+    let kinds = Kinds::new(&shares);
+    let keys = with_shard_key(keys, workload, &kinds);
+    let (keys, data) = with_keys_of(scenario, keys, kinds, (0..derived).map(name).collect());
+    let mut sizes: Vec<Option<u32>> = workload.data.values().map(|data| data.bytes).collect();
+    if sizes.iter().all(Option::is_none) {
+        sizes.clear();
+    }
+    let derived = keys.len() as u32 - derived..keys.len() as u32;
+    Rc::new(Traffic {
+        keys,
+        data,
+        source,
+        clients: workload.clients,
+        counts: workload.counts,
+        sizes,
+        derived,
+    })
+}
+
+/// Extends the keys and kinds of data of a workload by the keys that only the script uses, and by `further`.
+fn with_keys_of(
+    scenario: &Scenario,
+    keys: KeySpace,
+    kinds: Kinds,
+    further: Vec<String>,
+) -> (KeySpace, Kinds) {
+    let Some(script) = scenario.script.as_ref().filter(|_| !scenario.counts_views()) else {
+        return (if further.is_empty() { keys } else { keys.with_scripted(further) }, kinds);
+    };
+    let mut own = script.all_keys();
+    own.retain(|key| keys.find(&key.to_string()).is_none());
+    let kinds = kinds
+        .with_scripted(keys.len() as KeyId, own.iter().map(|key| scenario.workload.kind_of(key)).collect());
+    (keys.with_scripted(own.iter().map(ToString::to_string).chain(further).collect()), kinds)
+}
+
+/// Gives rows the values of the workload's shard key. A row has the same value in every run.
+fn with_shard_key(keys: KeySpace, workload: &WorkloadSection, kinds: &Kinds) -> KeySpace {
+    let Some(shard_key) = &workload.shard_key else { return keys };
+    let has_it = |data: &str| shard_key.data.is_empty() || shard_key.data.iter().any(|named| named == data);
+    let by_kind: Vec<bool> = workload.kinds_of_data().map(has_it).collect();
+    let sizes = Zipf::new(shard_key.values, shard_key.zipf_theta);
+    let mut stream = Stream::named(0, Purpose::Key, "shard key");
+    keys.with_shard_key(|key| by_kind[kinds.of(key)].then(|| sizes.sample(&mut stream) - 1))
+}
+
+/// The traffic of one client: that of all, but with the rate and the mix of its group.
+fn traffic_of(plan: &Plan, client: u32) -> Rc<Traffic> {
+    let workload = &plan.scenario.workload;
+    let group = workload.clients_of_groups().find(|(.., clients)| clients.contains(&client));
+    let (Some((_, group, clients)), Source::Generated(all)) = (group, &plan.traffic.source) else {
+        return Rc::clone(plan.traffic);
+    };
+    let share = group.share / workload.groups.values().map(|group| group.share).sum::<f64>();
+    let mut own = workload.clone();
+    own.requests.retain(|name, _| group.requests.is_empty() || group.requests.contains(name));
+    let generated = Generated {
+        rate_per_s: all.rate_per_s * share * f64::from(workload.clients) / clients.len() as f64,
+        reads: group.reads.unwrap_or(all.reads),
+        requests: if group.requests.is_empty() { all.requests.clone() } else { requests::kinds(&own) },
+        ..all.clone()
+    };
+    Rc::new(Traffic { source: Source::Generated(generated), ..Traffic::clone(plan.traffic) })
+}
+
+fn queries(workload: &WorkloadSection) -> QueryShares {
+    let WorkloadSection { scans, tops, joins, query_rows, .. } = *workload;
+    let rows = if scans + tops + joins > 0.0 { query_rows } else { 0 };
+    QueryShares { scans, tops, joins, rows }
+}
+
+/// A cluster that is about to start: its seats in the order of its nodes, and its world.
+pub struct Built {
+    pub seats: Vec<Seat>,
+    pub world: World<Role>,
+    /// A ring's tokens when it starts.
+    pub ring: Option<Rc<TokenRing>>,
+    pub neighbours: Vec<Vec<u16>>,
+    /// By part: the first map of a database.
+    pub maps: Vec<Option<Rc<ShardMap>>>,
+    /// The service in front of it.
+    pub service: Option<Rc<ServiceSettings>>,
+}
+
+/// A design whose parts are being set up.
+pub(super) struct Plan<'a> {
+    pub scenario: &'a Scenario,
+    pub design: &'a Design,
+    pub seats: &'a [Seat],
+    pub traffic: &'a Rc<Traffic>,
+    /// Of which of the design's kinds of data each row is.
+    pub data: Kinds,
+    pub seed: u64,
+}
+
+impl Plan<'_> {
+    /// Nodes of one part that have some post in it.
+    pub fn nodes(&self, part: usize, wanted: impl Fn(Post) -> bool) -> Vec<NodeId> {
+        let of_part = |seat: &Seat| usize::from(seat.part) == part && wanted(seat.post);
+        let found = self.seats.iter().enumerate().filter(|(_, seat)| of_part(seat));
+        found.map(|(at, _)| NodeId(at as u16)).collect()
+    }
+
+    /// The kinds of data that go along a wire.
+    pub fn carried(&self, wire: &Wire) -> Carried {
+        self.kinds_where(|data| self.design.carries(wire, data))
+    }
+
+    /// The kinds of data that something is true of.
+    pub fn kinds_where(&self, is_meant: impl Fn(&str) -> bool) -> Carried {
+        let kinds = self.design.kinds(&self.scenario.workload).enumerate();
+        Carried::of(kinds.filter(|(_, name)| is_meant(name)).map(|(kind, _)| kind))
+    }
+
+    /// Nodes with some post in any part.
+    pub fn all(&self, wanted: impl Fn(Post) -> bool) -> Vec<NodeId> {
+        (0..self.design.parts.len()).flat_map(|part| self.nodes(part, &wanted)).collect()
+    }
+}
+
+/// What a part is set up with. The parts of a counting service share one.
+#[derive(Clone)]
+pub(super) enum Setup {
+    Database(Rc<SqlSettings>),
+    Ring(Rc<RingSettings>),
+    Counting(Rc<ServiceSettings>),
+    Users(Rc<ClientSettings>),
+    LoadBalancer(Rc<BalancerSettings>),
+    Service(Rc<AppSettings>),
+    Cache(Rc<CacheSettings>),
+    EventLog(Rc<Log>),
+    Workers(Rc<ConsumerSettings>),
+    ObjectStore(Rc<ObjectStoreSpeed>),
+    MemoryStore(Rc<MemorySettings>),
+    Cdn(Rc<EdgeSettings>),
+    Queue(Rc<QueueSettings>),
+    SearchIndex(Rc<IndexSettings>),
+    ThirdParty(Rc<ThirdPartySettings>),
+}
+
+/// Of which of a design's kinds of data each row is.
+pub(crate) fn data_of(scenario: &Scenario, design: &Design, traffic: &Traffic) -> Kinds {
+    match design.has_own_kinds() {
+        true => Kinds::new(&vec![1.0; design.kinds(&scenario.workload).count()]),
+        false => traffic.data.clone(),
+    }
+}
+
+/// Builds one cluster.
+pub fn build(scenario: &Scenario, design: &Design, traffic: &Rc<Traffic>, seed: u64) -> Built {
+    let seats = seats(design, &scenario.workload);
+    let plan =
+        Plan { scenario, design, seats: &seats, traffic, data: data_of(scenario, design, traffic), seed };
+    let setups = set_up(&plan);
+    let nodes = seats.iter().enumerate().map(|(node, seat)| {
+        let name = design.node_name(*seat);
+        let offset =
+            clocks(design, usize::from(seat.part)).map_or(0, |clocks| clock_offset_ns(clocks, seed, &name));
+        let process = role(&plan, (NodeId(node as u16), *seat), &setups);
+        (node_spec(scenario, design, *seat, offset), process)
+    });
+    let network = match design.ring() {
+        Some(ring) => with_legs(network(scenario), &ring.legs),
+        None => network(scenario),
+    };
+    let world = World::new(seed, network, nodes.collect());
+    let setup = |part: Option<usize>| part.map(|part| &setups[part]);
+    let ring = match setup(design.main_ring()) {
+        Some(Setup::Ring(settings)) => Some(settings),
+        _ => None,
+    };
+    let map = |setup: &Setup| match setup {
+        Setup::Database(settings) => Some(Rc::clone(&settings.first_map)),
+        _ => None,
+    };
+    let service = setups.iter().find_map(|setup| match setup {
+        Setup::Counting(settings) => Some(Rc::clone(settings)),
+        _ => None,
+    });
+    Built {
+        world,
+        neighbours: ring.map_or_else(Vec::new, |ring| ring.membership.neighbours.clone()),
+        ring: ring.map(|ring| Rc::clone(&ring.atlas.view(ring.atlas.first()).current)),
+        maps: setups.iter().map(map).collect(),
+        service,
+        seats,
+    }
+}
+
+/// Sets every part up: stores first, then whoever calls them.
+fn set_up(plan: &Plan) -> Vec<Setup> {
+    let counting = plan.design.service().map(|service| Rc::new(service_settings(plan, service)));
+    let store = |(part, content): (usize, &Content)| match content {
+        Content::Database(sql) => {
+            let keys = match &counting {
+                // Counts are in the ring, if there is one, and titles here.
+                Some(service) if plan.design.ring().is_some() => service.metadata_tables.keys().clone(),
+                Some(service) => service.tables.keys().clone(),
+                None => plan.traffic.keys.clone(),
+            };
+            Some(Setup::Database(Rc::new(sql_settings(plan, part, sql, keys))))
+        }
+        Content::Ring(ring) => {
+            let keys = match &counting {
+                Some(service) => service.tables.keys().clone(),
+                None => plan.traffic.keys.in_partitions(ring.rows_per_partition.unwrap_or(1)),
+            };
+            Some(Setup::Ring(Rc::new(ring_settings(plan, part, ring, keys))))
+        }
+        _ => None,
+    };
+    let contents = || plan.design.parts.iter().map(|part| &part.content).enumerate();
+    let stores: Vec<Option<Setup>> = contents().map(store).collect();
+    let callers = contents().map(|(part, content)| match content {
+        Content::Users(_) => Some(Setup::Users(client_settings(plan, part, &stores, counting.as_deref()))),
+        Content::Database(_) | Content::Ring(_) => None,
+        Content::LoadBalancer(_) | Content::Service(_) | Content::Cache(_) | Content::Cdn(_) => {
+            callers::set_up(plan, part, &stores)
+        }
+        _ => match &counting {
+            Some(counting) => Some(Setup::Counting(Rc::clone(counting))),
+            None => callers::set_up(plan, part, &stores),
+        },
+    });
+    let callers: Vec<Option<Setup>> = callers.collect();
+    let setups = stores.into_iter().zip(callers).map(|(store, caller)| store.or(caller));
+    setups.map(|setup| setup.expect("every part has settings")).collect()
+}
+
+/// What a node runs.
+fn role(plan: &Plan, (node, seat): (NodeId, Seat), setups: &[Setup]) -> Role {
+    let (region, setup) = (|| plan.scenario.region_of(plan.design, seat), &setups[usize::from(seat.part)]);
+    match (seat.post, setup) {
+        (Post::Client(number), Setup::Users(settings)) => {
+            // Every design of a run is asked for the same things, whatever its users are called.
+            let name = seat.post.name();
+            let region = match () {
+                () if settings.way.nearest.is_some() => plan.scenario.zone_of(plan.design, seat),
+                () if plan.design.ring().is_some() => region(),
+                () => 0,
+            };
+            let generator = Generator::new(traffic_of(plan, number - 1), plan.seed, number - 1, &name);
+            Role::Client(Box::new(Client::new(Rc::clone(settings), generator, plan.seed, (&name, region))))
+        }
+        (Post::RingNode(number), Setup::Ring(settings)) => {
+            Role::Ring(Box::new(RingNode::new(Rc::clone(settings), number as u16 - 1)))
+        }
+        (Post::Connector, _) => callers::connector(plan, (node, seat), setups),
+        (post, Setup::Database(settings)) => sql_role(post, Rc::clone(settings)),
+        _ => callers::role(plan, (node, seat), setup),
+    }
+}
+
+fn sql_role(post: Post, settings: Rc<SqlSettings>) -> Role {
+    match post {
+        Post::QueryProxy(_) => Role::QueryProxy(Box::new(QueryProxy::new(settings))),
+        Post::Config(number) => Role::Config(Box::new(ConfigService::new(settings, number as usize - 1))),
+        Post::ShardProxy { shard, .. } => {
+            Role::ShardProxy(Box::new(ShardProxy::new(settings, shard as usize - 1)))
+        }
+        Post::Mysql { shard, .. } => Role::MySql(Box::new(MySql::new(settings, shard as usize - 1))),
+        Post::BackupStore => {
+            let backups = settings.backups.expect("only with backups is there a store");
+            Role::BackupStore(Box::new(BackupStore::new(settings, backups)))
+        }
+        _ => unreachable!("{post:?} is no post of a database"),
+    }
+}
+
+fn node_spec(scenario: &Scenario, design: &Design, seat: Seat, clock_offset_ns: i64) -> NodeSpec {
+    let found = machine_of(design, seat);
+    let is_paid = found.is_some();
+    let (machine, disk) = match found {
+        Some((machine, disk)) => (machine.clone(), disk.cloned().unwrap_or_default()),
+        None => free_machine(design),
+    };
+    NodeSpec {
+        name: design.node_name(seat),
+        zone: scenario.zone_of(design, seat),
+        cores: machine.cores,
+        queue_limit: machine.queue_limit,
+        disk: DiskSpeed {
+            read: disk.read,
+            sync: disk.fsync,
+            channels: disk.channels as u16,
+            spacing: if is_paid && machine.provisioned_iops > 0.0 {
+                SimDuration((1e9 / machine.provisioned_iops + 0.5) as u64)
+            } else {
+                SimDuration::ZERO
+            },
+        },
+        clock_offset_ns,
+        start_time: SimDuration::from_ms_f64(start_ms_of(design, seat)),
+    }
+}
+
+/// What clients and managed stores have: cores without limit, the queue and the disk of their store's machines.
+fn free_machine(design: &Design) -> (MachineSection, DiskSection) {
+    let (machine, disk) = match (design.ring(), design.sql()) {
+        (Some(ring), _) => (ring.machine.clone(), ring.disk.clone()),
+        (None, Some(sql)) => (sql.proxy_machine.clone(), sql.disk.clone()),
+        (None, None) => Default::default(),
+    };
+    (MachineSection { cores: CORES_UNLIMITED, ..machine }, disk)
+}
+
+/// How wrong the clocks of a part are. A ring says it of its own nodes, and of callers that stamp its writes.
+fn clocks(design: &Design, part: usize) -> Option<&Distribution> {
+    if let Content::Ring(ring) = &design.parts[part].content {
+        return Some(&ring.clock_offset);
+    }
+    design.called_by(part).find_map(|wire| match &design.parts[wire.to].content {
+        Content::Ring(ring) if ring.client_timestamps => Some(&ring.clock_offset),
+        _ => None,
+    })
+}
+
+/// A draw before or after true time, each as likely.
+fn clock_offset_ns(offset: &Distribution, seed: u64, name: &str) -> i64 {
+    let mut stream = Stream::named(seed, Purpose::Clock, name);
+    let size = offset.sample(&mut stream).0 as i64;
+    if stream.chance(0.5) { -size } else { size }
+}
+
+fn network(scenario: &Scenario) -> NetworkSpec {
+    let section = &scenario.network;
+    let zones = scenario.zones.len();
+    let region = |zone: usize| scenario.region_of_zone(zone as u8);
+    let delay = |from: usize, to: usize| match (from == to, region(from) == region(to)) {
+        (true, _) => section.same_zone.clone(),
+        (false, true) => section.cross_zone.clone(),
+        (false, false) => section.cross_region.clone(),
+    };
+    let delays = (0..zones * zones).map(|at| delay(at / zones, at % zones)).collect();
+    NetworkSpec {
+        zones,
+        regions: (0..zones).map(region).collect(),
+        delays,
+        local_delay: Distribution::constant_ms(0.0),
+        class_delays: Vec::new(),
+        class_zone_extras: Vec::new(),
+        loss: section.loss,
+        bandwidth: section.bandwidth_mbit_per_s.map(|mbit| mbit / 8_000.0),
+        stream_timeout: SimDuration::from_ms_f64(section.stream_timeout_ms),
+    }
+}
+
+/// A network on which the legs of a quorum operation have delays of their own.
+fn with_legs(network: NetworkSpec, legs: &LegDelays) -> NetworkSpec {
+    let mut class_delays = vec![None; usize::from(LAST_CLASS) + 1];
+    let mut class_zone_extras = class_delays.clone();
+    for (class, delay) in [
+        (CLASS_WRITE_REQUEST, &legs.write_request),
+        (CLASS_WRITE_ACKNOWLEDGEMENT, &legs.write_acknowledgement),
+        (CLASS_READ_REQUEST, &legs.read_request),
+        (CLASS_READ_RESPONSE, &legs.read_response),
+    ] {
+        class_delays[usize::from(class)] = delay.clone();
+        class_zone_extras[usize::from(class)] = legs.cross_zone_extra.clone();
+    }
+    NetworkSpec { class_delays, class_zone_extras, ..network }
+}

@@ -1,0 +1,122 @@
+//! Attributes failed requests to [root causes](super::root_cause).
+//!
+//! A request fails some time after it began to wait, and the fault may be over by then. So a diagnosis is made in every bucket in which
+//! something is wrong, and failures are attributed to the last cause that was seen while they waited.
+
+use super::root_cause::Diagnosis;
+use crate::building::view::ClusterView;
+use crate::measuring::trouble::{RootCause, Trouble};
+use crate::role::Role;
+use faultline_engine::{SimDuration, SimTime};
+use faultline_measure::recorder::Counts;
+
+/// Causes that are kept of one run; later ones go unnamed.
+const CAUSES_MAX: usize = 64;
+/// Retries per request from which there is a retry storm.
+const STORM_RETRIES: f64 = 0.5;
+
+/// A cause, and what it has cost.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Blamed {
+    pub cause: RootCause,
+    /// When it was first and last seen.
+    pub since: SimTime,
+    pub until: SimTime,
+    /// Requests that failed or got no answer because of it.
+    pub failures: u64,
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct Blame {
+    /// In the order in which they were first seen.
+    all: Vec<Blamed>,
+    latest: usize,
+    /// When failures were last put down to the latest one.
+    failed_at: Option<SimTime>,
+    retries: u64,
+    pub is_retry_storm: bool,
+}
+
+impl Blamed {
+    /// A node that starts after a crash or a kill is still away because of that.
+    fn covers(&self, cause: &RootCause) -> bool {
+        let (own, other) = (self.cause.trouble, cause.trouble);
+        let is_aftermath = other == Trouble::Starting && matches!(own, Trouble::Dead | Trouble::Killed);
+        self.cause.node == cause.node && (own.name() == other.name() || is_aftermath)
+    }
+}
+
+impl Blame {
+    /// All causes of waiting and failure so far, in the order in which they were first seen.
+    pub fn all(&self) -> &[Blamed] {
+        &self.all
+    }
+
+    /// The cause of the most failures, if there were any.
+    pub fn most_blamed(&self) -> Option<&Blamed> {
+        self.all
+            .iter()
+            .filter(|blamed| blamed.failures > 0)
+            .min_by_key(|blamed| std::cmp::Reverse(blamed.failures))
+    }
+
+    /// The cause of the requests that failed within the last `span`, if any did.
+    pub fn cause_within(&self, now: SimTime, span: SimDuration) -> Option<&RootCause> {
+        let is_recent = self.failed_at.is_some_and(|at| now.since(at) <= span);
+        self.all.get(self.latest).filter(|_| is_recent).map(|blamed| &blamed.cause)
+    }
+
+    /// Attributes the failures of the last bucket to a cause, and returns its index in [`all`](Self::all).
+    pub fn observe(
+        &mut self,
+        view: ClusterView,
+        loads: &[f32],
+        counts: &Counts,
+        patience: SimDuration,
+    ) -> Option<usize> {
+        let retries = view.world.node_ids().map(|node| match view.world.process(node) {
+            Role::QueryProxy(proxy) => proxy.retries(),
+            Role::Service(service) => service.retries(),
+            _ => 0,
+        });
+        let retries: u64 = retries.sum();
+        let more = retries.saturating_sub(std::mem::replace(&mut self.retries, retries));
+        self.is_retry_storm = more > 0 && more as f64 >= STORM_RETRIES * counts.invoked as f64;
+        let is_any_down = || view.world.node_ids().any(|node| view.world.body(node).is_down());
+        if counts.failures() == 0 && view.world.active_faults().is_empty() && !is_any_down() {
+            return None;
+        }
+        let (now, cause) =
+            (view.world.now(), Diagnosis { view, loads, is_retry_storm: self.is_retry_storm }.root_cause());
+        let Blame { all, latest, failed_at, .. } = self;
+        let is_recent = |blamed: &Blamed| now.since(blamed.until) <= patience;
+        // What piled up during a fault fills nodes for a moment afterwards.
+        let has_fault =
+            all.get(*latest).is_some_and(|blamed| is_recent(blamed) && !blamed.cause.trouble.is_of_load());
+        if let Some(cause) = cause.filter(|cause| !(has_fault && cause.trouble.is_of_load())) {
+            // One cut parts many nodes, and is one cause.
+            let is_same_cut = |blamed: &Blamed| {
+                let is_of_links = matches!(cause.trouble, Trouble::CutOff { .. } | Trouble::BadLink { .. });
+                is_of_links && is_recent(blamed) && blamed.cause.trouble.name() == cause.trouble.name()
+            };
+            let known = all.iter().position(|blamed| blamed.covers(&cause) || is_same_cut(blamed));
+            if known.is_none() && all.len() == CAUSES_MAX {
+                return None;
+            }
+            *latest = known.unwrap_or(all.len());
+            if known.is_none() {
+                all.push(Blamed { cause: cause.clone(), since: now, until: now, failures: 0 });
+            }
+            let blamed = &mut all[*latest];
+            blamed.until = now;
+            // The description follows the current state until a failure is attributed to it.
+            if blamed.failures == 0 && blamed.cause.node == cause.node {
+                blamed.cause = RootCause { trouble: blamed.cause.trouble, ..cause };
+            }
+        }
+        let blamed = all.get_mut(*latest).filter(|blamed| is_recent(blamed) && counts.failures() > 0)?;
+        blamed.failures += counts.failures();
+        *failed_at = Some(now);
+        Some(*latest)
+    }
+}

@@ -1,0 +1,41 @@
+//! Explains waits for locks that no single server can explain, from the wait-for graph of all shards.
+
+use crate::building::view::ClusterView;
+use faultline_engine::{NodeId, SimDuration, SimTime};
+use faultline_workload::transaction::TransactionId;
+use std::collections::BTreeMap;
+
+/// A transaction that has sent nothing for so long is taken for left behind.
+const IDLE_MIN: SimDuration = SimDuration::from_ms(200);
+
+/// Why transactions wait for locks that will not be given back soon.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StuckLocks {
+    /// They wait for each other on different shards.
+    DeadlockAcrossShards,
+    /// At this server, they wait for one whose caller has gone silent.
+    Idle(NodeId),
+}
+
+pub(crate) fn stuck_locks(view: ClusterView<'_>) -> Option<StuckLocks> {
+    let up = view.world.node_ids().filter(|node| !view.world.body(*node).is_down());
+    let servers = up.filter_map(|node| Some((node, view.world.process(node).as_mysql()?)));
+    let idle_since = SimTime(view.world.now().0.saturating_sub(IDLE_MIN.0));
+    let mut waits: BTreeMap<TransactionId, (TransactionId, NodeId)> = BTreeMap::new();
+    let mut idle = Vec::new();
+    for (node, server) in servers {
+        for (waiter, holder) in server.wait_for_edges() {
+            waits.insert(waiter, (holder, node));
+            idle.extend(server.is_idle_since(holder, idle_since).then_some((holder, node)));
+        }
+    }
+    let closes_cycle = |(first, edge): (&TransactionId, &(TransactionId, NodeId))| {
+        let path = std::iter::successors(Some(edge), |(holder, _)| waits.get(holder)).take(waits.len());
+        path.skip_while(|(_, node)| *node == edge.1).any(|(holder, _)| holder == first)
+    };
+    if waits.iter().any(closes_cycle) {
+        return Some(StuckLocks::DeadlockAcrossShards);
+    }
+    // One that waits on another shard is not idle.
+    idle.into_iter().find(|(holder, _)| !waits.contains_key(holder)).map(|(_, node)| StuckLocks::Idle(node))
+}

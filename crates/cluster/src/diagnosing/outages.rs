@@ -1,0 +1,106 @@
+//! Detects outages as users notice them: from the first failed request until all requests succeed again.
+
+use super::blame::Blamed;
+use crate::measuring::watcher::{Notable, Watcher};
+use faultline_engine::{SimDuration, SimTime};
+use faultline_workload::operation::Cause;
+
+/// An outage ends after this time without a failure.
+const QUIET: SimDuration = SimDuration::from_ms(2_000);
+/// An outage is reported once its failures reach both this number and this share of the requests.
+const ERRORS_MIN: u64 = 5;
+const SHARE_MIN: f64 = 0.01;
+
+/// Requests that failed or got no answer, by cause.
+type Causes = [u64; Cause::ALL.len()];
+
+/// An ongoing outage.
+#[derive(Clone)]
+struct Outage {
+    number: u32,
+    began: SimTime,
+    /// The time of the latest failure.
+    last: SimTime,
+    causes_before: Causes,
+    ok: u64,
+    is_told: bool,
+    /// The indexes of the causes that were reported for it.
+    blamed: Vec<usize>,
+}
+
+#[derive(Clone)]
+pub(super) struct Outages {
+    causes_at_bucket: Causes,
+    current: Option<Outage>,
+    count: u32,
+}
+
+impl Outages {
+    pub fn new() -> Outages {
+        Outages { causes_at_bucket: [0; _], current: None, count: 0 }
+    }
+
+    /// Reports the start, the causes and the end of an outage. `ok` counts the last bucket's successes, and `blamed` is the cause of its
+    /// failures with that cause's index.
+    pub fn observe(
+        &mut self,
+        watcher: &mut Watcher,
+        now: SimTime,
+        ok: u64,
+        blamed: Option<(usize, &Blamed)>,
+        bucket: SimDuration,
+    ) {
+        let causes = *watcher.recorder.causes_so_far();
+        let before = std::mem::replace(&mut self.causes_at_bucket, causes);
+        let has_failed = worst_since(&before, &causes).is_some();
+        if self.current.is_none() && has_failed {
+            let began = SimTime(now.0 - bucket.0);
+            self.count += 1;
+            let number = self.count;
+            self.current = Some(Outage {
+                number,
+                began,
+                last: now,
+                causes_before: before,
+                ok: 0,
+                is_told: false,
+                blamed: Vec::new(),
+            });
+        }
+        let Some(outage) = &mut self.current else { return };
+        outage.ok += ok;
+        let Some((cause, errors)) = worst_since(&outage.causes_before, &causes) else { return };
+        if has_failed {
+            outage.last = now;
+            let is_much = errors as f64 >= SHARE_MIN * (errors + outage.ok) as f64;
+            outage.is_told |= errors >= ERRORS_MIN && is_much;
+            if outage.is_told {
+                let is_news = |(place, blamed): &(usize, &Blamed)| {
+                    !outage.blamed.contains(place)
+                        && (outage.blamed.is_empty() || blamed.failures >= ERRORS_MIN)
+                };
+                if let Some((place, blamed)) = blamed.filter(is_news) {
+                    outage.blamed.push(place);
+                    watcher.tell(now, Notable::Cause(blamed.cause.clone()));
+                }
+                watcher.tell_newest(now, Notable::Failing { outage: outage.number, errors, cause });
+            }
+        } else if now.since(outage.last) >= QUIET {
+            let after = outage.last.since(outage.began);
+            if outage.is_told {
+                watcher.tell(now, Notable::Succeeding { errors, after });
+            }
+            self.current = None;
+        }
+    }
+}
+
+/// The most frequent cause of what failed between two moments, and how much failed in all. A request that was rejected has had its
+/// right answer.
+fn worst_since(before: &Causes, now: &Causes) -> Option<(Cause, u64)> {
+    let since = Cause::ALL.map(|cause| (cause, now[cause as usize] - before[cause as usize]));
+    let failed = since.iter().filter(|(cause, _)| !cause.is_rejection());
+    let errors = failed.clone().map(|(_, errors)| errors).sum();
+    let (cause, _) = failed.max_by_key(|(_, errors)| errors)?;
+    (errors > 0).then_some((*cause, errors))
+}

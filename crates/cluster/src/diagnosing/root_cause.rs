@@ -1,0 +1,303 @@
+//! Finds why requests wait or fail, by following the wait-for chain to its end.
+//!
+//! Users wait for a load balancer, which waits for a service, which waits for a database. The root cause is the first node in that
+//! chain that is down, cut off, or saturated for a reason of its own. A refused request waits for no node. Its cause is a node on the
+//! request path that is down or cut off.
+
+use crate::building::view::ClusterView;
+use crate::measuring::trouble::{RootCause, Trouble};
+use crate::role::Role;
+use faultline_engine::{NodeId, SimDuration};
+use faultline_measure::load::FULL;
+use faultline_scenario::kind::Kind;
+use faultline_scenario::names::Post;
+use faultline_sql::settings::ReadRouting;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Share of its pool from which a service or a load balancer starts to reject requests.
+pub(super) const CROWDED: f32 = 0.95;
+/// Queue length that a short burst does not explain.
+const QUEUE_MIN: usize = 5;
+/// A node that is full within this time after its restart is put down to the restart.
+const CATCHING_UP: SimDuration = SimDuration::from_ms(3_000);
+/// A store that is full within this time after the restart of a cache is put down to that cache.
+const WARMING_UP: SimDuration = SimDuration::from_ms(60_000);
+
+/// One search for the root cause, in the current state of a cluster.
+#[derive(Clone, Copy)]
+pub(crate) struct Diagnosis<'a> {
+    pub view: ClusterView<'a>,
+    /// The CPU utilization of each node over the last bucket.
+    pub loads: &'a [f32],
+    pub is_retry_storm: bool,
+}
+
+impl Diagnosis<'_> {
+    /// Why requests wait or fail now; none if no node is in trouble.
+    pub fn root_cause(&self) -> Option<RootCause> {
+        let users: Vec<NodeId> = self
+            .view
+            .world
+            .node_ids()
+            .filter(|node| self.view.world.process(*node).as_client().is_some())
+            .collect();
+        let awaited = self.follow_waiting(&users, &mut BTreeSet::new());
+        match awaited {
+            Some(cause) if !cause.trouble.is_of_load() => Some(cause),
+            full => {
+                let overloads = full.as_ref().map(|full| full.node);
+                // The other nodes of a part do the work of one that is away, and a store does that of its cache.
+                let shares_work = |node: NodeId| {
+                    overloads.is_none_or(|full| {
+                        self.view.part_of(full) == self.view.part_of(node)
+                            || matches!(self.view.post_of(node), Post::Cache(_))
+                    })
+                };
+                let missing = self.missing_node(&shares_work);
+                let found = match &full {
+                    Some(full) => missing.or_else(|| self.cold_cache(full)),
+                    None => self.balancer_without_backend(missing).or(missing),
+                };
+                found
+                    .map(|(node, trouble)| RootCause { node, trouble, through: Vec::new(), overloads })
+                    .or(full)
+            }
+        }
+    }
+
+    /// Searches depth first from `callers` for a node in trouble, beginning with the callee that has the most open requests.
+    pub fn follow_waiting(&self, callers: &[NodeId], seen: &mut BTreeSet<NodeId>) -> Option<RootCause> {
+        let mut awaited: BTreeMap<(NodeId, NodeId), usize> = BTreeMap::new();
+        for caller in callers {
+            for node in self.view.world.process(*caller).awaited(*caller) {
+                *awaited.entry((*caller, node)).or_default() += 1;
+            }
+        }
+        let mut awaited = Vec::from_iter(awaited);
+        awaited.sort_by_key(|(_, requests)| Reverse(*requests));
+        awaited.into_iter().find_map(|((caller, node), _)| {
+            let here = |trouble| RootCause { node, trouble, through: Vec::new(), overloads: None };
+            match self.outage_of(node).or_else(|| self.link_trouble(caller, node)) {
+                Some(Trouble::CutOff { .. }) if self.does_without(node, caller) => {
+                    return Some(RootCause { node: caller, ..here(Trouble::CutOff { from: node }) });
+                }
+                Some(trouble) => return Some(here(trouble)),
+                None => {}
+            }
+            if !seen.insert(node) {
+                return None;
+            }
+            self.core_trouble(node).map(here).or_else(|| {
+                let behind = self.follow_waiting(&[node], seen).map(|mut cause| {
+                    if cause.node != node {
+                        cause.through.insert(0, node);
+                    }
+                    cause
+                });
+                behind.or_else(|| self.queue_trouble(node).map(here))
+            })
+        })
+    }
+
+    /// A node that is down or cut off, and that requests may need. One without a stand-in goes first.
+    fn missing_node(&self, is_meant: &impl Fn(NodeId) -> bool) -> Option<(NodeId, Trouble)> {
+        let has_cuts = self.view.world.active_faults().iter().any(|fault| fault.kind.is_on_links());
+        let trouble_of = |node: NodeId| {
+            let is_needed = |peer: &NodeId| self.talks_to(*peer, node) && !self.does_without(node, *peer);
+            let mut peers = self.view.world.node_ids().filter(|peer| has_cuts && is_needed(peer));
+            self.outage_of(node)
+                .or_else(|| peers.find_map(|peer| self.link_trouble(peer, node)))
+                .or_else(|| self.refusals_of(node))
+        };
+        let needed =
+            self.view.world.node_ids().filter(|node| is_meant(*node) && self.is_on_request_path(*node));
+        let missing: Vec<(NodeId, Trouble)> =
+            needed.filter_map(|node| Some((node, trouble_of(node)?))).collect();
+        let group = |node: NodeId| {
+            let seat = self.view.blueprint.directory.seats[node.index()];
+            (seat.part, seat.role(), seat.post.numbers().0)
+        };
+        let has_stand_in = |(node, _): &&(NodeId, Trouble)| match self.view.post_of(*node) {
+            Post::Mysql { .. } => !self.is_primary_by_map(*node),
+            Post::Cache(_) => !self.view.blueprint.design.is_store(self.view.part_of(*node)),
+            _ => self.view.world.node_ids().any(|other| {
+                group(other) == group(*node) && missing.iter().all(|(missing, _)| *missing != other)
+            }),
+        };
+        missing.iter().min_by_key(has_stand_in).copied()
+    }
+
+    /// Whether both are servers of one Raft shard, and only the first reaches a majority of its voters: a cut between them is
+    /// then the trouble of the second.
+    fn does_without(&self, node: NodeId, peer: NodeId) -> bool {
+        let Some(server) = self.view.world.process(node).as_mysql() else { return false };
+        let Some(voters) = server.raft().map(|raft| raft.voters()) else { return false };
+        let servers = server.servers();
+        let has_majority = |own: NodeId| {
+            let is_in_reach =
+                |other: NodeId| self.outage_of(other).or(self.link_trouble(own, other)).is_none();
+            voters.has_majority(|voter| is_in_reach(servers[voter]))
+        };
+        servers.contains(&peer) && has_majority(node) && !has_majority(peer)
+    }
+
+    /// A cache that has lately lost its rows, if what is full is a store behind the same service.
+    fn cold_cache(&self, full: &RootCause) -> Option<(NodeId, Trouble)> {
+        let design = &self.view.blueprint.design;
+        let is_store = matches!(self.view.post_of(full.node), Post::Mysql { .. } | Post::RingNode(_));
+        let is_cold = |node: &NodeId| {
+            let restarted_at = self.view.world.body(*node).restarted_at();
+            let mut callers = design.callers_of(self.view.part_of(*node));
+            matches!(self.view.post_of(*node), Post::Cache(_))
+                && !design.is_store(self.view.part_of(*node))
+                && restarted_at.is_some_and(|at| self.view.world.now().since(at) <= WARMING_UP)
+                && callers.any(|caller| {
+                    design.callers_of(self.view.part_of(full.node)).any(|other| other == caller)
+                })
+        };
+        let is_of_reads = is_store && matches!(full.trouble, Trouble::Full | Trouble::NoRoom);
+        self.view.world.node_ids().filter(|_| is_of_reads).find(is_cold).map(|cache| (cache, Trouble::Cold))
+    }
+
+    /// A load balancer that leaves out all its backends, and one of them without need. While a node behind the backends is
+    /// missing, they have failed for a reason.
+    fn balancer_without_backend(&self, missing: Option<(NodeId, Trouble)>) -> Option<(NodeId, Trouble)> {
+        let now = self.view.world.now();
+        self.view.world.node_ids().find_map(|node| {
+            let Role::LoadBalancer(balancer) = self.view.world.process(node) else { return None };
+            let is_backend = |missing: NodeId| balancer.out(now).any(|backend| backend == missing);
+            if !balancer.leaves_all_out(now) || missing.is_some_and(|(missing, _)| !is_backend(missing)) {
+                return None;
+            }
+            let is_well = |backend: &NodeId| {
+                self.outage_of(*backend)
+                    .or(self.link_trouble(node, *backend))
+                    .or(self.core_trouble(*backend))
+                    .is_none()
+            };
+            balancer.out(now).find(is_well).map(|backend| (node, Trouble::LeavesOut { backend }))
+        })
+    }
+
+    /// Why a node cannot answer, whoever asks it.
+    pub fn outage_of(&self, node: NodeId) -> Option<Trouble> {
+        let body = self.view.world.body(node);
+        let is_recovering =
+            self.view.world.process(node).as_mysql().is_some_and(|server| server.is_recovering());
+        Some(match () {
+            () if body.is_machine_dead() => Trouble::Dead,
+            () if body.is_down() && !body.is_starting() => Trouble::Killed,
+            () if body.is_paused() => Trouble::Paused,
+            () if is_recovering || !self.view.could_answer(node) => Trouble::Starting,
+            () => return None,
+        })
+    }
+
+    /// Why a node that runs answers at once that it cannot help.
+    pub fn refusals_of(&self, node: NodeId) -> Option<Trouble> {
+        match self.view.world.process(node) {
+            Role::Service(service) if service.errors > 0.0 => Some(Trouble::Errors),
+            Role::Service(service) if service.is_shedding() => Some(Trouble::NoRoom),
+            Role::ThirdParty(provider) if provider.throttles(self.view.world.now()) => Some(Trouble::NoRoom),
+            Role::ThirdParty(provider) if provider.error_share() > 0.0 => Some(Trouble::Errors),
+            Role::MySql(server) if server.is_going_back() => Some(Trouble::Restoring),
+            Role::Queue(queue) if queue.is_full() => Some(Trouble::NoRoom),
+            _ => None,
+        }
+    }
+
+    /// Whether a cut parts a node from one that it works with.
+    pub fn is_cut_off(&self, node: NodeId) -> bool {
+        let mut cuts =
+            self.view.world.active_faults().iter().map(|fault| &fault.kind).filter(|kind| kind.is_on_links());
+        cuts.any(|kind| {
+            let is_parted =
+                |peer: &NodeId| *peer != node && (kind.cuts(*peer, node) || kind.cuts(node, *peer));
+            self.view.world.node_ids().filter(is_parted).any(|peer| self.talks_to(peer, node))
+        })
+    }
+
+    fn link_trouble(&self, caller: NodeId, node: NodeId) -> Option<Trouble> {
+        let kinds =
+            || self.view.world.active_faults().iter().map(|fault| &fault.kind).filter(|_| caller != node);
+        if kinds().any(|kind| kind.cuts(caller, node) || kind.cuts(node, caller)) {
+            return Some(Trouble::CutOff { from: caller });
+        }
+        let is_bad = kinds().any(|kind| kind.hinders(caller, node) || kind.hinders(node, caller));
+        is_bad.then_some(Trouble::BadLink { to: caller })
+    }
+
+    /// Trouble with a node's CPU. It takes precedence over the trouble of the nodes that it calls.
+    fn core_trouble(&self, node: NodeId) -> Option<Trouble> {
+        let body = self.view.world.body(node);
+        let is_full = f64::from(self.loads[node.index()]) >= FULL || body.machine().queue_len() >= QUEUE_MIN;
+        match () {
+            () if body.slow_factor() > 1.0 => Some(Trouble::Slow),
+            () if is_full && self.is_retry_storm => Some(Trouble::RetryStorm),
+            () if is_full
+                && body.restarted_at().is_some_and(|at| self.view.world.now().since(at) <= CATCHING_UP) =>
+            {
+                Some(Trouble::CatchingUp)
+            }
+            () => is_full.then_some(Trouble::Full),
+        }
+    }
+
+    /// Why requests queue at a node whose callees are healthy.
+    fn queue_trouble(&self, node: NodeId) -> Option<Trouble> {
+        match self.view.world.process(node) {
+            _ if self.view.world.body(node).disk_slow_factor() > 1.0 => Some(Trouble::Slow),
+            Role::MySql(server) if server.lock_waiters() > 0 && server.is_blocked_by_schema_change() => {
+                Some(Trouble::TableLock)
+            }
+            Role::MySql(server) if server.lock_waiters() >= QUEUE_MIN => Some(Trouble::HotRow),
+            Role::MySql(server) if server.connections().open() >= server.settings().connections.max => {
+                Some(Trouble::NoRoom)
+            }
+            Role::Service(service) if service.pool_share() >= CROWDED => Some(Trouble::NoRoom),
+            Role::LoadBalancer(balancer) if balancer.pool_share() >= CROWDED => Some(Trouble::NoRoom),
+            _ => None,
+        }
+    }
+
+    /// Whether a user's request can depend on a node.
+    fn is_on_request_path(&self, node: NodeId) -> bool {
+        match self.view.world.process(node) {
+            Role::MySql(server) => {
+                let settings = server.settings();
+                self.is_primary_by_map(node)
+                    || server.is_going_back()
+                    || settings.reads != ReadRouting::Primary
+                    || settings.confirmations() > 0
+            }
+            Role::Queue(_) | Role::Index(_) | Role::ThirdParty(_) => {
+                let design = &self.view.blueprint.design;
+                design
+                    .callers_of(self.view.part_of(node))
+                    .any(|caller| design.kind_of(caller) == Kind::Service)
+            }
+            Role::Client(_)
+            | Role::Autoscaler(_)
+            | Role::Worker(_)
+            | Role::Consumer(_)
+            | Role::Config(_)
+            | Role::BackupStore(_) => false,
+            _ => true,
+        }
+    }
+
+    /// Whether the current shard map names a node as primary.
+    fn is_primary_by_map(&self, node: NodeId) -> bool {
+        self.view
+            .shard_map(self.view.part_of(node))
+            .is_some_and(|map| map.shards.iter().any(|shard| shard.primary == node))
+    }
+
+    fn talks_to(&self, peer: NodeId, node: NodeId) -> bool {
+        let (own, other) = (self.view.part_of(node), self.view.part_of(peer));
+        let has_members =
+            matches!(self.view.post_of(node), Post::Mysql { .. } | Post::RingNode(_) | Post::Broker(_));
+        own == other && has_members || self.view.blueprint.design.callers_of(own).any(|part| part == other)
+    }
+}

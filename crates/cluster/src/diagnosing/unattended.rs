@@ -1,0 +1,112 @@
+//! Detects failures that the design does not repair by itself: a shard without a primary and without failover, and a dead service
+//! to which a load balancer keeps sending requests.
+
+use crate::building::view::ClusterView;
+use crate::measuring::watcher::{Notable, Watcher};
+use crate::role::Role;
+use faultline_engine::{NodeId, SimDuration};
+use faultline_scenario::design::Content;
+use faultline_scenario::schema::ReplicationMode;
+use faultline_sql::mysql::MySql;
+
+/// A condition is reported once it has lasted this long.
+const AFTER: SimDuration = SimDuration::from_ms(1_000);
+/// A Raft shard without a leader is reported after this many minimum election timeouts.
+const ELECTIONS_AWAITED: f64 = 4.0;
+
+/// How long each condition has lasted.
+#[derive(Clone, Default)]
+pub(super) struct Unattended {
+    /// By part and shard: without a primary.
+    shards: Vec<SimDuration>,
+    /// By node: down, and asked all the same.
+    asked: Vec<SimDuration>,
+}
+
+impl Unattended {
+    /// Reports shards that stay without a primary, or whose primary waits for copies that are all down, once each time.
+    pub fn observe_primaries(&mut self, view: ClusterView, watcher: &mut Watcher, bucket: SimDuration) {
+        let blueprint = view.blueprint;
+        let mut all = std::mem::take(&mut self.shards).into_iter();
+        let mut now = Vec::new();
+        for (part, content) in blueprint.design.parts.iter().map(|part| &part.content).enumerate() {
+            let Content::Database(database) = content else { continue };
+            if database.has_raft() {
+                let patience =
+                    SimDuration::from_ms_f64(ELECTIONS_AWAITED * database.raft.election_timeout_ms);
+                for server in view.leaders(part).into_iter().flatten() {
+                    let before = all.next().unwrap_or_default();
+                    let leads = view.world.process(server).as_mysql().is_some_and(MySql::is_primary);
+                    let since = if leads { SimDuration::ZERO } else { before + bucket };
+                    if before < patience && since >= patience {
+                        watcher.tell(view.world.now(), Notable::NoLeader { node: server });
+                    }
+                    now.push(since);
+                }
+                continue;
+            }
+            let waits_for_copies =
+                database.replication_in_effect() != ReplicationMode::Asynchronous && database.replicas > 0;
+            if database.config_nodes > 0 && !waits_for_copies {
+                continue;
+            }
+            for (shard, server) in view.leaders(part).into_iter().enumerate() {
+                let before = all.next().unwrap_or_default();
+                let is_down = |server: NodeId| view.world.body(server).is_down();
+                let is_primary =
+                    |server| view.world.process(server).as_mysql().is_some_and(MySql::is_primary);
+                let has_one = server.is_some_and(|server| is_primary(server) && !is_down(server));
+
+                let servers = blueprint.maps[part].iter().flat_map(|map| &map.shards[shard].nodes);
+                let (down, copies): (Vec<NodeId>, Vec<NodeId>) =
+                    servers.copied().partition(|node| is_down(*node));
+                let waits = |server: &MySql| server.uncommitted() > 0 && !server.is_degraded();
+                let is_alone = has_one
+                    && waits_for_copies
+                    && copies.len() == 1
+                    && view.world.process(copies[0]).as_mysql().is_some_and(waits);
+                let since = if is_alone || !has_one && database.config_nodes == 0 {
+                    before + bucket
+                } else {
+                    SimDuration::ZERO
+                };
+                if before < AFTER
+                    && since >= AFTER
+                    && let Some(node) = down.first()
+                {
+                    let notable = match is_alone {
+                        true => Notable::WaitsAlone { node: copies[0] },
+                        false => Notable::Unattended { node: *node, copies: copies.len() },
+                    };
+                    watcher.tell(view.world.now(), notable);
+                }
+                now.push(since);
+            }
+        }
+        self.shards = now;
+    }
+
+    /// Reports dead services that get requests from a load balancer which has no health checks, once each time.
+    pub fn observe_balancers(&mut self, view: ClusterView, watcher: &mut Watcher, bucket: SimDuration) {
+        let now = view.world.now();
+        let mut asked_by = vec![None; view.world.node_count()];
+        for node in view.world.node_ids() {
+            let Role::LoadBalancer(balancer) = view.world.process(node) else { continue };
+            let dead = balancer.unchecked(now).filter(|asked| view.world.body(*asked).is_machine_dead());
+            dead.for_each(|dead| asked_by[dead.index()] = Some(node));
+        }
+        let mut all = std::mem::take(&mut self.asked);
+        all.resize(asked_by.len(), SimDuration::ZERO);
+        for ((node, by), since) in view.world.node_ids().zip(asked_by).zip(&mut all) {
+            let before = *since;
+            *since = if by.is_some() { before + bucket } else { SimDuration::ZERO };
+            if before < AFTER
+                && *since >= AFTER
+                && let Some(by) = by
+            {
+                watcher.tell(now, Notable::StillAsked { node, by });
+            }
+        }
+        self.asked = all;
+    }
+}

@@ -1,0 +1,107 @@
+//! The cost of a cluster, role by role, from the usage of its nodes.
+
+use super::meter::Meter;
+use crate::building::view::ClusterView;
+use crate::role::Role;
+use faultline_engine::{NodeId, SimDuration, SimTime};
+use faultline_measure::cost::{ObjectRequests, PaidUse, RoleCost, RoleUse};
+use faultline_measure::effort::Part;
+use faultline_measure::recorder::Recorder;
+use faultline_scenario::names::{CLIENT, Seat, WORKER};
+use faultline_service::object_store::ObjectStore;
+
+#[derive(Clone, Copy)]
+pub(crate) struct Bill<'a> {
+    pub view: ClusterView<'a>,
+    pub recorder: &'a Recorder,
+    pub meter: &'a Meter,
+}
+
+impl Bill<'_> {
+    /// The index of a node's role in the tariff.
+    pub(super) fn role_of(&self, node: NodeId) -> usize {
+        let blueprint = self.view.blueprint;
+        let role = blueprint.directory.seats[node.index()].role();
+        blueprint.tariff.place_of(role).expect("the tariff has the role of every node")
+    }
+
+    /// The stored bytes of a node whose storage is billed by volume.
+    fn stored_bytes_of(&self, node: NodeId) -> u64 {
+        match self.view.world.process(node) {
+            Role::BackupStore(store) => store.bytes(),
+            Role::ObjectStore(store) => store.stored_bytes(),
+            _ => 0,
+        }
+    }
+
+    /// The requests to all object stores.
+    fn object_requests(&self) -> ObjectRequests {
+        let stores =
+            self.view.world.node_ids().filter_map(|node| self.view.world.process(node).as_object_store());
+        stores.map(ObjectStore::puts_and_gets).fold(ObjectRequests::default(), |sum, (puts, gets)| {
+            ObjectRequests { puts: sum.puts + puts, gets: sum.gets + gets }
+        })
+    }
+
+    /// Bytes of all backups, and of all that an object store keeps.
+    pub fn backup_bytes(&self) -> u64 {
+        self.view.world.node_ids().map(|node| self.stored_bytes_of(node)).sum()
+    }
+
+    /// What each role costs, of the whole run until now.
+    pub fn split(&self, now: SimTime) -> Vec<RoleCost> {
+        let tariff = &self.view.blueprint.tariff;
+        let mut used = vec![RoleUse::default(); tariff.roles().len()];
+        for node in self.view.world.node_ids() {
+            let traffic = self.view.world.network().traffic_of(node);
+            let place = &mut used[self.role_of(node)];
+            place.traffic.cross_zone += traffic.cross_zone;
+            place.traffic.cross_region_out += traffic.cross_region_out;
+            place.metered.add(&self.meter.metered(self.view, node, now));
+            place.backup_bytes += self.stored_bytes_of(node);
+            if let Some(store) = self.view.world.process(node).as_object_store() {
+                let (puts, gets) = store.puts_and_gets();
+                place.requests.puts += puts;
+                place.requests.gets += gets;
+            }
+        }
+        if let Some(workers) = tariff.place_of(WORKER) {
+            used[workers].off = self.off_time(now);
+        }
+        tariff.split(now.0, &used)
+    }
+
+    /// The processes of each role. A node without a billed machine, other than a client, counts as a vendor's service
+    /// unless the price sheet describes owned hardware.
+    pub fn parts(&self) -> Vec<Part> {
+        let blueprint = self.view.blueprint;
+        let is_rented = blueprint.prices.ownership.is_none();
+        let run_by_vendor = |seat: Seat| match blueprint.machine(seat) {
+            Some(machine) => blueprint.prices.is_run_by_vendor(&machine.machine_type),
+            None => is_rented && seat.role() != CLIENT,
+        };
+        let mut parts: Vec<Part> =
+            blueprint.tariff.roles().iter().map(|cost| Part::none_of(cost.role)).collect();
+        for seat in &blueprint.directory.seats {
+            if let Some(part) = parts.iter_mut().find(|part| part.role == seat.role()) {
+                part.processes += 1;
+                part.run_by_vendor += u32::from(run_by_vendor(*seat));
+            }
+        }
+        parts
+    }
+
+    /// Usage that is paid for, since the start.
+    pub fn paid_use(&self, now: SimTime) -> PaidUse {
+        let mut used =
+            PaidUse::of(self.view.world.network().traffic(), self.off_time(now), self.object_requests());
+        used.metered_usd =
+            self.view.world.node_ids().map(|node| self.meter.metered(self.view, node, now).total()).sum();
+        used
+    }
+
+    /// The total time for which the workers of a counting service were switched off.
+    pub fn off_time(&self, now: SimTime) -> SimDuration {
+        self.recorder.service.as_ref().map_or(SimDuration::ZERO, |service| service.off_time.until(now))
+    }
+}

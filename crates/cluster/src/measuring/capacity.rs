@@ -1,0 +1,138 @@
+//! The share of each resource that each node has used, as input to the [`Forecast`].
+
+use super::bill::Bill;
+use super::log_backlog::progress_of;
+use super::utilization::Utilization;
+use crate::building::blueprint::stands_by;
+use crate::role::Role;
+use faultline_engine::{Heaviest, NodeId, SimDuration, SimTime};
+use faultline_measure::forecast::Forecast;
+use faultline_measure::load::{FULL, NodeLoad, Resource, Spare};
+use faultline_scenario::kind::Kind;
+use faultline_workload::generator::Source;
+
+/// A queue or a pool is full if it turned this share of its work away, however empty it was between bursts.
+const TURNED_AWAY: f64 = 0.01;
+
+pub(crate) struct Capacity<'a> {
+    pub bill: Bill<'a>,
+    pub utilization: &'a Utilization,
+}
+
+impl Capacity<'_> {
+    /// The resources that the cluster would need under more load.
+    pub fn forecast(&self, now: SimTime) -> Forecast {
+        let (blueprint, counts) = (self.bill.view.blueprint, self.bill.recorder.counts);
+        let (mut loads, loaded) = self.loads_until(now);
+        // Workers that leave a backlog are full, however idle their cores are: they may be down, or wait for a store.
+        let is_behind = |part: &usize| {
+            progress_of(self.bill.view, *part)
+                .filter(|_| blueprint.design.service().is_none())
+                .is_some_and(|progress| progress.is_backlog(now.0 as f64 / 1e9))
+        };
+        for part in (0..blueprint.design.parts.len()).filter(is_behind) {
+            let is_of_queue = blueprint
+                .design
+                .source_of(part)
+                .is_some_and(|source| blueprint.design.kind_of(source) == Kind::Queue);
+            let full = if is_of_queue { Resource::Pool } else { Resource::LogPartition };
+            let shares = loads
+                .iter_mut()
+                .filter(|load| usize::from(load.seat.part) == part)
+                .flat_map(|load| &mut load.shares);
+            shares.filter(|(resource, _)| *resource == full).for_each(|(_, share)| *share = 1.0);
+        }
+        let run = (loaded.0 as f64 / 1e9, counts.invoked, counts.ok);
+        Forecast::of(&blueprint.design, &loads, &self.bill.split(now), run, blueprint.tariff.hours_per_month)
+    }
+
+    /// Whether a replica or a worker is too slow for its source.
+    pub fn falls_behind(&self, now: SimTime) -> bool {
+        let follows = |resource| matches!(resource, Resource::Appliers | Resource::LogPartition);
+        let is_replica = |load: &NodeLoad| load.following_share > 0.0;
+        // Appliers share the cores with reads.
+        let share = |load: &NodeLoad| {
+            load.share(|resource| follows(resource) || resource == Resource::Cores && is_replica(load))
+        };
+        self.loads_until(now).0.iter().any(|load| share(load) >= FULL)
+    }
+
+    pub fn spare(&self, now: SimTime) -> Spare {
+        Spare::of(&self.loads_until(now).0)
+    }
+
+    /// The load of every billed node, and the time at which the traffic ended.
+    fn loads_until(&self, now: SimTime) -> (Vec<NodeLoad>, SimTime) {
+        let blueprint = self.bill.view.blueprint;
+        // A run goes on after the end of recorded traffic, and that is no spare time.
+        let loaded = match &blueprint.traffic.source {
+            Source::Recorded(recording) => SimTime(recording.end_ns()).max(SimTime::from_ms(1_000)).min(now),
+            Source::Generated(_) => now,
+        };
+        let nodes = self.bill.view.world.node_ids().zip(self.bill.view.world.network().wire_times());
+        let is_paid = |seat| blueprint.machine(seat).is_some() && !stands_by(&blueprint.design, seat);
+        let paid = nodes.filter(|(node, _)| is_paid(blueprint.directory.seats[node.index()]));
+        let loads: Vec<NodeLoad> = paid.map(|(node, on_wire)| self.load_of(node, on_wire, loaded)).collect();
+        (loads, loaded)
+    }
+
+    /// The load of one node, averaged up to `loaded`.
+    fn load_of(&self, node: NodeId, on_wire: SimDuration, loaded: SimTime) -> NodeLoad {
+        let body = self.bill.view.world.body(node);
+        let (machine, disk) = (body.machine(), body.disk());
+        let of_run = |busy_ns: u64| busy_ns as f64 / loaded.0.max(1) as f64;
+        let pool = &self.utilization.pools[node.index()];
+        let per_sample = |sum: u64| sum as f64 / f64::from(pool.samples.max(1));
+        let full_if =
+            |turned_away: u64| f64::from(turned_away as f64 > TURNED_AWAY * machine.served_count() as f64);
+        let part_of = |things: &Heaviest| things.most() as f64 / things.total().max(1) as f64;
+        let cores = of_run(machine.busy_time().0) / f64::from(machine.cores);
+        let mut load = NodeLoad {
+            role: self.bill.role_of(node),
+            seat: self.bill.view.blueprint.directory.seats[node.index()],
+            name: body.name().to_string(),
+            shares: vec![
+                (Resource::Cores, cores),
+                (Resource::Disk, of_run(disk.read_time().0) / f64::from(disk.speed().channels)),
+                (Resource::ProvisionedIops, of_run(disk.request_count() * disk.speed().spacing.0)),
+                (Resource::Network, of_run(on_wire.0)),
+                (Resource::Pool, f64::from(pool.shares) * per_sample(1)),
+                (Resource::Queue, full_if(machine.shed_count())),
+            ],
+            hot_key_share: 0.0,
+            following_share: 0.0,
+            zone: body.zone(),
+            disk_requests_per_s: of_run(disk.request_count()) * 1e9,
+            core_ms: machine.busy_time().as_ms_f64(),
+        };
+        match self.bill.view.world.process(node) {
+            Role::MySql(server) => {
+                load.hot_key_share = cores * part_of(&server.keys_asked);
+                load.following_share = of_run(server.applied_for.0) / f64::from(machine.cores);
+                load.shares.extend([
+                    (Resource::RowLock, of_run(server.longest_locked().0)),
+                    (
+                        Resource::Appliers,
+                        of_run(server.applied_for.0) / f64::from(server.settings().appliers),
+                    ),
+                    (Resource::Pool, full_if(server.connections().refused())),
+                ]);
+            }
+            Role::Ring(node) => load.hot_key_share = cores * part_of(&node.keys_asked),
+            Role::Worker(worker) => {
+                load.hot_key_share =
+                    of_run(worker.partitions_worked.total()) * part_of(&worker.videos_counted);
+                load.shares.push((Resource::LogPartition, of_run(worker.partitions_worked.most())));
+            }
+            Role::Consumer(worker) if worker.reads_log() => {
+                let busiest = per_sample(pool.partitions.most());
+                load.hot_key_share =
+                    busiest.min(per_sample(pool.partitions.total()) * part_of(&worker.keys_begun));
+                load.shares.push((Resource::LogPartition, busiest));
+            }
+            _ => {}
+        }
+        load.shares.iter_mut().for_each(|(_, share)| *share = share.min(1.0));
+        load
+    }
+}

@@ -1,0 +1,131 @@
+//! Counts the incidents that need a human operator, from the events that nodes report. `session::bill` counts the operations that an
+//! operator starts, from the faults.
+
+use faultline_engine::table::Table;
+use faultline_engine::{NodeId, SimDuration, SimTime};
+use faultline_measure::effort::{Incident, Incidents};
+use faultline_service::message::ServiceEvent;
+use faultline_sql::event::SqlEvent;
+
+/// The configuration service may be without a leader for so long before somebody has to look.
+const LEADERLESS_MAX: SimDuration = SimDuration::from_ms(5_000);
+
+/// Dead letters that come so soon after others are looked through with them.
+const TOGETHER: SimDuration = SimDuration::from_ms(60_000);
+
+/// What counts.
+#[derive(Clone, Default)]
+pub struct IncidentWatch {
+    counts: Incidents,
+    /// By shard: whether nobody can be promoted, until somebody is.
+    stuck: Vec<bool>,
+    /// Servers with errant transactions that wait for a person.
+    diverged: Table<()>,
+    /// Servers that are being copied anew: the errant transactions that they have reported, and whether they repeat them.
+    copying: Table<(u64, bool)>,
+    /// For so long nobody has led the configuration service.
+    leaderless: SimDuration,
+    is_gone: bool,
+    /// Of a service: when the last dead letter came, and the partitions that stood still at a view.
+    dead_letter: Option<SimTime>,
+    stuck_partitions: Table<()>,
+}
+
+impl IncidentWatch {
+    pub fn counts(&self) -> Incidents {
+        self.counts
+    }
+
+    pub fn count(&mut self, incident: Incident) {
+        self.counts.count(incident, 1);
+    }
+
+    /// Whether a server's errant transactions are counted already: it reports them again after a restart.
+    pub fn knows_diverged(&self, node: NodeId) -> bool {
+        self.diverged.contains(node.0.into())
+    }
+
+    /// A copy that breaks off begins again, and reports the same errant transactions: takes those out of an event, and says
+    /// whether anything is left of it.
+    pub fn keep_news(&mut self, event: &mut SqlEvent) -> bool {
+        match event {
+            SqlEvent::SnapshotBegins { node, errant, .. } => {
+                let (reported, repeats) = self.copying.entry(node.0.into(), || (0, false));
+                *errant = errant.saturating_sub(*reported);
+                (*reported, *repeats) = (*reported + *errant, *errant == 0);
+            }
+            SqlEvent::Errant { node, .. } => {
+                return !matches!(self.copying.get(node.0.into()), Some((_, true)));
+            }
+            SqlEvent::SnapshotEnds { node, .. } => {
+                self.copying.remove(node.0.into());
+            }
+            _ => {}
+        }
+        true
+    }
+
+    /// Takes in what a part of a SQL cluster reports.
+    pub fn hear(&mut self, event: &SqlEvent) {
+        match *event {
+            SqlEvent::NobodyToPromote { shard }
+            | SqlEvent::FailoverBlocked { shard }
+            | SqlEvent::FailoverUnsafe { shard }
+                if !std::mem::replace(self.shard(shard), true) =>
+            {
+                self.count(Incident::FailoverByHand);
+            }
+            SqlEvent::Promoted { shard, .. } => *self.shard(shard) = false,
+            SqlEvent::SwitchoverBegins { .. } => self.count(Incident::SwitchedOver),
+            SqlEvent::Diverged { node, .. } if !self.knows_diverged(node) => {
+                self.diverged.entry(node.0.into(), || ());
+                self.count(Incident::ErrantTransactions);
+            }
+            SqlEvent::SnapshotBegins { node, .. } if self.knows_diverged(node) => {
+                self.diverged.remove(node.0.into());
+                self.count(Incident::Rebuilt);
+            }
+            SqlEvent::SnapshotBegins { errant, .. } if errant > 0 => self.count(Incident::ErrantTransactions),
+            SqlEvent::ShardRestored { .. } => self.count(Incident::Restore),
+            _ => {}
+        }
+    }
+
+    /// And what a part of a counting service does.
+    pub fn hear_service(&mut self, event: &ServiceEvent, now: SimTime) {
+        match *event {
+            ServiceEvent::DeadLetter { .. } => {
+                let last = self.dead_letter.replace(now);
+                if last.is_none_or(|last| now.since(last) > TOGETHER) {
+                    self.count(Incident::DeadLetters);
+                }
+            }
+            // Whoever has it next stands at the same view.
+            ServiceEvent::Stuck { partition, .. } if !self.stuck_partitions.contains(partition.into()) => {
+                self.stuck_partitions.entry(partition.into(), || ());
+                self.count(Incident::PartitionStuck);
+            }
+            _ => {}
+        }
+    }
+
+    fn shard(&mut self, shard: u8) -> &mut bool {
+        let shard = usize::from(shard);
+        if self.stuck.len() <= shard {
+            self.stuck.resize(shard + 1, false);
+        }
+        &mut self.stuck[shard]
+    }
+
+    /// Somebody led the configuration service at the end of a stretch of time, or nobody did.
+    pub fn led(&mut self, somebody: bool, stretch: SimDuration) {
+        if somebody {
+            (self.leaderless, self.is_gone) = (SimDuration::ZERO, false);
+            return;
+        }
+        self.leaderless = self.leaderless + stretch;
+        if self.leaderless > LEADERLESS_MAX && !std::mem::replace(&mut self.is_gone, true) {
+            self.count(Incident::ConfigGone);
+        }
+    }
+}

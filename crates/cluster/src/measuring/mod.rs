@@ -1,0 +1,26 @@
+//! Measures a run.
+//!
+//! A [`simulation`] owns the world, and passes the outputs of its nodes to the [`watcher`], which feeds the recorder. The other
+//! modules are observers. They read a [`ClusterView`](crate::building::view::ClusterView), on request or at the end of each bucket,
+//! and never change the trace.
+
+pub mod audits;
+pub mod bill;
+pub mod capacity;
+pub mod flows;
+pub mod incidents;
+pub mod log_backlog;
+pub mod membership;
+pub mod message_labels;
+pub mod meter;
+pub mod recorder_setup;
+pub mod replication;
+pub mod rows;
+pub mod simulation;
+pub mod summary;
+pub mod tap;
+pub mod transactions;
+pub mod trouble;
+pub mod utilization;
+pub mod view_counts;
+pub mod watcher;

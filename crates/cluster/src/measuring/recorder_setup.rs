@@ -1,0 +1,64 @@
+//! Chooses the checkers and ledgers that the recorder of a cluster needs.
+
+use super::audits::copies;
+use crate::building::blueprint::Blueprint;
+use crate::building::world::data_of;
+use faultline_engine::SimDuration;
+use faultline_measure::limits::LimitLedger;
+use faultline_measure::recorder::{Recorder, Rows};
+use faultline_measure::transactions::TransactionLedger;
+use faultline_scenario::design::Design;
+use faultline_scenario::promise::Promise;
+use faultline_scenario::schema::{Scenario, VersionsMode};
+use faultline_scenario::script::Script;
+
+pub(crate) fn recorder(scenario: &Scenario, blueprint: &Blueprint) -> Recorder {
+    let traffic = &blueprint.traffic;
+    let data = data_of(scenario, &blueprint.design, traffic);
+    let mut recorder = match &blueprint.service {
+        Some(service) => Recorder::of_service(service),
+        None => {
+            let later = blueprint.records.written_later(traffic.keys.len());
+            Recorder::new(traffic.keys.len(), rows(scenario, blueprint), later)
+        }
+    };
+    recorder.copies = copies::ledger(&blueprint.design, &scenario.workload, &data);
+    recorder.limits = limits(&blueprint.design);
+    if traffic.has_requests() && blueprint.service.is_none() {
+        recorder.look_for_unseen();
+    }
+    let is_audited =
+        scenario.has_transactions() || scenario.checks.promised().any(Promise::is_about_transactions);
+    if is_audited && blueprint.service.is_none() {
+        recorder.transactions =
+            Some(Box::new(TransactionLedger::new(traffic.keys.len(), !blueprint.design.has_counters())));
+    }
+    recorder
+}
+
+/// How the stores of a cluster order the writes of a row.
+fn rows(scenario: &Scenario, blueprint: &Blueprint) -> Rows {
+    let Blueprint { records, design, .. } = blueprint;
+    match design.record_ring() {
+        _ if records.shards() > 0 && records.has_rings(design) => Rows::OfShardsAndRings(records.shards()),
+        None => Rows::OfShards(records.shards()),
+        Some(ring) => match ring.versions {
+            VersionsMode::GCounter | VersionsMode::PnCounter => Rows::Counters,
+            VersionsMode::Siblings => Rows::Siblings,
+            _ if blueprint.traffic.counts || scenario.script.as_ref().is_some_and(Script::only_adds) => {
+                Rows::BuiltUpon
+            }
+            _ => Rows::Overwritten,
+        },
+    }
+}
+
+/// A ledger for each part that has a rate limit.
+fn limits(design: &Design) -> Vec<LimitLedger> {
+    let ledger = |part| {
+        design
+            .rate_limit(part)
+            .map(|limit| LimitLedger::new(part, limit.requests, SimDuration::from_ms_f64(limit.window_ms)))
+    };
+    (0..design.parts.len()).filter_map(ledger).collect()
+}

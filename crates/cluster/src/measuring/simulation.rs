@@ -1,0 +1,179 @@
+//! A world together with the listeners to its outputs.
+//!
+//! Every change of the world goes through [`Simulation::run_until`] or [`Simulation::apply`], so no listener misses an output.
+
+use super::audits::losses::Losses;
+use super::replication;
+use super::tap::OpenTap;
+use super::watcher::Watcher;
+use crate::building::blueprint::Blueprint;
+use crate::building::view::ClusterView;
+use crate::message::{Control, Message, Output};
+use crate::role::Role;
+use faultline_engine::{FaultId, FaultKind, NodeId, NodeSet, SimTime, Touched, World};
+use faultline_measure::convergence::Convergence;
+use faultline_measure::recorder::Recorder;
+use faultline_scenario::fault::{FaultSpec, Undertaking};
+use faultline_workload::client_event::ClientControl;
+use faultline_workload::operation::{KeyId, Number};
+use std::rc::Rc;
+
+/// Receives each output after the watcher: the node, its output, and whether the checkers found a stale read in it.
+pub(crate) type Listener<'a> = &'a mut dyn FnMut(NodeId, Output, bool);
+
+/// Receives the outputs of a change of the world.
+type Outputs<'a> = &'a mut dyn FnMut(SimTime, NodeId, Output);
+
+#[derive(Clone)]
+pub(crate) struct Simulation {
+    pub(super) world: World<Role>,
+    blueprint: Rc<Blueprint>,
+    pub watcher: Watcher,
+    /// Present while messages are being captured.
+    pub tap: Option<OpenTap>,
+    pub losses: Losses,
+    pub convergence: Convergence,
+}
+
+impl Simulation {
+    pub fn new(blueprint: Blueprint, world: World<Role>, recorder: Recorder) -> Simulation {
+        let blueprint = Rc::new(blueprint);
+        let watcher = Watcher::new(Rc::clone(&blueprint), recorder);
+        Simulation {
+            world,
+            blueprint,
+            watcher,
+            tap: None,
+            losses: Losses::default(),
+            convergence: Convergence::default(),
+        }
+    }
+
+    pub fn world(&self) -> &World<Role> {
+        &self.world
+    }
+
+    pub fn blueprint(&self) -> &Blueprint {
+        &self.blueprint
+    }
+
+    pub fn recorder(&self) -> &Recorder {
+        &self.watcher.recorder
+    }
+
+    pub fn view(&self) -> ClusterView<'_> {
+        ClusterView { world: &self.world, blueprint: &self.blueprint }
+    }
+
+    /// The view for an observer, and the watcher to which it reports.
+    pub fn view_and_watcher(&mut self) -> (ClusterView<'_>, &mut Watcher) {
+        (ClusterView { world: &self.world, blueprint: &self.blueprint }, &mut self.watcher)
+    }
+
+    /// The acknowledged writes that are known to be lost.
+    pub fn lost_acknowledged_writes(&self) -> u64 {
+        self.watcher.recorder.counts.lost_writes + self.losses.found()
+    }
+
+    /// Processes all events up to and including `until`.
+    pub fn run_until(&mut self, until: SimTime) {
+        while self.tap.is_some() && self.world.next_event_time().is_some_and(|time| time <= until) {
+            self.step(None);
+        }
+        let Simulation { world, watcher, .. } = self;
+        world.run_until(until, &mut |now, node, output| watcher.output(now, node, output));
+    }
+
+    /// Makes one change to the world: a single event, a control, a fault, or an edit of the messages in flight.
+    fn apply<T>(
+        &mut self,
+        mut listener: Option<Listener>,
+        change: impl FnOnce(&mut World<Role>, Outputs) -> T,
+    ) -> T {
+        let Simulation { world, watcher, .. } = self;
+        change(world, &mut |now, node, output| {
+            let stale_reads = watcher.recorder.counts.stale_reads;
+            watcher.output(now, node, output);
+            if let Some(listener) = &mut listener {
+                listener(node, output, watcher.recorder.counts.stale_reads > stale_reads);
+            }
+        })
+    }
+
+    /// Processes the next event.
+    pub fn step(&mut self, listener: Option<Listener>) {
+        let mut tap = self.tap.take();
+        self.apply(listener, |world, mut outputs| match &mut tap {
+            Some(tap) => tap.step(world, outputs),
+            None => drop(world.step(&mut outputs)),
+        });
+        self.tap = tap;
+    }
+
+    /// Hands a control to a node.
+    pub fn control(&mut self, node: NodeId, control: Control, listener: Option<Listener>) {
+        self.apply(listener, |world, mut outputs| world.control(node, control, &mut outputs));
+    }
+
+    /// Sets the initial value of a row in each of its stores.
+    pub fn load(&mut self, key: KeyId, number: Number) {
+        for node in (0..self.world.node_count() as u16).map(NodeId) {
+            if self.blueprint.records.stores(self.blueprint.part_of(node), key) {
+                self.control(node, Control::Load { key, number }, None);
+            }
+        }
+    }
+
+    pub fn begin_fault(&mut self, fault: &FaultSpec) -> FaultId {
+        let kind = self.blueprint.directory.resolve(fault);
+        let is_of_ring = |(undertaking, _): (Undertaking, u16)| undertaking.is_of_ring();
+        let may_lose = matches!(kind, FaultKind::Crash { .. } | FaultKind::Kill { .. })
+            || fault.operation().is_some_and(is_of_ring);
+        self.losses.has_lost_disk |= matches!(kind, FaultKind::Crash { disk_lost: true, .. });
+        let Blueprint { records, design, .. } = &*self.blueprint;
+        if self.watcher.recorder.has_behind() || may_lose && records.has_rings(design) {
+            self.losses.is_due = true;
+            self.watcher.changed_at = self.world.now();
+        }
+        self.apply(None, |world, mut outputs| world.begin_fault(kind, &mut outputs))
+    }
+
+    /// Ends a fault, and starts to time the convergence of the replicas. `None` if the fault had ended already.
+    pub fn lift_fault(&mut self, id: FaultId) -> Option<Touched> {
+        let touched = self.apply(None, |world, mut outputs| world.lift_fault(id, &mut outputs));
+        if touched.is_some() && self.blueprint.service.is_none() {
+            self.convergence.begins(self.world.now(), replication::goals(self.view(), self.recorder()));
+        }
+        touched
+    }
+
+    /// Checks whether the replicas have converged since a fault was lifted.
+    pub fn check_convergence(&mut self) {
+        let view = ClusterView { world: &self.world, blueprint: &self.blueprint };
+        self.convergence.look(view.now(), |goal| replication::is_reached(view, goal));
+    }
+
+    /// Stops the generated requests of all clients. It is a fault, so that it also holds after a client's restart.
+    pub fn stop_traffic(&mut self) -> FaultId {
+        let clients = self.world.node_ids().filter(|node| self.world.process(*node).as_client().is_some());
+        let nodes = NodeSet::new(self.world.node_count(), clients);
+        let begin = Control::Client(ClientControl::LoadFactorBegins(0.0));
+        let kind = FaultKind::Control { nodes, begin, lift: Control::Nothing };
+        self.apply(None, |world, mut outputs| world.begin_fault(kind, &mut outputs))
+    }
+
+    /// Lets a script hold, deliver or discard messages in flight. `edit` must not process events.
+    pub fn edit_network<T>(&mut self, edit: impl FnOnce(&mut World<Role>, &Blueprint) -> T) -> T {
+        let blueprint = Rc::clone(&self.blueprint);
+        self.apply(None, |world, _| edit(world, &blueprint))
+    }
+
+    /// Starts or stops keeping a copy of each sent message for [`take_sends`](Self::take_sends).
+    pub fn record_sends(&mut self, is_on: bool) {
+        self.world.record_sends(is_on);
+    }
+
+    pub fn take_sends(&mut self) -> Vec<(NodeId, NodeId, Message)> {
+        self.world.take_sends()
+    }
+}

@@ -1,0 +1,70 @@
+//! All figures of a cluster since its run began.
+
+use super::bill::Bill;
+use crate::building::view::ClusterView;
+use crate::role::Role;
+use faultline_engine::SimTime;
+use faultline_measure::summary::Summary;
+use faultline_workload::operation::Cause;
+
+/// The retries of all query proxies. A crash resets a proxy's count.
+fn retries(view: ClusterView<'_>) -> u64 {
+    let proxies = view.world.node_ids().map(|node| match view.world.process(node) {
+        Role::QueryProxy(proxy) => proxy.retries(),
+        _ => 0,
+    });
+    proxies.sum()
+}
+
+/// All figures since the start.
+pub(crate) fn summary(
+    bill: Bill,
+    lost_acknowledged_writes: u64,
+    lag_ms_max: Option<f64>,
+    now: SimTime,
+) -> Summary {
+    let Bill { view, recorder, .. } = bill;
+    let counts = recorder.counts;
+    let restores = &recorder.restores;
+    let open = open_operations(view);
+    let mut causes = recorder.causes();
+    if open > 0 {
+        let ended = faultline_measure::cause::describe(Cause::RunEnded).to_string();
+        causes.push((ended, open));
+    }
+    let seconds = now.0 as f64 / 1e9;
+    Summary {
+        invoked: counts.invoked,
+        ok: counts.ok,
+        failed: counts.failed,
+        unknown: counts.unknown + open,
+        causes,
+        read: recorder.reads.summary(),
+        write: recorder.writes.summary(),
+        scan: recorder.scans.summary(),
+        top: recorder.tops.summary(),
+        join: recorder.joins.summary(),
+        goodput_per_second: if seconds > 0.0 { counts.ok as f64 / seconds } else { 0.0 },
+        stale_reads: counts.stale_reads,
+        stale_age_ms_max: recorder.stale_age_max.as_ms_f64(),
+        stale_versions_max: u64::from(recorder.stale_versions_max),
+        stale_reads_from_cache: counts.stale_from_cache,
+        stale_reads_from_replica: counts.stale_from_replica,
+        reads_of_deleted_rows: counts.came_back,
+        lost_acknowledged_writes,
+        split_brain_writes: counts.split_brain_writes,
+        errant_transactions: recorder.errant_transactions,
+        restores: restores.count,
+        recovery_point_ms_max: (restores.count > 0).then(|| restores.point_max.as_ms_f64()),
+        recovery_time_ms_max: (restores.count > 0).then(|| restores.time_max.as_ms_f64()),
+        retries: retries(view),
+        replication_lag_ms_max: lag_ms_max,
+        cost: view.blueprint.tariff.since_start(now, bill.paid_use(now), bill.backup_bytes(), counts.ok),
+    }
+}
+
+/// Operations that were invoked and have not completed.
+pub(crate) fn open_operations(view: ClusterView) -> u64 {
+    let clients = view.world.node_ids().filter_map(|node| view.world.process(node).as_client());
+    clients.map(|client| client.in_flight() as u64).sum()
+}

@@ -1,0 +1,187 @@
+//! Observes the counting service: the views in its log, in its workers and in its store.
+
+use super::rows::left_of;
+use super::watcher::Watcher;
+use crate::building::view::ClusterView;
+use crate::role::Role;
+use faultline_check::views::Compared;
+use faultline_engine::{NodeId, SimDuration, SimTime};
+use faultline_event_log::broker::BrokerRole;
+use faultline_measure::recorder::Recorder;
+use faultline_ring::row::Row;
+use faultline_service::object_store::ObjectStore;
+use faultline_service::settings::Trigger;
+use faultline_service::view::DEVICES;
+use faultline_service::worker::counting::raw_views;
+use faultline_workload::operation::KeyId;
+use faultline_workload::tally::Tally;
+
+/// Interval between two comparisons.
+const COMPARE_EVERY: SimDuration = SimDuration::from_ms(1_000);
+
+/// A view that is not counted so long after its window has ended is overdue; where workers work in jobs, one job later.
+const OVERDUE_AFTER: SimDuration = SimDuration::from_ms(10_000);
+
+/// What the database of a service stores.
+#[derive(Clone, Debug, Default)]
+pub struct StoredOfService {
+    /// The size of all rows, without replicas.
+    pub database_bytes: u64,
+    /// Views by kind of device, wherever they are; none where only counts are stored.
+    pub by_device: Option<Vec<u64>>,
+}
+
+/// A partition of the log of a service.
+#[derive(Clone, Copy, Debug)]
+pub struct PartitionNow {
+    pub leader: Option<NodeId>,
+    pub worker: Option<NodeId>,
+    /// The high watermark, and the offset up to which views are counted.
+    pub end: u64,
+    pub counted: u64,
+    /// The checkpointed offset, at which the next owner resumes.
+    pub put_aside: u64,
+}
+
+/// Repeats the comparison of stored and accepted views once a second.
+#[derive(Clone, Default)]
+pub(crate) struct ViewAudit {
+    compared_at: SimTime,
+}
+
+impl ViewAudit {
+    pub fn observe(&mut self, view: ClusterView, watcher: &mut Watcher) {
+        if view.now().since(self.compared_at) < COMPARE_EVERY {
+            return;
+        }
+        self.compared_at = view.now();
+        if let Some(compared) = compared_views(view, &watcher.recorder)
+            && let Some(service) = &mut watcher.recorder.service
+        {
+            service.compared = compared;
+        }
+    }
+}
+
+/// Compares the counts in the store with the views that were accepted. `None` without a counting service.
+pub(crate) fn compared_views(view: ClusterView<'_>, recorder: &Recorder) -> Option<Compared> {
+    let service = view.blueprint.service.as_ref()?;
+    let views = &recorder.service.as_ref()?.views;
+    let (tables, sizes) = (&service.tables, &service.tables.sizes);
+    let rows = counting_rows(view);
+    let value = |key: KeyId| rows(key).0;
+    let store = object_store(view);
+    let cold = |key: KeyId| store.map_or(0, |store| store.cold(key).count());
+    let between_jobs = match service.processing.trigger {
+        Trigger::Stream => SimDuration::ZERO,
+        Trigger::Every(every) => every,
+    };
+    let now = view.world.now();
+    let due = SimTime(now.0.saturating_sub((OVERDUE_AFTER + between_jobs).0));
+    Some(views.compare(now, due, |video, window| {
+        if sizes.raw_slots > 0 {
+            let slot = |slot: u32| raw_views(value(tables.raw(video, window, slot)), None);
+            let own = sizes.own_raw_slots();
+            let first: u64 = (0..own).map(slot).take_while(|views| *views > 0).sum();
+            first + (own..sizes.raw_slots).map(slot).sum::<u64>()
+        } else {
+            let rows = (0..sizes.sub_counts).map(|sub| tables.count(video, window, sub));
+            let count = |key: KeyId| match Tally(value(key)) {
+                tally if tally.is_archived() => tally.count() + cold(key),
+                tally => tally.count(),
+            };
+            rows.map(count).sum()
+        }
+    }))
+}
+
+fn object_store(view: ClusterView<'_>) -> Option<&ObjectStore> {
+    view.world.node_ids().find_map(|node| match view.world.process(node) {
+        Role::ObjectStore(store) => Some(store.as_ref()),
+        _ => None,
+    })
+}
+
+/// Reads the value and the size of a row in the service's store: at the primary, or merged over a ring's replicas.
+fn counting_rows(view: ClusterView<'_>) -> impl Fn(KeyId) -> (u64, u32) + '_ {
+    let members = view.blueprint.ring_part.map(|part| view.ring_members(part)).unwrap_or_default();
+    let leaders = view.blueprint.database.map(|part| view.leaders(part)).unwrap_or_default();
+    let map = view.blueprint.database.and_then(|part| view.shard_map(part));
+    move |key| {
+        if members.is_empty() {
+            let Some(map) = map else { return (0, 0) };
+            let Some(service) = &view.blueprint.service else { return (0, 0) };
+            let shard = map.shard_of(map.sharding.point(service.tables.keys(), key));
+            let server = leaders[shard].and_then(|node| view.world.process(node).as_mysql());
+            return server.map_or((0, 0), |server| {
+                let row = server.row(key);
+                (row.content.value, row.bytes)
+            });
+        }
+        let left = left_of(view.world, &members, key);
+        let value = match &left {
+            Row::Counter(counter) => Tally::new(0, counter.value().max(0) as u64, 0).0,
+            row => row.shown().content.value,
+        };
+        (value, left.bytes())
+    }
+}
+
+/// What the database of a service stores.
+pub(crate) fn stored_of_service(view: ClusterView<'_>) -> StoredOfService {
+    let Some(service) = &view.blueprint.service else { return StoredOfService::default() };
+    let tables = &service.tables;
+    let rows = counting_rows(view);
+    let is_raw = tables.sizes.raw_slots > 0;
+    let mut stored = StoredOfService { by_device: is_raw.then(|| vec![0; DEVICES]), ..Default::default() };
+    for key in 0..tables.keys().len() as KeyId {
+        let (value, bytes) = rows(key);
+        if value > 0 {
+            stored.database_bytes += u64::from(bytes);
+        }
+        if let Some(by_device) = stored.by_device.as_mut().filter(|_| tables.is_raw(key)) {
+            for (device, sum) in by_device.iter_mut().enumerate() {
+                *sum += raw_views(value, Some(device as u8));
+            }
+        }
+    }
+    stored.by_device = stored.by_device.or_else(|| object_store(view)?.views_by_device());
+    stored
+}
+
+/// Views in the log that no worker has counted yet.
+pub(crate) fn log_lag(view: ClusterView<'_>) -> u64 {
+    partitions(view).iter().map(|partition| partition.end.saturating_sub(partition.counted)).sum()
+}
+
+/// The partitions of the log of a service, as its brokers and workers have them.
+pub(crate) fn partitions(view: ClusterView<'_>) -> Vec<PartitionNow> {
+    let Some(service) = &view.blueprint.service else { return Vec::new() };
+    let empty = PartitionNow { leader: None, worker: None, end: 0, counted: 0, put_aside: 0 };
+    let mut partitions = vec![empty; usize::from(service.log.partitions)];
+    for node in view.world.node_ids().filter(|node| !view.world.body(*node).is_down()) {
+        if let Some(broker) = view.world.process(node).as_broker() {
+            for (number, partition) in (0..).zip(&mut partitions) {
+                partition.end = partition.end.max(broker.committed_offset(number));
+                if broker.role(number) == BrokerRole::Leader {
+                    partition.leader = Some(node);
+                }
+            }
+        }
+        if let Some(worker) = view.world.process(node).as_worker() {
+            for (number, next, _) in worker.partitions() {
+                if let Some(partition) = partitions.get_mut(usize::from(number)) {
+                    (partition.worker, partition.counted) = (Some(node), partition.counted.max(next));
+                }
+            }
+        }
+    }
+    let store = object_store(view);
+    for (number, partition) in (0..).zip(&mut partitions) {
+        partition.put_aside = store.map_or(0, |store| store.checkpointed(number));
+        if partition.worker.is_none() {
+            partition.counted = partition.put_aside;
+        }
+    }
+    partitions
+}

@@ -1,0 +1,410 @@
+//! The read-only methods of [`ClusterRun`]. Most of them delegate to an observer.
+
+use super::{Bucket, ClusterRun};
+use crate::building::blueprint::Blueprint;
+use crate::diagnosing::blame::Blamed;
+use crate::diagnosing::lock_waits::{self, StuckLocks};
+use crate::diagnosing::root_cause::Diagnosis;
+use crate::measuring::capacity::Capacity;
+use crate::measuring::flows::{Flow, Flows};
+use crate::measuring::log_backlog::{self, LogNow};
+use crate::measuring::transactions::{self, Audit};
+use crate::measuring::trouble::{RootCause, Trouble};
+use crate::measuring::view_counts::{self, PartitionNow, StoredOfService};
+use crate::measuring::{membership, replication, rows, summary};
+use crate::role::Role;
+use crate::script::{self, Answer, Runner};
+use faultline_check::history::Operation;
+use faultline_check::views::Compared;
+use faultline_engine::{FaultId, NodeId, PagedVec, SimDuration, SimTime, Touched, World};
+use faultline_front::edge::EdgeCounts;
+use faultline_measure::convergence::Convergence;
+use faultline_measure::cost::RoleCost;
+use faultline_measure::effort::{Incident, Incidents, Part};
+use faultline_measure::forecast::Forecast;
+use faultline_measure::load::Spare;
+use faultline_measure::recorder::{Recorder, operation};
+use faultline_measure::summary::Summary;
+use faultline_ring::row::Row;
+use faultline_ring::token_ring::TokenRing;
+use faultline_sql::shard_map::ShardMap;
+use faultline_workload::operation::{KeyId, Number, OperationId, OperationKind};
+
+/// Identity and state.
+impl ClusterRun {
+    pub fn name(&self) -> &str {
+        &self.name
+    }
+
+    /// `sharded_sql`, `gossip_ring` or `design`.
+    pub fn kind(&self) -> &'static str {
+        self.blueprint().design.kind
+    }
+
+    pub fn blueprint(&self) -> &Blueprint {
+        self.simulation.blueprint()
+    }
+
+    pub fn world(&self) -> &World<Role> {
+        self.simulation.world()
+    }
+
+    pub fn recorder(&self) -> &Recorder {
+        self.simulation.recorder()
+    }
+
+    /// The script as far as it has been played, or the rows that are watched.
+    pub fn runner(&self) -> Option<&Runner> {
+        self.runner.as_deref()
+    }
+
+    pub fn trace_hash(&self) -> u64 {
+        self.elsewhere.unwrap_or_else(|| self.world().trace_hash())
+    }
+
+    /// Whether this copy of the cluster is the one that is simulated.
+    pub fn is_here(&self) -> bool {
+        self.elsewhere.is_none()
+    }
+
+    pub fn events(&self) -> u64 {
+        self.world().events()
+    }
+
+    pub fn next_event_time(&self) -> Option<SimTime> {
+        self.world().next_event_time().filter(|_| self.is_here())
+    }
+
+    /// The length of a bucket of the time series.
+    pub fn bucket(&self) -> SimDuration {
+        self.bucket
+    }
+
+    pub fn buckets(&self) -> &PagedVec<Bucket> {
+        &self.buckets
+    }
+
+    /// What an active fault has touched so far.
+    pub fn touched(&self, id: FaultId) -> Option<Touched> {
+        self.world().active_faults().iter().find(|fault| fault.id == id).map(|fault| fault.touched)
+    }
+
+    /// The index of a node's part in the design.
+    pub fn part_of(&self, node: NodeId) -> usize {
+        self.view().part_of(node)
+    }
+
+    /// Whether a node is up, is not paused, and is not a ring node that still replays its commit log.
+    pub fn could_answer(&self, node: NodeId) -> bool {
+        self.view().could_answer(node)
+    }
+
+    /// The current shard map of the main database.
+    pub fn map(&self) -> Option<&ShardMap> {
+        self.view().shard_map(self.blueprint().database?)
+    }
+
+    /// The version of the main database's shard map, or else of the main ring's membership.
+    pub fn map_version(&self) -> Option<u32> {
+        let of_ring = || Some(self.view().ring_view(self.blueprint().ring_part?)?.number);
+        self.map().map(|map| map.version).or_else(of_ring)
+    }
+
+    /// The newest token ring that any node of the main ring knows.
+    pub fn ring(&self) -> Option<&TokenRing> {
+        self.view().token_ring(self.blueprint().ring_part?)
+    }
+
+    /// An estimate of the memory that a clone does not share with the original: mostly the gossip state of ring nodes.
+    pub fn unshared_bytes(&self) -> usize {
+        let nodes = self.world().node_ids().filter_map(|node| self.world().process(node).as_ring());
+        nodes.map(|ring| ring.gossip().memory_bytes()).sum()
+    }
+}
+
+/// Operations and rows.
+impl ClusterRun {
+    /// All figures since the start.
+    pub fn summary(&self, now: SimTime) -> Summary {
+        summary::summary(self.bill(), self.lost_acknowledged_writes(), self.lag_ms_max, now)
+    }
+
+    /// The completed operations, if the history is kept, and then the open ones.
+    pub fn history(&self) -> impl Iterator<Item = Operation> + '_ {
+        let clients = self.world().node_ids().filter_map(|node| self.world().process(node).as_client());
+        let open = clients.flat_map(|client| client.open_operations());
+        let open = open.filter(|open| self.blueprint().records.is_judged(open.key));
+        self.recorder().history().copied().chain(open.map(|open| operation(&open, None)))
+    }
+
+    /// Operations that were invoked and have not completed.
+    pub fn open_operations(&self) -> u64 {
+        summary::open_operations(self.view())
+    }
+
+    /// The acknowledged writes that are known to be lost.
+    pub fn lost_acknowledged_writes(&self) -> u64 {
+        self.simulation.lost_acknowledged_writes()
+    }
+
+    /// Writes that were invoked after a promotion and acknowledged by the deposed primary.
+    pub fn writes_of_deposed(&self) -> u64 {
+        self.simulation.watcher.writes_of_deposed
+    }
+
+    /// Whether the rows are replicated counters.
+    pub fn has_counters(&self) -> bool {
+        self.blueprint().design.has_counters()
+    }
+
+    /// A row of a ring, merged over all members. `None` if its source of truth is no ring.
+    pub fn row_left(&self, key: KeyId) -> Option<Row> {
+        let members = self.view().ring_members(self.blueprint().ring_of(key)?);
+        (!members.is_empty()).then(|| rows::left_of(self.world(), &members, key))
+    }
+
+    /// The value of a row at its primary, or merged over all replicas and hints of a ring. `None` if there is no such row.
+    pub fn final_value(&self, key: KeyId) -> Option<Number> {
+        script::final_value(self.view(), key)
+    }
+}
+
+/// Replication and membership.
+impl ClusterRun {
+    /// How long replicas took to converge after faults were lifted.
+    pub fn convergence(&self) -> &Convergence {
+        &self.simulation.convergence
+    }
+
+    /// The largest lag of any replica. `None` without replicas, or while no primary is up.
+    pub fn replication_lag_ms(&self) -> Option<f64> {
+        replication::replication_lag_ms(self.view())
+    }
+
+    /// The age in ms of the oldest transaction that a replica has not executed. `None` for a primary or a node that is down, and while
+    /// no primary is up.
+    pub fn lag_of(&self, node: NodeId) -> Option<f64> {
+        replication::lag_of(self.view(), node)
+    }
+
+    /// The number of connected components of the main ring's gossip overlay, and the component of each node that is up.
+    pub fn overlay(&self) -> (u16, Vec<Option<u16>>) {
+        membership::overlay(self.view())
+    }
+
+    /// How often a ring node convicted a peer that was able to answer.
+    pub fn false_convictions(&self) -> u64 {
+        self.membership.false_convictions
+    }
+}
+
+/// Transactions.
+impl ClusterRun {
+    /// The result of the periodic audit. It is at most a second old, and its anomalies lag by up to an eighth of the history.
+    pub fn last_audit(&self) -> &Audit {
+        &self.audit
+    }
+
+    /// Audits the whole run up to now.
+    pub fn audit(&self) -> Audit {
+        self.audit.completed(self.recorder(), self.total_change())
+    }
+
+    /// How long the oldest in-doubt transaction has waited for its decision.
+    pub fn longest_in_doubt(&self) -> SimDuration {
+        transactions::longest_in_doubt(self.view(), self.recorder())
+    }
+
+    /// The unfinished sagas in the logs of services that are down.
+    pub fn stranded_sagas(&self) -> u64 {
+        transactions::stranded_sagas(self.view())
+    }
+
+    /// Whether a script's client has read another client's uncommitted write. A database gives such a write no version.
+    pub fn is_dirty_read(&self, answer: &Answer) -> bool {
+        let (done, seen) = (answer.done, answer.done.result);
+        let is_of_other = seen.value != 0 && OperationId(seen.value).client() != done.id.client();
+        let is_read = done.kind == OperationKind::Read && done.outcome.is_ok();
+        is_read
+            && is_of_other
+            && seen.version == 0
+            && self.recorder().transactions.is_some()
+            && self.blueprint().is_in_database(done.key)
+    }
+
+    /// Why transactions wait for locks that will not be released soon, if any do.
+    pub fn stuck_locks(&self) -> Option<StuckLocks> {
+        lock_waits::stuck_locks(self.view())
+    }
+}
+
+/// Logs, queues and the counting service.
+impl ClusterRun {
+    /// The acknowledged writes that wait for a worker. `None` without a log or a queue.
+    pub fn writes_waiting(&self) -> Option<u64> {
+        log_backlog::writes_waiting(self.view())
+    }
+
+    /// The logs and queues that have a backlog, by part.
+    pub fn backlogs(&self, now: SimTime) -> Vec<usize> {
+        log_backlog::backlogs(self.view(), now)
+    }
+
+    /// The progress of each log and queue, with its part. The slowest consumer group counts.
+    pub fn logs_now(&self) -> Vec<(usize, LogNow)> {
+        log_backlog::logs_now(self.view())
+    }
+
+    /// The progress of a part of workers in its log or queue. `None` for other parts.
+    pub fn progress_of(&self, workers: usize) -> Option<LogNow> {
+        log_backlog::progress_of(self.view(), workers)
+    }
+
+    /// Compares the stored counts with the accepted views. `None` without a counting service.
+    pub fn compared_views(&self) -> Option<Compared> {
+        view_counts::compared_views(self.view(), self.recorder())
+    }
+
+    /// What the database of the counting service stores.
+    pub fn stored_of_service(&self) -> StoredOfService {
+        view_counts::stored_of_service(self.view())
+    }
+
+    /// The views in the log that no worker has counted yet.
+    pub fn log_lag(&self) -> u64 {
+        view_counts::log_lag(self.view())
+    }
+
+    /// The partitions of the counting service's log.
+    pub fn partitions(&self) -> Vec<PartitionNow> {
+        view_counts::partitions(self.view())
+    }
+}
+
+/// Load and cost.
+impl ClusterRun {
+    /// The CPU utilization of each node over the last bucket.
+    pub fn loads(&self) -> &[f32] {
+        &self.utilization.loads
+    }
+
+    /// The mean share of a node's threads or connections that was in use.
+    pub fn pool_share(&self, node: NodeId) -> f32 {
+        self.utilization.pool_share(node)
+    }
+
+    /// The rates from one part to another over the last second.
+    pub fn flow(&self, from: usize, to: usize) -> Flow {
+        self.flows.flow(self.view(), from, to)
+    }
+
+    /// For each part, the requests or events that it received from other parts. If it received none, those that it sent.
+    pub fn handled(&self) -> Vec<u64> {
+        Flows::handled(self.view())
+    }
+
+    fn capacity(&self) -> Capacity<'_> {
+        Capacity { bill: self.bill(), utilization: &self.utilization }
+    }
+
+    /// The resources that the cluster would need under more load.
+    pub fn forecast(&self, now: SimTime) -> Forecast {
+        self.capacity().forecast(now)
+    }
+
+    /// Whether a replica or a worker is too slow for its source.
+    pub fn falls_behind(&self, now: SimTime) -> bool {
+        self.capacity().falls_behind(now)
+    }
+
+    pub fn spare(&self, now: SimTime) -> Spare {
+        self.capacity().spare(now)
+    }
+
+    /// The counts of a CDN edge since the start, across its restarts. `None` for other nodes.
+    pub fn edge_counts(&self, node: NodeId) -> Option<EdgeCounts> {
+        self.meter.edge_counts(self.view(), node)
+    }
+
+    /// The bytes in backups and object stores.
+    pub fn backup_bytes(&self) -> u64 {
+        self.bill().backup_bytes()
+    }
+
+    /// The cost of each role since the start.
+    pub fn split(&self, now: SimTime) -> Vec<RoleCost> {
+        self.bill().split(now)
+    }
+
+    /// The processes of each role, and how many of them a vendor runs.
+    pub fn parts(&self) -> Vec<Part> {
+        self.bill().parts()
+    }
+
+    /// The total time for which the workers of a counting service were switched off.
+    pub fn off_time(&self, now: SimTime) -> SimDuration {
+        self.bill().off_time(now)
+    }
+
+    /// The incidents that nodes reported and that need a human operator.
+    pub fn reported_incidents(&self) -> Incidents {
+        self.simulation.watcher.incidents.counts()
+    }
+
+    /// The reported incidents, and those that only an audit finds: writes that a ring lost, and wrong counts.
+    pub fn incidents(&self) -> Incidents {
+        let mut incidents = self.reported_incidents();
+        let Blueprint { records, design, .. } = self.blueprint();
+        let lost = self.lost_acknowledged_writes() - self.simulation.losses.found_behind;
+        if records.has_rings(design) && lost > 0 {
+            incidents.count(Incident::LostWrites, 1);
+        }
+        let compared = self.recorder().service.as_ref().map(|service| service.compared);
+        if compared.is_some_and(|compared| compared.overdue + compared.excess > 0) {
+            incidents.count(Incident::CountsWrong, 1);
+        }
+        incidents
+    }
+}
+
+/// Failures and their causes.
+impl ClusterRun {
+    /// Whether a request from a part of users has failed within the last `span`.
+    pub fn has_failed_within(&self, users: usize, span: SimDuration) -> bool {
+        self.simulation.watcher.failed_at[users].is_some_and(|at| self.world().now().since(at) <= span)
+    }
+
+    /// All causes of waiting and failure so far, in the order in which they were first seen.
+    pub fn blamed(&self) -> &[Blamed] {
+        self.diagnostics.blame.all()
+    }
+
+    /// The cause of the most failures, if there were any.
+    pub fn most_blamed(&self) -> Option<&Blamed> {
+        self.diagnostics.blame.most_blamed()
+    }
+
+    /// The cause of the requests that failed within the last `span`, if any did.
+    pub fn cause_within(&self, span: SimDuration) -> Option<&RootCause> {
+        self.diagnostics.blame.cause_within(self.world().now(), span)
+    }
+
+    fn diagnosis(&self) -> Diagnosis<'_> {
+        self.diagnostics.diagnosis(self.view(), self.loads())
+    }
+
+    /// Why a node cannot answer any caller.
+    pub fn outage_of(&self, node: NodeId) -> Option<Trouble> {
+        self.diagnosis().outage_of(node)
+    }
+
+    /// Why a running node refuses requests.
+    pub fn refusals_of(&self, node: NodeId) -> Option<Trouble> {
+        self.diagnosis().refusals_of(node)
+    }
+
+    /// Whether a cut separates a node from one that it works with.
+    pub fn is_cut_off(&self, node: NodeId) -> bool {
+        self.diagnosis().is_cut_off(node)
+    }
+}
