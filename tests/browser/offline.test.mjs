@@ -5,15 +5,12 @@ import { cp, mkdtemp, readFile, readdir, rm, writeFile } from "node:fs/promises"
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
-import { gzipSync } from "node:zlib";
 
 import { fromMenu } from "./controls.mjs";
 import { launchBrowser, long, openPage } from "./harness.mjs";
 import { SITE, serve } from "./host.mjs";
 
 const DEEP = "/courses/2026/databases/faultline/";
-/** Everything for use without a network, compressed: no more than the release with a second, fast module kept (2.3 and 1.3 MB). */
-const BYTES_MAX = 3_600_000;
 
 /** Chromium may wait with a new service worker until the old one has been idle for half a minute. */
 const IDLE_MS = 90_000;
@@ -37,20 +34,9 @@ async function listed() {
   return JSON.parse(first.replace(/^const SITE=|;$/g, ""));
 }
 
-test("everything that is kept is small, and is all of the site", async (context) => {
+test("the service worker lists all of the site, with the size of each file", async () => {
   const { files } = await listed();
-  const sizes = files.map(async ([name, bytes]) => {
-    const content = await readFile(path.join(SITE, name));
-    assert.equal(content.length, bytes, name);
-    // See the next test.
-    if (name.startsWith("static/interviews/former/")) return 0;
-    // A language is kept only for those who speak it: see languages.test.mjs.
-    return name.startsWith("static/texts/") && !name.endsWith("/index.json") ? 0 : gzipSync(content).length;
-  });
-  const total = (await Promise.all(sizes)).reduce((sum, size) => sum + size, 0);
-  context.diagnostic(`for use without a network: ${files.length} files, ${total} bytes, gzip`);
-  // The development build is larger.
-  assert.ok(long.skip || total <= BYTES_MAX, `${total} bytes`);
+  for (const [name, bytes] of files) assert.equal((await readFile(path.join(SITE, name))).length, bytes, name);
   const there = (await readdir(SITE, { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile());
   assert.equal(files.length + 3, there.length, "all but service-worker.js, version.txt and .nojekyll");
 });

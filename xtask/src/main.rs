@@ -37,7 +37,6 @@ mod browsers;
 mod bundle;
 mod checkout;
 mod commands;
-mod compact_json;
 mod compile;
 mod compress;
 mod consent;

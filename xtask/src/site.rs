@@ -12,8 +12,8 @@ use anyhow::{Context, Result};
 use crate::compile::{Compiling, For, PROGRAM};
 use crate::compress::Compression;
 use crate::{
-    assets, bundle, checkout, compact_json, compress, content_version, model_cards, node, offline, pages,
-    parts, scheduler, wasm_opt,
+    assets, bundle, checkout, compress, content_version, model_cards, node, offline, pages, parts, scheduler,
+    wasm_opt,
 };
 
 /// Builds the site.
@@ -58,7 +58,7 @@ pub fn after_trunk() -> Result<()> {
     finish(&site, compression).map(drop)
 }
 
-/// Patches Yew's timer, compresses the WebAssembly, bundles scripts and styles, compacts JSON, and writes what is made of other files: model
+/// Patches Yew's timer, compresses the WebAssembly, bundles scripts and styles, and writes what is made of other files: model
 /// cards, `embed.html`, and the service worker's list. Returns the site's version, which every page is told.
 fn finish(site: &Path, compression: Compression) -> Result<String> {
     scheduler::keep_order(&site.join(PROGRAM).with_extension("js"))?;
@@ -68,7 +68,6 @@ fn finish(site: &Path, compression: Compression) -> Result<String> {
     } else {
         bundle::run(&files_of(site, &["js", "css"])?)?;
     }
-    compact_json::run(site)?;
     model_cards::write(&site.join("static/model-cards"))?;
     pages::write(site)?;
     let version = content_version::stamp(site)?;
