@@ -226,6 +226,26 @@ fn a_violated_check_is_named_and_gives_exit_code_1() {
 }
 
 #[test]
+fn an_undecided_promise_gives_exit_code_3_unless_another_is_broken() {
+    let scratch = Scratch::new("undecided");
+    let mut scenario = json!({
+        "version": 1, "name": "no-store", "title": "No store", "seed": 1, "duration_ms": 2000, "workload": {"rate_per_s": 20},
+        "clusters": [{"design": {"parts": {"people": {"users": {}}, "app": {"service": {}}, "mail": {"third_party": {}}}, "wires": [["people", "app"], ["app", "mail"]]}}],
+        "checks": {"promises": ["no-acknowledged-write-lost"]},
+    });
+    let file = scratch.file("undecided.json", scenario.to_string());
+    let output = faultline(&["run", &file]);
+    assert_eq!(output.status.code(), Some(3), "{}", error(&output));
+    let output = faultline(&["break", &file, "--schedules", "2", "--json"]);
+    assert_eq!(output.status.code(), Some(3), "{}", error(&output));
+    let design = &serde_json::from_str::<Value>(&out(&output)).expect("JSON")["designs"][0];
+    assert_eq!((&design["verdict"], &design["unjudged"]["parts"]), (&json!("undecided"), &json!(["app"])));
+    scenario["checks"]["latency_ms_p99_max"] = json!(0.001);
+    let file = scratch.file("broken.json", scenario.to_string());
+    assert_eq!(faultline(&["run", &file]).status.code(), Some(1));
+}
+
+#[test]
 fn acknowledged_writes_that_a_crash_loses_violate_the_check_for_them() {
     let scratch = Scratch::new("lost");
     let mut scenario: Value =

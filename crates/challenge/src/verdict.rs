@@ -2,6 +2,7 @@
 
 use super::file::{Challenge, Goal};
 use faultline_report::bound::Bound;
+use faultline_report::coverage::why_undecided;
 use faultline_report::expression::{Expression, ExpressionError};
 use faultline_search::{Finding, QuestError};
 use faultline_texts::text;
@@ -77,7 +78,16 @@ impl Judged {
         for (run, facts) in challenge.runs.iter().zip(facts) {
             let number = figure.number(facts)?;
             let is_met = goal.is_kept(number);
-            runs.push(Measured { seed: run.seed, is_met, number, said: said(goal, number, is_met) });
+            let is_kept = |facts: &Value| figure.number(facts).is_ok_and(|number| goal.is_kept(number));
+            runs.push(match why_undecided(facts, is_kept).filter(|_| is_met) {
+                Some(reason) => Measured {
+                    seed: run.seed,
+                    is_met: false,
+                    number,
+                    said: text!("challenge.undecided", reason),
+                },
+                None => Measured { seed: run.seed, is_met, number, said: said(goal, number, is_met) },
+            });
         }
         Ok(Judged::by(goal, runs, None))
     }

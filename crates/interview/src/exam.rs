@@ -6,6 +6,7 @@ use super::grade::{Grade, Point};
 use super::question::Requirement;
 use super::work::{Results, Work};
 use faultline_quantity::Unit;
+use faultline_report::coverage::why_undecided;
 use faultline_report::expression::Expression;
 use faultline_scenario::Scenario;
 use faultline_scenario::names::CACHE;
@@ -198,7 +199,16 @@ fn nearly(attack: &Attack) -> Option<(Attack, f64)> {
     Some((near, percent))
 }
 
+/// Grades a figure of the run. A grade that depends on operations which were not judged is not given.
 fn measured(requirement: &Requirement, facts: &Value) -> (Grade, String) {
+    let (grade, said) = graded(requirement, facts);
+    match why_undecided(facts, |worst| graded(requirement, worst).0 >= grade) {
+        Some(reason) => (Grade::Wrong, text!("exam.undecided", reason)),
+        None => (grade, said),
+    }
+}
+
+fn graded(requirement: &Requirement, facts: &Value) -> (Grade, String) {
     let written = requirement.figure().unwrap_or_default();
     let figure = Expression::parse(written);
     let Some(bound) = requirement.bound().filter(|_| requirement.holds.is_none()) else {

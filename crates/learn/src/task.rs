@@ -3,6 +3,7 @@
 use super::claim::{Claim, Verdict};
 use super::text::{Inline, parts};
 use faultline_engine::{SimDuration, SimTime};
+use faultline_report::coverage::why_undecided;
 use faultline_report::expression::{Expression, ExpressionError};
 use faultline_scenario::Scenario;
 use faultline_scenario::fault::ScheduledFault;
@@ -90,9 +91,14 @@ impl Task {
         claims
     }
 
-    /// Whether a run of its figure keeps `reached`. Ask when the run has come to the figure's end.
+    /// Whether a run of its figure keeps `reached`, whatever became of operations that were not judged. Ask when the run has come to the figure's end.
     pub fn is_reached(&self, report: &Value) -> Result<bool, ExpressionError> {
-        Ok(self.reached.is_empty() || Expression::parse(&self.reached)?.holds(report)?)
+        if self.reached.is_empty() {
+            return Ok(true);
+        }
+        let reached = Expression::parse(&self.reached)?;
+        Ok(reached.holds(report)?
+            && why_undecided(report, |worst| reached.holds(worst) == Ok(true)).is_none())
     }
 
     /// The search that it asks for. Its seed is the same for every student, so that page and teacher grade alike.

@@ -2,6 +2,7 @@
 
 use super::run_report::{ClusterReport, RunReport};
 use super::table::{fault_line, ran};
+use super::verdict::Verdict;
 use faultline_measure::written::{decimals, whole};
 use faultline_session::ending::{Came, Ending};
 use faultline_texts::text;
@@ -9,11 +10,12 @@ use faultline_texts::text;
 /// `ending` is that of the session which the report is of.
 pub fn text(report: &RunReport, ending: &Ending) -> String {
     let mut lines = vec![format!("{} ({}), seed {}", report.title, report.scenario, report.seed)];
-    let violated = report.checks.iter().filter(|check| !check.kept).count();
-    match (report.checks.len(), violated) {
-        (0, _) => {}
-        (checks, 0) => lines.push(text!("report.brief.kept", checks)),
-        (checks, violated) => lines.push(text!("report.brief.violated", violated, checks)),
+    let count = |verdict| report.checks.iter().filter(|check| check.verdict == verdict).count();
+    match (report.checks.len(), count(Verdict::Broken), count(Verdict::Undecided)) {
+        (0, ..) => {}
+        (checks, 0, 0) => lines.push(text!("report.brief.kept", checks)),
+        (checks, 0, undecided) => lines.push(text!("report.brief.undecided", undecided, checks)),
+        (checks, violated, _) => lines.push(text!("report.brief.violated", violated, checks)),
     }
     for (cluster, came) in report.clusters.iter().zip(&ending.designs) {
         lines.extend([String::new(), format!("{}: {}", came.name, plain(&came.sentence))]);

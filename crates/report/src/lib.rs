@@ -2,7 +2,7 @@
 //!
 //! Begin with [`run_report`], the object that `--json` prints; [`truth`], [`script`], [`service`] and [`storage`] are parts of it. [`table`],
 //! [`markdown`], [`page`] and [`plots`] write it for people, and [`files`] lists all that can be saved. [`promises`], [`bound`] and
-//! [`verdict`] judge a run. [`outcome`], [`expression`] and [`sentence`] let lessons and interviews ask about one, and [`questions`]
+//! [`verdict`] judge a run, and `coverage` says what they could not judge. [`outcome`], [`expression`] and [`sentence`] let lessons and interviews ask about one, and [`questions`]
 //! lets the page. [`space_time`] draws the evidence for one violation.
 
 pub mod bound;
@@ -10,6 +10,8 @@ pub mod brief;
 pub mod broken_promise;
 pub mod chart;
 pub mod copies;
+#[doc(hidden)]
+pub mod coverage;
 pub mod csv;
 pub mod cut_ledger;
 pub mod diagram;

@@ -1,11 +1,34 @@
 //! Holds a run against a [`Promise`]. Checks of scenarios and the search both ask here, so they cannot disagree.
+//!
+//! Each promise covers a set of operations:
+//!
+//! | promise | covers |
+//! |---|---|
+//! | `no-acknowledged-write-lost`, `each-effect-once` | every acknowledged write |
+//! | `one-primary` | every write that a database's primary acknowledged to a user |
+//! | `never-older-than` | every successful read of a row |
+//! | `linearizable` | every read and write of a row |
+//! | `every-view-counted-once` | every acknowledged view |
+//! | `answered`, `available`, `back-within` | every request that ended |
+//! | `p99-below` | every successful operation |
+//! | `stores-agree` | every row that two parts are to have |
+//! | `serializable`, `snapshot-isolation`, `never-negative` | every transaction, and every request of several steps |
+//! | `total-unchanged` | every row of a kind of data that keeps its total |
+//!
+//! A promise is broken if a covered operation breaks it. Otherwise it is undecided if some covered operations were not judged
+//! (`coverage.rs`, and the limits of checkers), and kept if all were. A promise that covers no operation of a run is kept, and
+//! says so.
 
 use crate::copies::CopiesReport;
+use crate::coverage::{
+    Unjudged, unjudged_reads, unjudged_transactions, unjudged_writes, unrecorded_operations,
+};
+use crate::verdict::Verdict;
 use faultline_check::calls::Call;
 use faultline_check::dependencies::Level;
 use faultline_check::history::HISTORY_MAX;
 use faultline_check::linearizability::search::Limits;
-use faultline_check::linearizability::{Object, Verdict, check};
+use faultline_check::linearizability::{Object, Verdict as RowVerdict, check};
 use faultline_check::violation::{Broken, Violation};
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::SimTime;
@@ -30,7 +53,7 @@ const LIMITS: Limits = Limits { steps: 2_000_000, bytes: 64 << 20 };
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Standing {
     pub is_broken: bool,
-    /// False if there was nothing to judge by, or the checker reached its limit.
+    /// False if nothing broke the promise, but some operations that it covers were not judged. `said` is then the reason.
     pub is_decided: bool,
     /// The measured figure, in the unit of the promise's limit; for a promise without a limit, the number of exceptions.
     pub amount: f64,
@@ -38,13 +61,39 @@ pub struct Standing {
     pub said: String,
     /// The moment at which it broke, if the checker names one.
     pub at: Option<SimTime>,
+    /// If it is undecided: the keys of the parts whose operations were not judged.
+    #[serde(default)]
+    pub unjudged_parts: Vec<String>,
+}
+
+/// Why a promise does not apply to a design, as a clause.
+#[derive(Clone, Copy)]
+enum Misfit {
+    /// The workload lacks reads or writes. A script or recorded traffic can still have them.
+    NoTraffic(&'static str),
+    /// The design has no operation that the promise covers.
+    CoversNothing(&'static str),
+    /// It has such operations, and no checker for them.
+    NoChecker(&'static str),
 }
 
 /// Why a design cannot make a promise; none if it can.
 pub fn misfit(promise: Promise, design: &Design, workload: &WorkloadSection) -> Option<&'static str> {
-    let counts_views = design.service().is_some();
     let only_writes = workload.reads == 0.0 && workload.requests.is_empty() && workload.probes.is_none();
     let only_reads = workload.reads == 1.0 && workload.requests.is_empty();
+    let (Misfit::NoTraffic(why) | Misfit::CoversNothing(why) | Misfit::NoChecker(why)) =
+        misfit_under(promise, design, workload, (only_reads, only_writes))?;
+    Some(why)
+}
+
+fn misfit_under(
+    promise: Promise,
+    design: &Design,
+    workload: &WorkloadSection,
+    (only_reads, only_writes): (bool, bool),
+) -> Option<Misfit> {
+    use Misfit::{CoversNothing, NoChecker, NoTraffic};
+    let counts_views = design.service().is_some();
     let writes_twice = |data: &str| {
         !design.copies_of(data).is_empty()
             || (0..design.parts.len())
@@ -55,37 +104,41 @@ pub fn misfit(promise: Promise, design: &Design, workload: &WorkloadSection) -> 
         | Promise::Available { .. }
         | Promise::P99Below { .. }
         | Promise::BackWithin { .. } => None,
-        Promise::EveryViewCountedOnce if !counts_views => Some(text!("promise.misfit.no-views")),
-        _ if only_reads => Some(text!("promise.misfit.no-writes")),
+        Promise::EveryViewCountedOnce if !counts_views && design.has_counters() => {
+            Some(NoChecker(text!("promise.misfit.no-views")))
+        }
+        Promise::EveryViewCountedOnce if !counts_views => {
+            Some(CoversNothing(text!("promise.misfit.no-views")))
+        }
+        _ if only_reads => Some(NoTraffic(text!("promise.misfit.no-writes"))),
         Promise::EveryViewCountedOnce | Promise::NoAcknowledgedWriteLost => None,
-        _ if counts_views => Some(text!("promise.misfit.views")),
+        _ if counts_views => Some(NoChecker(text!("promise.misfit.views"))),
         Promise::Linearizable | Promise::NeverOlderThan { .. } => {
-            only_writes.then(|| text!("promise.misfit.no-reads"))
+            only_writes.then(|| NoTraffic(text!("promise.misfit.no-reads")))
         }
         Promise::OnePrimary => {
             let is_answered_by_primary = |data: &str| {
                 !design.is_written_later(data)
                     && design.databases().any(|(part, _)| Some(part) == design.record_of(data))
             };
-            (!design.kinds(workload).any(is_answered_by_primary)).then(|| text!("promise.misfit.no-primary"))
+            (!design.kinds(workload).any(is_answered_by_primary))
+                .then(|| CoversNothing(text!("promise.misfit.no-primary")))
         }
-        Promise::StoresAgree => {
-            (!design.kinds(workload).any(writes_twice)).then(|| text!("promise.misfit.one-store"))
-        }
+        Promise::StoresAgree => (!design.kinds(workload).any(writes_twice))
+            .then(|| CoversNothing(text!("promise.misfit.one-store"))),
         Promise::Serializable | Promise::SnapshotIsolation if design.has_counters() => {
-            Some(text!("promise.misfit.counters"))
+            Some(NoChecker(text!("promise.misfit.counters")))
         }
         Promise::Serializable | Promise::SnapshotIsolation => workload
             .requests
             .values()
             .all(|request| request.steps.len() < 2)
-            .then(|| text!("promise.misfit.no-steps")),
-        Promise::TotalUnchanged => {
-            (!workload.data.values().any(|data| data.keeps_total)).then(|| text!("promise.misfit.no-total"))
-        }
+            .then(|| CoversNothing(text!("promise.misfit.no-steps"))),
+        Promise::TotalUnchanged => (!workload.data.values().any(|data| data.keeps_total))
+            .then(|| CoversNothing(text!("promise.misfit.no-total"))),
         Promise::EachEffectOnce if design.parts_of(Kind::ThirdParty).next().is_some() => None,
         Promise::NeverNegative | Promise::EachEffectOnce => {
-            programs(workload).next().is_none().then(|| text!("promise.misfit.no-programs"))
+            programs(workload).next().is_none().then(|| CoversNothing(text!("promise.misfit.no-programs")))
         }
     }
 }
@@ -96,36 +149,78 @@ pub fn applies(promise: Promise, design: &Design, scenario: &Scenario) -> bool {
         || misfit(promise, design, &scenario.workload).is_none()
 }
 
+/// How a promise among a scenario's checks stands, and whether it was measured. It need not apply to the design.
+pub(crate) fn checked(
+    promise: Promise,
+    run: &ClusterRun,
+    scenario: &Scenario,
+    script: &Script,
+) -> (Standing, bool) {
+    let (design, recorder) = (&run.blueprint().design, run.recorder());
+    // The operations of the run count, not those that the workload would have generated.
+    let traffic = (!recorder.has_writes, !recorder.has_reads);
+    let misfit = misfit_under(promise, design, &scenario.workload, traffic);
+    match misfit.filter(|_| !applies(promise, design, scenario)) {
+        None => (Standing::of(promise, run, script), true),
+        Some(Misfit::NoTraffic(why) | Misfit::CoversNothing(why)) => (covers_nothing(why), false),
+        Some(Misfit::NoChecker(why)) => {
+            (undecided(Unjudged::because(text!("promise.unjudged.misfit", why))), false)
+        }
+    }
+}
+
+/// The operations that a promise covers and that no checker has seen. Limits of checkers are handled where they are reached.
+fn unjudged(promise: Promise, run: &ClusterRun) -> Option<Unjudged> {
+    match promise {
+        Promise::NoAcknowledgedWriteLost | Promise::EachEffectOnce => Unjudged::in_run(run, unjudged_writes),
+        Promise::NeverOlderThan { .. } => Unjudged::in_run(run, unjudged_reads),
+        Promise::Linearizable | Promise::OnePrimary => Unjudged::in_run(run, unrecorded_operations),
+        Promise::Serializable
+        | Promise::SnapshotIsolation
+        | Promise::TotalUnchanged
+        | Promise::NeverNegative => Unjudged::in_run(run, unjudged_transactions),
+        // These are counted or compared for all rows.
+        Promise::Answered { .. }
+        | Promise::Available { .. }
+        | Promise::P99Below { .. }
+        | Promise::BackWithin { .. }
+        | Promise::StoresAgree
+        | Promise::EveryViewCountedOnce => None,
+    }
+}
+
 impl Standing {
     /// Of a run as far as it has come. For [`Promise::Linearizable`] the run must have kept its history.
     pub fn of(promise: Promise, run: &ClusterRun, script: &Script) -> Standing {
+        let standing = Standing::of_judged(promise, run, script);
+        if standing.is_broken {
+            return standing;
+        }
+        unjudged(promise, run).map_or(standing, undecided)
+    }
+
+    pub fn verdict(&self) -> Verdict {
+        Verdict::of(self.is_broken, self.is_decided)
+    }
+
+    /// By the operations that checkers have seen.
+    fn of_judged(promise: Promise, run: &ClusterRun, script: &Script) -> Standing {
         let recorder = run.recorder();
         let time = |ms| Unit::Ms.written(ms);
         let copies = || CopiesReport::of(run).unwrap_or_default();
-        let is_about_rows = matches!(
-            promise,
-            Promise::NoAcknowledgedWriteLost
-                | Promise::Linearizable
-                | Promise::NeverOlderThan { .. }
-                | Promise::OnePrimary
-        );
         match promise {
             // One of two such writes is overwritten by one that did not know of it.
-            _ if is_about_rows
-                && run.conflicts() > 0
-                && !matches!(promise, Promise::NeverOlderThan { .. }) =>
+            Promise::NoAcknowledgedWriteLost | Promise::Linearizable | Promise::OnePrimary
+                if run.conflicts() > 0 =>
             {
                 counted(run.conflicts(), |count| text!("promise.found.conflicts", count))
             }
-            _ if is_about_rows
-                && recorder.unchecked > 0
-                && recorder.acknowledged_writes() == 0
-                && !run.blueprint().records.is_all_judged() =>
-            {
-                undecided()
-            }
             Promise::NoAcknowledgedWriteLost => {
                 let lost = run.compared_views().map_or(run.lost_acknowledged_writes(), |views| views.overdue);
+                let has_none = recorder.outcomes_by_kind[1].ok == 0 && recorder.acknowledged_writes() == 0;
+                if lost == 0 && has_none {
+                    return covers_nothing(text!("promise.found.no-write"));
+                }
                 counted(lost, |count| text!("promise.found.lost", count))
             }
             Promise::Linearizable => linearizable(run),
@@ -148,9 +243,10 @@ impl Standing {
                 let kinds =
                     [&recorder.reads, &recorder.writes, &recorder.scans, &recorder.tops, &recorder.joins];
                 let worst = kinds.iter().filter_map(|kind| kind.quantile_ms(0.99)).reduce(f64::max);
-                worst.map_or_else(undecided, |p99| {
-                    measured(p99, p99 > ms, text!("promise.found.p99", time = time(p99)))
-                })
+                worst.map_or_else(
+                    || without_answers(run),
+                    |p99| measured(p99, p99 > ms, text!("promise.found.p99", time = time(p99))),
+                )
             }
             Promise::BackWithin { ms } => {
                 let after = failing_after_faults_ms(run, script);
@@ -165,7 +261,7 @@ impl Standing {
             },
             Promise::Serializable => isolated(run, Level::Serializable),
             Promise::SnapshotIsolation => isolated(run, Level::SnapshotIsolation),
-            Promise::TotalUnchanged if !run.last_audit().has_total() => undecided(),
+            Promise::TotalUnchanged if !run.last_audit().has_total() => unobserved(),
             Promise::TotalUnchanged => {
                 let change = run.total_change();
                 counted(change.unsigned_abs(), |amount| match (change, run.stranded_sagas()) {
@@ -175,7 +271,7 @@ impl Standing {
                 })
             }
             Promise::NeverNegative => match recorder.transactions.as_ref().and_then(|ledger| ledger.lowest) {
-                None => undecided(),
+                None => unobserved(),
                 Some((number, key)) => {
                     let said = text!("promise.found.lowest", row = row_name(run, key), number);
                     measured((-f64::from(number)).max(0.0), number < 0, said)
@@ -222,9 +318,13 @@ fn effects_missing(run: &ClusterRun) -> u64 {
 /// Names the gravest anomaly that a level forbids.
 fn isolated(run: &ClusterRun, level: Level) -> Standing {
     let Some(ledger) = run.recorder().transactions.as_ref().filter(|ledger| ledger.recorded() > 0) else {
-        return undecided();
+        return unobserved();
     };
     let findings = ledger.findings();
+    // The history is checked in windows, and a cycle across two of them would be missed.
+    if ledger.recorded() > ledger.in_window() && findings.violating(level).next().is_none() {
+        return undecided(Unjudged::because(text!("promise.unjudged.too-long")));
+    }
     counted(findings.violating(level).map(|anomaly| anomaly.count).sum(), |count| {
         match findings.violating(level).next() {
             Some(anomaly) => text!(
@@ -246,15 +346,16 @@ fn answered(run: &ClusterRun, percent: f64, counts_rejected: bool) -> Standing {
         (ended > 0).then(|| (answers as f64 * 100.0 / ended as f64, is_write))
     };
     let found = run.recorder().outcomes_by_kind.iter().zip([false, true]).filter_map(of_kind);
-    found.min_by(|one, other| one.0.total_cmp(&other.0)).map_or_else(undecided, |(found, is_write)| {
-        // Rounded down: a broken promise must not read like a kept one.
-        let shown = libm::floor(found * 100.0) / 100.0;
-        measured(
-            found,
-            found < percent,
-            text!("promise.found.answered", percent = shown, is_write, counts_rejected),
-        )
-    })
+    let Some((found, is_write)) = found.min_by(|one, other| one.0.total_cmp(&other.0)) else {
+        return without_answers(run);
+    };
+    // Rounded down: a broken promise must not read like a kept one.
+    let shown = libm::floor(found * 100.0) / 100.0;
+    measured(
+        found,
+        found < percent,
+        text!("promise.found.answered", percent = shown, is_write, counts_rejected),
+    )
 }
 
 /// Whether a violation is an exception to a promise.
@@ -278,34 +379,59 @@ pub fn answered_percent(run: &ClusterRun) -> Option<f64> {
 }
 
 fn measured(amount: f64, is_broken: bool, said: String) -> Standing {
-    Standing { is_broken, is_decided: true, amount, said, at: None }
+    Standing { is_broken, is_decided: true, amount, said, at: None, unjudged_parts: Vec::new() }
 }
 
 fn counted(exceptions: u64, say: impl Fn(String) -> String) -> Standing {
     measured(exceptions as f64, exceptions > 0, say(Unit::Count.written(exceptions as f64)))
 }
 
-fn undecided() -> Standing {
-    Standing { is_decided: false, ..measured(0.0, false, text!("promise.found.nothing").to_string()) }
+fn undecided(Unjudged { parts, reason }: Unjudged) -> Standing {
+    Standing { is_decided: false, unjudged_parts: parts, ..measured(0.0, false, reason) }
 }
 
-/// Rows are checked as registers. Counters and siblings are no registers: there a stale read breaks the promise.
+/// The run has no value that the promise could be checked on.
+fn unobserved() -> Standing {
+    undecided(Unjudged::because(text!("promise.unjudged.unobserved")))
+}
+
+/// Kept, because the run has no operation that could break the promise.
+fn covers_nothing(why: &str) -> Standing {
+    measured(0.0, false, text!("promise.found.covers-nothing", why))
+}
+
+/// For a limit on latency or on the share of answers, in a run that has no such figure.
+pub(crate) fn without_answers(run: &ClusterRun) -> Standing {
+    let counts = run.recorder().counts;
+    if counts.ok + counts.errors() + run.open_operations() == 0 {
+        return covers_nothing(text!("promise.found.no-request"));
+    }
+    undecided(Unjudged::because(text!("promise.unjudged.no-answer")))
+}
+
+/// Rows are checked as registers. Where that is impossible, a stale read still breaks the promise, but none does not keep it.
 fn linearizable(run: &ClusterRun) -> Standing {
+    let by_stale_reads = |reason: &str| match run.recorder().counts.stale_reads {
+        0 => undecided(Unjudged::because(reason)),
+        stale => counted(stale, |count| text!("promise.found.stale", count)),
+    };
     let blueprint = run.blueprint();
     let has_siblings =
         blueprint.design.record_ring().is_some_and(|ring| ring.versions == VersionsMode::Siblings);
-    if blueprint.traffic.counts || has_siblings {
-        return counted(run.recorder().counts.stale_reads, |count| text!("promise.found.stale", count));
+    if blueprint.traffic.counts || blueprint.design.has_counters() || has_siblings {
+        return by_stale_reads(text!("promise.unjudged.no-registers"));
     }
     if run.recorder().history().count() >= HISTORY_MAX {
-        return undecided();
+        return by_stale_reads(text!("promise.unjudged.too-long"));
     }
     let calls: Vec<Call> =
         run.history().enumerate().filter_map(|(place, operation)| operation.call(place)).collect();
-    let Ok(rows) = check(&calls, Object::Register, LIMITS) else { return undecided() };
-    let violated = || rows.iter().filter(|row| row.verdict == Verdict::Violated);
-    if violated().next().is_none() && rows.iter().any(|row| row.verdict == Verdict::Unknown) {
-        return undecided();
+    let Ok(rows) = check(&calls, Object::Register, LIMITS) else {
+        return by_stale_reads(text!("promise.unjudged.no-registers"));
+    };
+    let violated = || rows.iter().filter(|row| row.verdict == RowVerdict::Violated);
+    if violated().next().is_none() && rows.iter().any(|row| row.verdict == RowVerdict::Unknown) {
+        return by_stale_reads(text!("promise.unjudged.too-long"));
     }
     let at = violated().filter_map(|row| calls[row.stuck? as usize].returned).min().map(SimTime);
     let rows = violated().count() as u64;

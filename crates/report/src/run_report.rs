@@ -6,6 +6,7 @@
 
 pub use super::copies::PartReport;
 use super::copies::{CopiesReport, parts};
+use super::coverage::{Unjudged, lower_bounds};
 use super::root_causes::{RootCauseReport, root_causes};
 use super::script::ScriptReport;
 use super::service::ServiceReport;
@@ -134,6 +135,9 @@ pub struct ClusterReport {
     pub copies: Option<CopiesReport>,
     /// Successful operations that no checker has judged: searches, and those on rows without one source of truth.
     pub unchecked_operations: u64,
+    /// The figures that are only lower bounds because of them, such as `stale_reads`, each with the parts and the reason.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub unjudged: BTreeMap<String, Unjudged>,
     /// Of all rate limits, the greatest share by which one was exceeded; none without a rate limit.
     pub rate_limit_excess: Option<f64>,
     /// Of all queues; none without a queue.
@@ -437,6 +441,7 @@ impl ClusterReport {
             diverged_rows: run.diverged_rows(),
             copies: CopiesReport::of(run),
             unchecked_operations: run.recorder().unchecked,
+            unjudged: lower_bounds(run),
             restores: summary.restores,
             recovery_point_ms_max: summary.recovery_point_ms_max,
             recovery_time_ms_max: summary.recovery_time_ms_max,

@@ -1,14 +1,36 @@
 //! Whether a run kept what its scenario asks for.
 
 use super::bound::Bound;
-use super::promises::{Standing, applies};
+use super::promises::{Standing, checked, without_answers};
 use super::run_report::{ClusterReport, Operations};
+use faultline_cluster::run::ClusterRun;
 use faultline_scenario::promise::Promise;
 use faultline_scenario::schema::ChecksSection;
 use faultline_session::Session;
 use faultline_texts::text;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::fmt;
+
+/// The outcome of a check or a search. Greater is worse, so the verdict of several is their maximum.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Verdict {
+    /// Every covered operation was judged, and none broke the promise.
+    Kept,
+    /// No judged operation broke the promise, but some covered operations were not judged.
+    Undecided,
+    Broken,
+}
+
+impl Verdict {
+    pub fn of(is_broken: bool, is_decided: bool) -> Verdict {
+        match (is_broken, is_decided) {
+            (true, _) => Verdict::Broken,
+            (false, false) => Verdict::Undecided,
+            (false, true) => Verdict::Kept,
+        }
+    }
+}
 
 /// One limit of the scenario, held against one cluster.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -17,9 +39,15 @@ pub struct Check {
     /// Its name in the scenario.
     pub check: &'static str,
     pub limit: f64,
-    /// None if there was nothing to judge by: such a check is kept.
+    /// None if the run has no such figure. Of an undecided limit on lost writes or stale reads, a lower bound.
     pub found: Option<f64>,
+    /// Whether the verdict is [`Verdict::Kept`].
     pub kept: bool,
+    pub verdict: Verdict,
+    /// If it is undecided: the keys of the parts whose operations were not judged.
+    pub parts: Vec<String>,
+    /// Why it is undecided, or why it is kept without a figure.
+    pub reason: Option<String>,
     /// The promise, and what was found in words.
     #[serde(skip)]
     said: Option<(Promise, String)>,
@@ -27,12 +55,48 @@ pub struct Check {
 
 impl fmt::Display for Check {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Check { cluster, check, limit, found, kept, said } = self;
-        if let Some((promise, found)) = said {
-            return f.write_str(&text!("report.check.promise", cluster, promise, found, is_kept = kept));
+        let Check { cluster, check, limit, found, kept, verdict, reason, said, .. } = self;
+        let name = said.as_ref().map_or(check.to_string(), |(promise, _)| promise.to_string());
+        f.write_str(&match (reason, said) {
+            (Some(reason), _) if *verdict == Verdict::Undecided => {
+                text!("report.check.undecided", cluster, check = name, reason)
+            }
+            (Some(found), _) | (None, Some((_, found))) => {
+                text!("report.check.promise", cluster, promise = name, found, is_kept = kept)
+            }
+            (None, None) => {
+                text!(
+                    "report.check",
+                    cluster,
+                    check,
+                    limit,
+                    found = found.unwrap_or_default(),
+                    is_kept = kept
+                )
+            }
+        })
+    }
+}
+
+impl Check {
+    fn new(cluster: &ClusterReport, check: &'static str, limit: f64, verdict: Verdict) -> Check {
+        Check {
+            cluster: cluster.name.clone(),
+            check,
+            limit,
+            found: None,
+            kept: verdict == Verdict::Kept,
+            verdict,
+            parts: Vec::new(),
+            reason: None,
+            said: None,
         }
-        let found = found.map_or(text!("report.check.nothing").to_string(), |found| found.to_string());
-        f.write_str(&text!("report.check", cluster, check, limit, found, is_kept = kept))
+    }
+
+    /// A check without a figure: it is undecided, or covers no operation.
+    fn unmeasured(cluster: &ClusterReport, check: &'static str, limit: f64, standing: Standing) -> Check {
+        let check = Check::new(cluster, check, limit, standing.verdict());
+        Check { parts: standing.unjudged_parts, reason: Some(standing.said), ..check }
     }
 }
 
@@ -41,25 +105,23 @@ pub fn judge(session: &Session, clusters: &[ClusterReport]) -> Vec<Check> {
     let checks = &session.scenario().checks;
     let mut judged = Vec::new();
     for (cluster, run) in clusters.iter().zip(session.clusters()) {
-        judged.extend(judge_cluster(checks, cluster));
+        judged.extend(judge_limits(checks, cluster, run));
         for promise in checks.promised() {
-            let fits = applies(promise, &run.blueprint().design, session.scenario());
-            let standing = fits.then(|| Standing::of(promise, run, session.script()));
-            let standing = standing.filter(|standing| standing.is_decided);
-            judged.push(Check {
-                cluster: cluster.name.clone(),
-                check: promise.name(),
-                limit: promise.limit().map_or(0.0, |(limit, _)| limit),
-                found: standing.as_ref().map(|standing| standing.amount),
-                kept: standing.as_ref().is_none_or(|standing| !standing.is_broken),
-                said: standing.map(|standing| (promise, standing.said)),
-            });
+            let (standing, is_measured) = checked(promise, run, session.scenario(), session.script());
+            let (name, limit) = (promise.name(), promise.limit().map_or(0.0, |(limit, _)| limit));
+            let said = Some((promise, standing.said.clone()));
+            let check = if is_measured && standing.is_decided {
+                Check { found: Some(standing.amount), ..Check::new(cluster, name, limit, standing.verdict()) }
+            } else {
+                Check::unmeasured(cluster, name, limit, standing)
+            };
+            judged.push(Check { said, ..check });
         }
     }
     judged
 }
 
-fn judge_cluster(checks: &ChecksSection, cluster: &ClusterReport) -> Vec<Check> {
+fn judge_limits(checks: &ChecksSection, cluster: &ClusterReport, run: &ClusterRun) -> Vec<Check> {
     let count = |most: Option<u64>| most.map(|most| Bound::AtMost(most as f64));
     let lost = cluster.lost_acknowledged_writes as f64;
     let stale = cluster.stale_reads as f64;
@@ -76,10 +138,19 @@ fn judge_cluster(checks: &ChecksSection, cluster: &ClusterReport) -> Vec<Check> 
         ),
     ]
     .into_iter()
-    .filter_map(|(check, bound, found)| {
+    .filter_map(|(name, bound, found)| {
         let bound = bound?;
-        let kept = found.is_none_or(|found| bound.is_met_by(found));
-        Some(Check { cluster: cluster.name.clone(), check, limit: bound.limit(), found, kept, said: None })
+        let Some(found) = found else {
+            return Some(Check::unmeasured(cluster, name, bound.limit(), without_answers(run)));
+        };
+        let is_broken = !bound.is_met_by(found);
+        let unjudged = cluster.unjudged.get(name.trim_end_matches("_max")).filter(|_| !is_broken);
+        Some(Check {
+            found: Some(found),
+            parts: unjudged.map_or(Vec::new(), |unjudged| unjudged.parts.clone()),
+            reason: unjudged.map(|unjudged| unjudged.reason.clone()),
+            ..Check::new(cluster, name, bound.limit(), Verdict::of(is_broken, unjudged.is_none()))
+        })
     })
     .collect()
 }

@@ -20,6 +20,12 @@ impl Design {
         !self.own_kinds.is_empty()
     }
 
+    /// The kinds into which it has divided the rows itself; empty if it uses those of the workload.
+    #[doc(hidden)]
+    pub fn own_kinds(&self) -> &[String] {
+        &self.own_kinds
+    }
+
     /// One without a name for all that no wire names, and then those that wires name.
     pub(super) fn named_kinds(&self) -> impl Iterator<Item = &str> {
         let named: Vec<&str> = self.wires.iter().flat_map(Wire::data).map(String::as_str).collect();

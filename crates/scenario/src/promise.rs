@@ -1,7 +1,7 @@
 //! What a design promises. One list serves the checks of scenarios, the search, challenges, lessons and interviews.
 //!
 //! A promise is written as a name, with its limit behind a colon: `linearizable`, `p99-below:50ms`.
-//! `crates/report/src/promises.rs` says how each is measured.
+//! `crates/report/src/promises.rs` says which operations each covers, and how it is measured.
 //!
 //! **To add a promise.** Its variant in this file, also in `Promise::ALL`; the compiler then asks how it is measured (`crates/report/src/promises.rs`),
 //! which guesses attack it (`crates/search/src/guesses.rs`) and what it means (`crates/page/src/breaking/form.rs`). Test: a

@@ -9,6 +9,8 @@ use super::plan::Plan;
 use super::rig::{Done, Job, Rig, Tried};
 use super::stage::Stage;
 use super::{Quest, QuestError, SCHEDULES_MAX, Schedule};
+use faultline_report::coverage::Unjudged;
+use faultline_report::verdict::Verdict;
 use std::collections::VecDeque;
 
 /// Jobs of a round: more workers than this have nothing to do.
@@ -45,6 +47,8 @@ pub struct Search {
     tickets: u32,
     schedules: u32,
     undecided: u32,
+    /// Of the first run that was undecided.
+    unjudged: Option<Unjudged>,
     shrink_runs: u32,
     simulated_ms: f64,
     first_harm: Option<String>,
@@ -67,6 +71,7 @@ impl Search {
             tickets: 0,
             schedules: 0,
             undecided: 0,
+            unjudged: None,
             shrink_runs: 0,
             simulated_ms: 0.0,
             first_harm: None,
@@ -159,6 +164,8 @@ impl Search {
             run_ms: self.stage.scenario.duration_ms,
             schedules: self.schedules,
             undecided: self.undecided,
+            verdict: Verdict::of(self.has_found(), self.schedules > 0 && self.unjudged.is_none()),
+            unjudged: self.unjudged.clone().filter(|_| !self.has_found()),
             shrink_runs: self.shrink_runs,
             simulated_ms: libm::round(self.simulated_ms),
             closest: closest.map(|(faults, tried)| Closest::of(&self.stage, faults, &tried.strain)),
@@ -192,6 +199,10 @@ impl Search {
         if !faults.is_empty() {
             self.schedules += 1;
             self.undecided += u32::from(!tried.standing.is_decided);
+        }
+        if !tried.standing.is_decided && self.unjudged.is_none() {
+            let standing = tried.standing.clone();
+            self.unjudged = Some(Unjudged::new(standing.unjudged_parts, standing.said));
         }
         if !is_broken {
             self.phase = Phase::Looking;

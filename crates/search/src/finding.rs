@@ -6,9 +6,11 @@ use super::stage::Stage;
 use super::words::steps;
 use faultline_engine::{SimDuration, SimTime};
 use faultline_quantity::Unit;
+use faultline_report::coverage::Unjudged;
 use faultline_report::promises::{Standing, is_shown_by};
 use faultline_report::questions::look;
 use faultline_report::run_report::hash_digits;
+use faultline_report::verdict::Verdict;
 use faultline_scenario::Scenario;
 use faultline_scenario::fault_model::FaultModel;
 use faultline_scenario::limits::SENTENCE_CHARS_MAX;
@@ -40,6 +42,10 @@ pub struct Finding {
     pub schedules: u32,
     /// Schedules whose runs could not be judged.
     pub undecided: u32,
+    /// Kept only if schedules were tried, and every run was judged. Kept is no proof.
+    pub verdict: Verdict,
+    /// If the verdict is undecided: what was not judged in the first such run.
+    pub unjudged: Option<Unjudged>,
     /// Further runs that made the schedule smaller.
     pub shrink_runs: u32,
     /// The simulated time of all runs, each from its first fault.
@@ -95,33 +101,30 @@ pub struct Closest {
 }
 
 impl Finding {
-    /// Whether runs were judged, and none broke the promise.
+    /// Whether every run was judged, and none broke the promise.
     pub fn has_held(&self) -> bool {
-        self.broken.is_none() && self.undecided < self.schedules
+        self.verdict == Verdict::Kept
     }
 
     /// The answer in a sentence or two.
     pub fn sentence(&self) -> String {
-        if let Some(broken) = &self.broken {
-            return broken.sentence.clone();
-        }
-        let count = Unit::Count.written(f64::from(self.schedules - self.undecided));
-        let held = text!(
-            "search.held",
-            count,
-            faults = self.fault_model.in_all,
-            time = Unit::Ms.written(self.simulated_ms)
-        );
-        match self.undecided {
-            0 => held,
-            count => format!("{held} {}", text!("search.undecided", count)),
+        let count = Unit::Count.written(f64::from(self.schedules));
+        match (&self.broken, &self.unjudged) {
+            (Some(broken), _) => broken.sentence.clone(),
+            (None, Some(unjudged)) => text!("search.undecided", count, reason = unjudged.reason),
+            (None, None) => text!(
+                "search.held",
+                count,
+                faults = self.fault_model.in_all,
+                time = Unit::Ms.written(self.simulated_ms)
+            ),
         }
     }
 
     /// What the answer is worth.
     pub fn caveat(&self) -> String {
         match &self.broken {
-            None if self.schedules > 0 && !self.has_held() => text!("search.undecided-why").to_string(),
+            None if self.unjudged.is_some() => text!("search.undecided-why").to_string(),
             None => self
                 .doubt
                 .iter()

@@ -154,11 +154,12 @@ fn try_out(quest: &Quest, Remedy { label, change, mut scenario }: Remedy) -> (We
                     text!("search.remedy.only-this", steps = steps(alone.search.stage(), other))
                         + &in_the_way(quest.promise, &broken.clusters()[0])
                 }
+                None if !alone.search.finding().has_held() => alone.search.finding().sentence(),
                 None => {
                     text!("search.remedy.holds", count = alone.search.schedules()) + &what_it_risks(&further)
                 }
             };
-            (obstacle.is_none(), verdict, obstacle.cloned())
+            (alone.search.finding().has_held(), verdict, obstacle.cloned())
         }
     };
     scenario.question = shortened(&text!("search.remedy.question", label));

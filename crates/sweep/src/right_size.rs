@@ -277,6 +277,7 @@ impl Search {
             point.worst = point.runs.iter().flatten().copied().reduce(worse);
             let Some(worst) = &point.worst else { continue };
             point.misses = target.misses(worst);
+            point.misses.extend(self.target.undecided(&point.scenario, self.space.cluster));
             if worst.spare < spare {
                 let limit = if worst.spare == Spare::Machine {
                     "room for a lost zone"

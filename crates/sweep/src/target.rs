@@ -4,7 +4,9 @@
 //! option in `src/bin/faultline/command_line.rs`, its field in `crates/page/src/sizing/state.rs`. Test:
 //! `crates/sweep/tests/suite/right_size.rs`.
 
+use faultline_report::coverage::{unjudged_reads, unjudged_writes};
 use faultline_scenario::Scenario;
+use faultline_scenario::design::Design;
 use faultline_session::measured::Measured;
 use serde::Serialize;
 
@@ -70,7 +72,21 @@ impl Target {
         self.shown_ms_p99_max.is_some() || self.views_missing_max.is_some() || self.views_twice_max.is_some()
     }
 
-    /// Every limit that was not kept.
+    /// The limits on lost writes and stale reads that are undecided for a design, because some of its operations are not judged.
+    /// They count as missed.
+    pub fn undecided(&self, scenario: &Scenario, cluster: usize) -> Vec<Miss> {
+        let Some(design) = scenario.clusters.get(cluster).map(Design::of) else { return Vec::new() };
+        let kinds: Vec<&str> = design.kinds(&scenario.workload).collect();
+        let writes = self.lost_writes_max.and_then(|_| unjudged_writes(&design, &kinds));
+        let reads = self.stale_share_max.and_then(|_| unjudged_reads(&design, &kinds));
+        [writes.map(|_| "verdict on lost writes"), reads.map(|_| "verdict on stale reads")]
+            .into_iter()
+            .flatten()
+            .map(|limit| Miss { limit, found: None, by: 0.5, is_of_load: false })
+            .collect()
+    }
+
+    /// Every limit that was not kept. See also [`Target::undecided`].
     pub fn misses(&self, measured: &Measured) -> Vec<Miss> {
         let at_most = |limit, most: Option<f64>, found: Option<f64>, least_step: f64, is_of_load| {
             let most = most?;

@@ -4,8 +4,9 @@ use super::input;
 use super::journal::Journal;
 use super::right_size::cluster_of;
 use super::unusable::Unusable;
-use super::{UNKNOWN, VIOLATED, jobs_parser, output};
+use super::{exit_code, jobs_parser, output};
 use clap::{Args, value_parser};
+use faultline::report::verdict::Verdict;
 use faultline::scenario::Scenario;
 use faultline::scenario::fault_model::{FAULTS_MAX, FaultModel, LONGEST_MS_MAX};
 use faultline::scenario::parse::read_file;
@@ -73,7 +74,8 @@ pub struct BreakOptions {
 }
 
 fn help() -> String {
-    choices() + "\n\nExit codes: 0 held, 1 broken, 2 unusable input, 3 no run could be judged."
+    choices()
+        + "\n\nExit codes: 0 held, 1 broken, 2 unusable input, 3 undecided: some runs could not be judged."
 }
 
 /// The promises, fault models and kinds of faults that a search can be given.
@@ -124,10 +126,12 @@ pub fn run(options: &BreakOptions) -> Result<ExitCode, Unusable> {
         }
     }
     let broken = findings.iter().find_map(|finding| finding.broken.as_ref());
-    let (verdict, code) = match broken {
-        Some(_) => ("broken", VIOLATED),
-        None if !findings.iter().all(Finding::has_held) => ("unknown", UNKNOWN),
-        None => ("held", 0),
+    let worst = findings.iter().map(|finding| finding.verdict).max().unwrap_or(Verdict::Undecided);
+    // Scripts rely on these names, which are older than those of each design's verdict.
+    let verdict = match worst {
+        Verdict::Kept => "held",
+        Verdict::Undecided => "unknown",
+        Verdict::Broken => "broken",
     };
     let names = scenario.clusters.iter().map(|cluster| cluster.name());
     let not_searched: Vec<&str> =
@@ -151,7 +155,7 @@ pub fn run(options: &BreakOptions) -> Result<ExitCode, Unusable> {
     if let (Some(path), Some(broken)) = (&options.out, broken) {
         output::write(path, output::json_text(&broken.scenario))?;
     }
-    Ok(ExitCode::from(code))
+    Ok(exit_code(worst))
 }
 
 /// A search for each design that can make the promise; an error if none can.

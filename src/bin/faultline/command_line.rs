@@ -1,7 +1,7 @@
 //! What can be asked on the command line, and how it ends.
 //!
 //! Exit codes: 0 all is well, 1 a check that the scenario asks for was violated, 2 the input cannot be used,
-//! 3 a check gave no answer within its steps. What was asked for goes to standard output; everything else
+//! 3 a check is undecided and none is violated. What was asked for goes to standard output; everything else
 //! that is said goes to standard error.
 
 mod anomalies;
@@ -39,6 +39,7 @@ mod unusable;
 use clap::builder::TypedValueParser;
 use clap::{Args, Parser, Subcommand};
 use faultline::check::linearizability::search::Limits;
+use faultline::report::verdict::Verdict;
 use faultline::scenario::schema::PriceOverride;
 use faultline::search::shrink as smaller;
 use faultline::sweep::limits::JOBS_MAX;
@@ -55,12 +56,20 @@ const VIOLATED: u8 = 1;
 const UNUSABLE: u8 = 2;
 const UNKNOWN: u8 = 3;
 
+fn exit_code(verdict: Verdict) -> ExitCode {
+    match verdict {
+        Verdict::Kept => ExitCode::SUCCESS,
+        Verdict::Broken => ExitCode::from(VIOLATED),
+        Verdict::Undecided => ExitCode::from(UNKNOWN),
+    }
+}
+
 /// Simulates a data system, breaks it on purpose, and shows what that costs in consistency, latency and money.
 #[derive(Parser)]
 #[command(name = "faultline", version, max_term_width = 100)]
 #[command(
     after_help = "In place of a file, - means standard input or standard output. Every command that answers takes --json.\n\n\
-    Exit codes: 0 good, 1 a check was violated, 2 unusable input, 3 a check gave no answer."
+    Exit codes: 0 good, 1 a check was violated, 2 unusable input, 3 a check is undecided."
 )]
 struct CommandLine {
     #[command(subcommand)]

@@ -3,10 +3,11 @@
 use super::input;
 use super::output::{self, Sink};
 use super::unusable::Unusable;
-use super::{DURATION_MS_MAX, RunOptions, VIOLATED, print};
+use super::{DURATION_MS_MAX, RunOptions, exit_code, print};
 use faultline::check::history::HISTORY_MAX;
 use faultline::engine::SimTime;
 use faultline::report::run_report::{RecordingReport, RunReport, hash_digits};
+use faultline::report::verdict::Verdict;
 use faultline::report::{brief, files, history_file, page, table};
 use faultline::scenario::Scenario;
 use faultline::scenario::schema::MachineSection;
@@ -100,12 +101,8 @@ pub fn run(options: &RunOptions) -> Result<ExitCode, Unusable> {
     } else {
         output::print_beside(options.history.as_deref(), &table::text(&report))?;
     }
-    let mut violated = report.checks.iter().filter(|check| !check.kept).peekable();
-    if violated.peek().is_none() {
-        return Ok(ExitCode::SUCCESS);
-    }
-    violated.for_each(|check| eprintln!("{check}"));
-    Ok(ExitCode::from(VIOLATED))
+    report.checks.iter().filter(|check| !check.kept).for_each(|check| eprintln!("{check}"));
+    Ok(exit_code(report.checks.iter().map(|check| check.verdict).max().unwrap_or(Verdict::Kept)))
 }
 
 /// What a run does otherwise than its author will expect.

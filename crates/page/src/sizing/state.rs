@@ -184,7 +184,15 @@ impl Sizing {
             if plan.runs() > SWEEP_RUNS_MAX {
                 return Err(text!("sizing.too-many", runs = count(plan.runs()), most = SWEEP_RUNS_MAX));
             }
-            Work::Sweep { results: vec![None; plan.runs() as usize], plan: Box::new(plan), target, next: 0 }
+            let runs = plan.runs() as usize;
+            Work::Sweep {
+                results: vec![None; runs],
+                undecided: vec![Vec::new(); runs],
+                plan: Box::new(plan),
+                target,
+                cluster: usize::from(form.cluster),
+                next: 0,
+            }
         } else {
             if asked.is_empty() {
                 return Err(text!("sizing.no-target").to_string());

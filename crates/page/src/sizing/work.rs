@@ -16,7 +16,15 @@ pub const SWEEP_RUNS_MAX: u64 = 400;
 
 pub enum Work {
     Search(Box<Ahead>),
-    Sweep { plan: Box<Plan>, target: Target, next: u64, results: Vec<Option<Measured>> },
+    Sweep {
+        plan: Box<Plan>,
+        target: Target,
+        cluster: usize,
+        next: u64,
+        results: Vec<Option<Measured>>,
+        /// By run: the limits of the target that its design leaves undecided.
+        undecided: Vec<Vec<Miss>>,
+    },
 }
 
 /// A configuration or a run of the table.
@@ -39,7 +47,7 @@ impl Work {
     pub fn take(&mut self) -> Option<(Task, String, u64)> {
         let (task, scenario, seed) = match self {
             Work::Search(ahead) => ahead.take()?,
-            Work::Sweep { plan, next, .. } => loop {
+            Work::Sweep { plan, target, cluster, next, undecided, .. } => loop {
                 if *next >= plan.runs() {
                     return None;
                 }
@@ -48,6 +56,7 @@ impl Work {
                 // What can't be run stays without a result.
                 if let Ok(scenario) = plan.scenario_of(run) {
                     let seed = plan.seed(run);
+                    undecided[run as usize] = target.undecided(&scenario, *cluster);
                     break (Task::Job(Job { point: run as usize, seed }), scenario, seed);
                 }
             },
@@ -106,7 +115,9 @@ impl Work {
     pub fn rows(&self, links: &[Option<String>]) -> Vec<Row> {
         let mut rows = match self {
             Work::Search(ahead) => rows_of_search(&ahead.search, links),
-            Work::Sweep { plan, target, results, .. } => rows_of_sweep(plan, target, results, links),
+            Work::Sweep { plan, target, results, undecided, .. } => {
+                rows_of_sweep(plan, target, results, undecided, links)
+            }
         };
         let by_cost = places_by(rows.len(), |place| key_of(rows[place].measured.usd_per_month));
         let mut sorted = Vec::with_capacity(rows.len());
@@ -141,6 +152,7 @@ fn rows_of_sweep(
     plan: &Plan,
     target: &Target,
     results: &[Option<Measured>],
+    undecided: &[Vec<Miss>],
     links: &[Option<String>],
 ) -> Vec<Row> {
     // As in a search, what fails too often is on no frontier.
@@ -158,7 +170,7 @@ fn rows_of_sweep(
         rows.push(Row {
             measured,
             words: told + &text!("transport.seed", seed = plan.seed(run as u64)),
-            misses: words(&target.misses(&measured)),
+            misses: words(&[target.misses(&measured), undecided[run].clone()].concat()),
             is_open: false,
             is_best: false,
             is_on_frontier: frontier.contains(&run),

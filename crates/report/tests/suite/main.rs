@@ -38,4 +38,5 @@ mod sql_systems;
 mod story;
 mod transactions;
 mod twins;
+mod verdicts;
 mod versions;

@@ -20,7 +20,7 @@ use serde_json::{Value, json};
 const SCHEDULES: u32 = 200;
 
 /// Searches for the fewest faults that break one promise of one design; the scenario's own faults are left out. The verdict is
-/// broken, held (which is no proof) or unknown. A break comes with its faults, its story, and an id and a link that replay it.
+/// broken, held (which is no proof) or unknown (some runs could not be judged, or the time is up). A break comes with its faults, its story, and an id and a link that replay it.
 /// When its time is up, the search answers with what it has.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -126,6 +126,7 @@ fn told(search: &Search) -> Value {
     compact(json!({
         "verdict": verdict, "sentence": sentence.replace("**", ""), "design": finding.design,
         "promise": finding.promise.describe(), "fault_model": finding.fault_model.describe(), "schedules": finding.schedules,
+        "unjudged": finding.unjudged,
         "closest": finding.closest.map(|closest| closest.sentence.replace("**", "")),
     }))
 }

@@ -1,0 +1,183 @@
+//! Which operations of a run no checker has judged, and why.
+//!
+//! A promise covers a set of operations (see [`promises`](crate::promises)). If some of them were not judged and none of the
+//! others broke the promise, its verdict is undecided. There is one function for each family of promises:
+//! [`unjudged_writes`], [`unjudged_reads`], [`unrecorded_operations`] and [`unjudged_transactions`].
+//!
+//! Coverage is decided by kind of data, not by row. It errs towards undecided.
+
+use faultline_cluster::run::ClusterRun;
+use faultline_scenario::design::{Content, Design};
+use faultline_scenario::kind::Kind;
+use faultline_scenario::meaning::Meaning;
+use faultline_texts::text;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The figures of a report that count only judged writes, and those that count only judged reads.
+const FIGURES_OF_WRITES: [&str; 1] = ["lost_acknowledged_writes"];
+const FIGURES_OF_READS: [&str; 3] = ["stale_reads", "stale_age_ms_max", "stale_versions_max"];
+/// Stands for a figure without an upper bound.
+const UNBOUNDED: f64 = 1e18;
+
+/// Operations that a promise covers and no checker has judged.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Unjudged {
+    /// The keys of the parts that served them; empty if the reason concerns the whole run.
+    pub parts: Vec<String>,
+    /// Why they were not judged, as a clause that names the parts.
+    pub reason: String,
+}
+
+impl Unjudged {
+    pub fn new(parts: Vec<String>, reason: String) -> Unjudged {
+        Unjudged { parts, reason }
+    }
+
+    /// For a reason that concerns no particular part, such as the limit of a checker.
+    pub(crate) fn because(reason: impl Into<String>) -> Unjudged {
+        Unjudged { parts: Vec::new(), reason: reason.into() }
+    }
+
+    /// Applies one of this module's functions to a run. Returns none if every successful operation was judged.
+    pub(crate) fn in_run(
+        run: &ClusterRun,
+        family: fn(&Design, &[&str]) -> Option<Unjudged>,
+    ) -> Option<Unjudged> {
+        if run.recorder().unchecked == 0 {
+            return None;
+        }
+        let design = &run.blueprint().design;
+        let kinds = if design.has_own_kinds() { design.own_kinds() } else { &run.blueprint().kinds };
+        family(design, &Vec::from_iter(kinds.iter().map(String::as_str)))
+    }
+}
+
+/// Why the operations on a kind of data are not judged.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Cause {
+    /// A service answers without asking a store.
+    NoStore,
+    /// A store that users ask also applies the writes of another store.
+    Replicated,
+    Expires,
+    /// Workers write these rows, so users' writes do not determine them.
+    WrittenByWorkers,
+}
+
+/// The acknowledged writes of these kinds of data whose loss would go unnoticed.
+pub fn unjudged_writes(design: &Design, kinds: &[&str]) -> Option<Unjudged> {
+    let unstored = |data: &str| {
+        let passed = design.passed(design.parts_of(Kind::Users), data, true);
+        let ends = ends(design, data).into_iter().filter(|part| !design.is_store(*part));
+        ends.filter(|part| passed.contains(part)).map(|part| (Cause::NoStore, part)).collect::<Vec<_>>()
+    };
+    summarize(design, kinds.iter().flat_map(|data| [causes(design, data), unstored(data)].concat()))
+}
+
+/// The reads of these kinds of data whose staleness would go unnoticed. A search in an index is not a read of a row.
+pub fn unjudged_reads(design: &Design, kinds: &[&str]) -> Option<Unjudged> {
+    summarize(design, kinds.iter().flat_map(|data| causes(design, data)))
+}
+
+/// The operations on these kinds of data that are missing from the history, which the checks of order and of primaries read.
+pub fn unrecorded_operations(design: &Design, kinds: &[&str]) -> Option<Unjudged> {
+    summarize(design, kinds.iter().flat_map(|data| causes(design, data)))
+}
+
+/// The transactions on these kinds of data that cannot be ordered, because the versions of two stores are not comparable.
+pub fn unjudged_transactions(design: &Design, kinds: &[&str]) -> Option<Unjudged> {
+    let all = kinds.iter().flat_map(|data| causes(design, data));
+    summarize(design, all.filter(|(cause, _)| *cause == Cause::Replicated))
+}
+
+/// The parts at which users' requests for a kind of data end: stores, and services that have none.
+fn ends(design: &Design, data: &str) -> BTreeSet<usize> {
+    design.parts_of(Kind::Users).flat_map(|users| design.asked_first(users, data)).collect()
+}
+
+/// Explains [`Design::is_judged`]: each cause with a part that it concerns.
+fn causes(design: &Design, data: &str) -> Vec<(Cause, usize)> {
+    if design.is_judged(data) {
+        return Vec::new();
+    }
+    let ends = ends(design, data);
+    let has_store = ends.iter().any(|part| design.is_store(*part));
+    let mut causes = Vec::new();
+    for &part in &ends {
+        if !has_store && !design.only_searches(part) {
+            causes.push((Cause::NoStore, part));
+        }
+        if matches!(&design.parts[part].content, Content::Cache(cache) if cache.expire_ms.is_some()) {
+            causes.push((Cause::Expires, part));
+        }
+    }
+    for wire in &design.wires {
+        if wire.meaning == Meaning::Replicates && ends.contains(&wire.to) && design.carries(wire, data) {
+            causes.push((Cause::Replicated, wire.to));
+        }
+        if wire.into.as_deref() == Some(data) {
+            causes.push((Cause::WrittenByWorkers, wire.to));
+        }
+    }
+    causes
+}
+
+/// Joins causes into one clause. A counting service has a ledger of its own, which judges every view.
+fn summarize(design: &Design, causes: impl Iterator<Item = (Cause, usize)>) -> Option<Unjudged> {
+    if design.service().is_some() {
+        return None;
+    }
+    let mut by_cause: BTreeMap<Cause, BTreeSet<&str>> = BTreeMap::new();
+    for (cause, part) in causes {
+        by_cause.entry(cause).or_default().insert(&design.parts[part].key);
+    }
+    let clause = |(cause, parts): (&Cause, &BTreeSet<&str>)| {
+        let parts = Vec::from_iter(parts.iter().copied()).join(", ");
+        match cause {
+            Cause::NoStore => text!("promise.unjudged.no-store", parts),
+            Cause::Replicated => text!("promise.unjudged.replicated", parts),
+            Cause::Expires => text!("promise.unjudged.expires", parts),
+            Cause::WrittenByWorkers => text!("promise.unjudged.workers", parts),
+        }
+    };
+    let reason = by_cause.iter().map(clause).reduce(|all, next| format!("{all}; {next}"))?;
+    let parts: BTreeSet<&str> = by_cause.into_values().flatten().collect();
+    Some(Unjudged { parts: parts.into_iter().map(String::from).collect(), reason })
+}
+
+/// The figures of a cluster's report that are only lower bounds, by name.
+pub(crate) fn lower_bounds(run: &ClusterRun) -> BTreeMap<String, Unjudged> {
+    let families = [
+        (&FIGURES_OF_WRITES[..], Unjudged::in_run(run, unjudged_writes)),
+        (&FIGURES_OF_READS[..], Unjudged::in_run(run, unjudged_reads)),
+    ];
+    let mut all = BTreeMap::new();
+    for (figures, unjudged) in families {
+        all.extend(figures.iter().filter_map(|figure| Some((figure.to_string(), unjudged.clone()?))));
+    }
+    all
+}
+
+/// Why a condition that holds of a report might not hold if every operation had been judged; none if it holds either way.
+///
+/// `facts` is a report as JSON, or an object with one cluster's report as `it`. Each figure that is only a lower bound is
+/// raised without limit, and `holds` is asked again. So "some write is lost" stays true, and "no write is lost" does not.
+pub fn why_undecided(facts: &Value, holds: impl Fn(&Value) -> bool) -> Option<String> {
+    let clusters = facts["clusters"].as_array().map_or(0, Vec::len);
+    for cluster in (0..clusters).map(|place| format!("/clusters/{place}")).chain(["/it".to_string()]) {
+        let unjudged = facts.pointer(&format!("{cluster}/unjudged")).and_then(Value::as_object);
+        for (figure, unjudged) in unjudged.into_iter().flatten() {
+            let mut worst = facts.clone();
+            if let Some(number) = worst.pointer_mut(&format!("{cluster}/{figure}")) {
+                *number = UNBOUNDED.into();
+            }
+            if !holds(&worst) {
+                return unjudged["reason"].as_str().map(String::from);
+            }
+        }
+    }
+    None
+}
