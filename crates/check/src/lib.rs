@@ -13,6 +13,7 @@
 
 pub mod assumptions;
 pub mod calls;
+mod compat;
 pub mod dependencies;
 pub mod elle;
 pub mod history;
@@ -22,7 +23,9 @@ pub mod linearizability;
 pub mod sessions;
 pub mod split;
 pub mod staleness;
-pub mod unseen;
 pub mod views;
 pub mod violation;
 pub mod writes_behind;
+
+#[doc(hidden)]
+pub use compat::unseen;

@@ -12,6 +12,8 @@
 //!
 //! Of each row the last [`WRITES_REMEMBERED`] are remembered. What is forgotten is older than all of them.
 
+mod compat;
+
 use super::staleness::WRITES_REMEMBERED;
 use faultline_engine::{PagedVec, SimTime};
 use faultline_workload::data::{Carried, Kinds};
@@ -63,17 +65,6 @@ impl WritesBehind {
     /// A cache took a write.
     pub fn taken(&mut self, key: KeyId, content: Versioned) {
         remember(&mut self.keys, key, content);
-    }
-
-    /// A client has given up on a write, which may be taken all the same.
-    pub fn given_up(&mut self, key: KeyId, value: u64, invoked: SimTime) {
-        remember(&mut self.unsure, key, (value, invoked));
-    }
-
-    /// When the write of a value was sent, if its client has given up on it.
-    pub fn given_up_sent_at(&self, key: KeyId, value: u64) -> Option<SimTime> {
-        let unsure = self.unsure.get(key as usize)?.as_ref()?;
-        unsure.iter().find(|(own, _)| *own == value).map(|(_, invoked)| *invoked)
     }
 
     /// What somebody has of a row, with the version by which it was taken.

@@ -20,9 +20,9 @@ pub mod script;
 pub use building::{blueprint, directory as resolve, records, world as build};
 pub use diagnosing::{blame, lock_waits};
 pub use faultline_node::{message, role};
-pub use measuring::audits::copies;
 #[doc(hidden)]
 pub use measuring::bill;
+pub use measuring::copies;
 pub use measuring::{
     flows, incidents, message_labels as errand, tap, transactions, trouble as root_cause,
     view_counts as counted, watcher,

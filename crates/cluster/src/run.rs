@@ -2,12 +2,16 @@
 //!
 //! This file advances the cluster. `run/queries.rs` has the methods that read it.
 
+mod compat;
 mod queries;
+mod writes;
+
+pub use crate::building::ledger_plan::Bypass;
 
 use crate::building::blueprint::Blueprint;
+use crate::building::ledger_plan::ledger_plan;
 use crate::building::view::ClusterView;
 use crate::diagnosing::Diagnostics;
-use crate::measuring::audits::pace::Pace;
 use crate::measuring::bill::Bill;
 use crate::measuring::flows::Flows;
 use crate::measuring::membership::Membership;
@@ -46,11 +50,12 @@ pub struct Bucket {
 pub struct ClusterRun {
     /// The display name, which can change during the run.
     name: Rc<str>,
-    pub(crate) simulation: Simulation,
+    simulation: Simulation,
     /// Plays the script, or watches rows.
     runner: Option<Box<Runner>>,
-    pub(crate) bucket: SimDuration,
+    bucket: SimDuration,
     buckets: PagedVec<Bucket>,
+    end: SimTime,
     counts_at_bucket: Counts,
     used_at_bucket: PaidUse,
     lag_ms_max: Option<f64>,
@@ -61,9 +66,6 @@ pub struct ClusterRun {
     view_audit: ViewAudit,
     audit: Audit,
     diagnostics: Diagnostics,
-    /// The last audit of derived copies: its time, the missing and the repeated writes of each copy, and the conflicts.
-    pub(crate) copies_told: (SimTime, Vec<[u64; 2]>, u64),
-    pub(crate) pace: Pace,
     /// The latest known trace hash, if another worker simulates this cluster. This copy then does not advance.
     pub elsewhere: Option<u64>,
 }
@@ -82,7 +84,8 @@ impl ClusterRun {
         let recorder = recorder(scenario, &blueprint);
         let runner =
             scenario.script.as_ref().map(|script| Box::new(Runner::of_script(scenario, script, &blueprint)));
-        let mut simulation = Simulation::new(blueprint, world, recorder);
+        let plan = blueprint.service.is_none().then(|| ledger_plan(scenario, &blueprint, &world));
+        let mut simulation = Simulation::new(blueprint, world, recorder, plan);
         let scripted = runner.as_deref().map(Runner::conserved_rows).unwrap_or_default();
         ClusterRun {
             name: Rc::from(simulation.blueprint().design.name.as_str()),
@@ -92,6 +95,7 @@ impl ClusterRun {
             runner,
             bucket,
             buckets: PagedVec::default(),
+            end: SimTime::ZERO + SimDuration::from_ms_f64(scenario.duration_ms),
             counts_at_bucket: Counts::default(),
             used_at_bucket: PaidUse::default(),
             lag_ms_max: None,
@@ -100,8 +104,6 @@ impl ClusterRun {
             membership: Membership::new(),
             view_audit: ViewAudit::default(),
             diagnostics: Diagnostics::new(SimDuration::from_ms_f64(scenario.workload.timeout_ms)),
-            copies_told: Default::default(),
-            pace: Pace::until(SimTime::ZERO + SimDuration::from_ms_f64(scenario.duration_ms)),
             elsewhere: None,
         }
     }
@@ -155,24 +157,28 @@ impl ClusterRun {
     /// Processes all events up to and including `until`.
     pub fn run_until(&mut self, until: SimTime) {
         while self.is_here() {
-            let stop = self.next_stop(self.bucket_ends());
+            let stop = self.bucket_ends();
             let upto = until.min(stop);
             match &mut self.runner {
                 Some(runner) => runner.run_until(&mut self.simulation, upto),
                 None => self.simulation.run_until(upto),
             }
+            if upto == self.end {
+                self.simulation.settle_writes();
+            }
             if upto < stop {
                 return;
             }
-            if stop == self.bucket_ends() {
-                self.close_bucket();
-            } else {
-                self.audit_behind_at(stop, false);
-            }
+            self.close_bucket();
             if upto == until {
                 return;
             }
         }
+    }
+
+    /// Says when the run ends, if that is not when its scenario does. Losses that are in doubt then are decided at once.
+    pub fn end_at(&mut self, end: SimTime) {
+        self.end = end;
     }
 
     fn bucket_ends(&self) -> SimTime {
@@ -186,8 +192,8 @@ impl ClusterRun {
             self.run_until(next);
             return Some(next);
         }
-        while self.next_stop(self.bucket_ends()) < next {
-            self.run_until(self.next_stop(self.bucket_ends()));
+        while self.bucket_ends() < next {
+            self.run_until(self.bucket_ends());
         }
         self.simulation.step(None);
         Some(next)
@@ -200,15 +206,9 @@ impl ClusterRun {
         if let Some(lag) = lag_ms {
             self.lag_ms_max = Some(self.lag_ms_max.map_or(lag, |max| max.max(lag)));
         }
-        self.audit_updates();
-        self.tell_unseen();
         self.audit_transactions();
-        self.audit_writes();
-        if self.simulation.losses.has_lost_disk {
-            self.audit_shards();
-        }
         self.simulation.check_convergence();
-        let counts = Counts { lost_writes: self.lost_acknowledged_writes(), ..self.recorder().counts };
+        let counts = self.recorder().counts;
         let counts = counts.since(&std::mem::replace(&mut self.counts_at_bucket, counts));
 
         let (view, watcher) = self.simulation.view_and_watcher();

@@ -8,6 +8,7 @@ use crate::id_set::IdSet;
 use crate::plan::{Copies, Copying, Places, Plan, each_of};
 use crate::survey::Survey;
 use faultline_engine::{NodeId, SimDuration, SimTime};
+use faultline_workload::holding::Custody;
 use faultline_workload::operation::KeyId;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -229,7 +230,12 @@ impl Deliveries {
             self.doubted.iter().map(|id| (*id, (0, 0))).collect();
         for item in survey.all() {
             if let Some((resting, moving)) = found.get_mut(&item.id()) {
-                *(if item.is_at_rest() { resting } else { moving }) |= item.place;
+                match item.custody {
+                    Custody::Buffered | Custody::Merged => *resting |= item.place,
+                    // A backup or a replica sends nothing to a copy.
+                    Custody::Backup | Custody::Unapplied | Custody::Replicating => {}
+                    _ => *moving |= item.place,
+                }
             }
         }
         for ((node, _), writes) in &self.handled {

@@ -45,5 +45,5 @@ mod survey;
 
 pub use book::Balance;
 pub use copies::CopyCounts;
-pub use ledger::{Acknowledgement, News, WriteLedger};
+pub use ledger::{Acknowledgement, LostAtOnce, WriteLedger};
 pub use nodes::Observed;

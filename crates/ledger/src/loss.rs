@@ -8,7 +8,6 @@ use serde::{Deserialize, Serialize};
 /// Why the last holder of a write gave it up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum LossCause {
     /// A node became primary or leader without the write.
     Failover,
@@ -107,14 +106,18 @@ impl Losses {
         let same = self.0.iter_mut().rev().find(|other| (other.node, other.cause) == (loss.node, loss.cause));
         match same.filter(|other| is_full || loss.at <= other.until + SUCCESSION) {
             None => self.0.push(loss),
-            Some(other) => {
-                (other.at, other.until) = (other.at.min(loss.at), other.until.max(loss.until));
-                other.writes += loss.writes;
-                let acknowledged = |loss: &Loss| loss.example.map(|example| example.acknowledged);
-                if acknowledged(&loss) > acknowledged(other) {
-                    (other.example, other.rival) = (loss.example, loss.rival);
-                }
-            }
+            Some(other) => *other = other.joined(loss),
         }
+    }
+}
+
+impl Loss {
+    /// Two losses as one, with the node and the cause of the first.
+    pub fn joined(self, other: Loss) -> Loss {
+        let acknowledged = |loss: &Loss| loss.example.map(|example| example.acknowledged);
+        let Loss { example, rival, .. } =
+            if acknowledged(&other) > acknowledged(&self) { other } else { self };
+        let (at, until) = (self.at.min(other.at), self.until.max(other.until));
+        Loss { at, until, writes: self.writes + other.writes, example, rival, ..self }
     }
 }

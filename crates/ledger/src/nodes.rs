@@ -1,7 +1,7 @@
 //! Asks the nodes of a store what they have of a row, and knows which of them count.
 
 use crate::plan::{Home, Plan};
-use faultline_engine::{NodeId, World};
+use faultline_engine::{NodeId, SimTime, World};
 use faultline_node::message::{Image, Message};
 use faultline_node::role::Role;
 use faultline_workload::holding::{Custody, Held, Holder, Medium, Visit};
@@ -35,6 +35,7 @@ impl<'w> Observed<'w> {
 struct Leader {
     node: NodeId,
     epoch: u64,
+    since: SimTime,
     is_in_office: bool,
 }
 
@@ -49,12 +50,12 @@ pub(crate) struct Authorities {
 
 impl Authorities {
     /// Takes in that a node leads a shard. Returns whether that changes who counts.
-    pub fn elect(&mut self, part: usize, shard: u16, node: NodeId, epoch: u64) -> bool {
+    pub fn elect(&mut self, part: usize, shard: u16, (node, epoch): (NodeId, u64), now: SimTime) -> bool {
         let before = self.leaders.get(&(part, shard));
         if before.is_some_and(|leader| leader.is_in_office && leader.epoch >= epoch) {
             return false;
         }
-        self.leaders.insert((part, shard), Leader { node, epoch, is_in_office: true });
+        self.leaders.insert((part, shard), Leader { node, epoch, since: now, is_in_office: true });
         true
     }
 
@@ -77,6 +78,11 @@ impl Authorities {
     /// The node that leads a shard now.
     pub fn leader(&self, part: usize, shard: u16) -> Option<NodeId> {
         self.leaders.get(&(part, shard)).filter(|leader| leader.is_in_office).map(|leader| leader.node)
+    }
+
+    /// When the latest leader of a shard took office.
+    pub fn led_since(&self, part: usize, shard: u16) -> SimTime {
+        self.leaders.get(&(part, shard)).map_or(SimTime::ZERO, |leader| leader.since)
     }
 
     /// Whether what a node writes to a shard is written for the shard. That is not so for a leader that was replaced.
@@ -111,6 +117,22 @@ impl Authorities {
             Some(placer) => placer.replicas(key, visit),
             None => plan.nodes[part].iter().copied().for_each(visit),
         }
+    }
+
+    /// Whether a node is no replica of a row any more, as after a change of a ring that a coordinator has not heard of.
+    #[inline]
+    pub fn is_misplaced(
+        &self,
+        plan: &Plan,
+        seen: Observed,
+        (part, node): (usize, NodeId),
+        key: KeyId,
+    ) -> bool {
+        let mut is_replica = !self.placements.contains_key(&part);
+        if !is_replica {
+            self.visit_replicas(plan, seen, part, key, &mut |replica| is_replica |= replica == node);
+        }
+        !is_replica
     }
 
     /// Visits what the nodes of a part that count have of a row.

@@ -124,6 +124,18 @@ impl Plan {
         &self.homes[self.kind_of(key)]
     }
 
+    /// The copies that are sources of truth of a row too. What they have of it is not lost.
+    pub(crate) fn peers_of(&self, key: u32) -> Copies {
+        let is_peer = |copy: &DerivedCopy| {
+            copy.copying == Copying::Rows && self.home_of(key).stores.contains(&copy.part)
+        };
+        self.copies
+            .iter()
+            .enumerate()
+            .filter(|(_, copy)| is_peer(copy))
+            .fold(0, |all, (index, _)| all | 1 << index)
+    }
+
     /// The feeds whose log or reader a part is.
     pub(crate) fn feeds_of(&self, part: usize) -> Places {
         let own = self.feeds.iter().filter(|feed| feed.log == part || feed.reader == part);

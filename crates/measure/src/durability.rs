@@ -1,4 +1,4 @@
-//! Lost acknowledged writes of a SQL cluster, from acknowledgements and promotions.
+//! Which transactions of a SQL cluster are no longer part of their shard's history, from acknowledgements and promotions.
 //!
 //! An acknowledged write has the position of its transaction. When a node is
 //! promoted, its history ends at a base: transactions of older epochs beyond it
@@ -98,6 +98,15 @@ impl PromotionLedger {
             kept.push(*entry);
         }
         ledger.acknowledged = kept;
+    }
+
+    pub(crate) fn began_epoch(&mut self, shard: usize, epoch: u32, base: u64) {
+        let epochs = &mut self.shards[shard].epochs;
+        // Raft's terms begin anew when every disk is lost.
+        if base == 0 && epochs.last().is_some_and(|(last, _)| *last >= epoch) {
+            epochs.clear();
+        }
+        epochs.push((epoch, base));
     }
 
     /// No server of a shard has any of its history now. Returns what [`Self::promoted`] does, and begins anew: Raft's terms do too.

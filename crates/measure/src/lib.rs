@@ -2,12 +2,12 @@
 //! [`cost`] applies a sheet of [`prices`](faultline_scenario::prices), [`forecast`] says what more load would need, [`effort`] what
 //! people have to do, [`summary`] is what comes of it.
 //!
-//! Three ledgers look into the stores: [`durability`] for lost writes of SQL, [`updates`] for lost updates of a ring, and
-//! [`convergence`] for replicas that have to agree again. [`load`] says how full a node is, and [`growth`] what would help. [`transactions`] keeps their counts and their history.
+//! [`durability`] knows where the epochs of a SQL shard begin, and [`convergence`] times replicas that have to agree again.
+//! [`load`] says how full a node is, and [`growth`] what would help. [`transactions`] keeps their counts and their history.
 
 pub mod cause;
+mod compat;
 pub mod convergence;
-pub mod copies;
 pub mod cost;
 mod counts;
 pub mod durability;
@@ -24,10 +24,11 @@ pub mod restores;
 pub mod service;
 pub mod summary;
 pub mod transactions;
-pub mod updates;
 pub mod visibility;
 pub mod written;
 
+#[doc(hidden)]
+pub use compat::{copies, updates};
 pub use cost::Cost;
 pub use latency::LatencySummary;
 pub use summary::Summary;

@@ -1,27 +1,26 @@
 //! What is counted of one cluster, from what its clients report.
 
+mod compat;
+
 pub use super::counts::Counts;
 use super::latency::Latencies;
 use super::recent::Recent;
 use super::restores::Restores;
 use super::service::ServiceRecorder;
 use super::visibility::Visibility;
-use crate::copies::CopyLedger;
 use crate::durability::{Errant, PromotionLedger};
 use crate::limits::LimitLedger;
 use crate::transactions::{Effect, TransactionLedger};
-use crate::updates::UpdateLedger;
 use faultline_check::history::{HISTORY_MAX, Operation};
 use faultline_check::ledger::Lost;
 use faultline_check::sessions::{Sessions, Versions};
 use faultline_check::staleness::{AcknowledgedWrites, Stale};
-use faultline_check::unseen::Unseen;
 use faultline_check::violation::{Broken, Violation, Witness};
 use faultline_check::writes_behind::WritesBehind;
 use faultline_engine::{NodeId, PagedVec, SimDuration, SimTime};
 use faultline_service::settings::ServiceSettings;
 use faultline_workload::client_event::Completed;
-use faultline_workload::operation::{Cause, KeyId, OperationId, OperationKind, Outcome, ServedBy, Versioned};
+use faultline_workload::operation::{Cause, KeyId, OperationKind, Outcome, ServedBy, Versioned};
 
 /// What a finished operation turned out to be, beyond its outcome.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -82,13 +81,10 @@ pub struct Recorder {
     pub sessions: Sessions,
     /// Ages of stale reads.
     pub stale_ages: Latencies,
-    /// Lost writes that were seen to be lost at once, by rule.
+    /// Lost writes by rule. In a run these are the write ledger's, as are those in `counts`.
     pub lost_at_birth: Lost,
     acknowledged: AcknowledgedWrites,
-    /// Rings whose writes build upon each other only.
-    updates: Option<UpdateLedger>,
-    /// Where requests read rows before they write them.
-    unseen: Option<Unseen>,
+    former: compat::Former,
     /// Further siblings that the read saw which is about to complete.
     siblings: Vec<u64>,
     /// What is preferred to the write that completed last.
@@ -104,8 +100,9 @@ pub struct Recorder {
     pub service: Option<ServiceRecorder>,
     /// Where a run has transactions, or a promise about them.
     pub transactions: Option<Box<TransactionLedger>>,
-    /// Where a design has derived copies.
-    pub copies: Option<Box<CopyLedger>>,
+    /// Always `None` in a run, whose write ledger follows derived copies.
+    #[allow(deprecated)]
+    pub copies: Option<Box<crate::copies::CopyLedger>>,
     pub limits: Vec<LimitLedger>,
     /// Successful operations that no checker has judged.
     pub unchecked: u64,
@@ -123,11 +120,12 @@ pub struct BucketLatency {
 impl Recorder {
     /// For a cluster behind a service.
     pub fn of_service(service: &ServiceSettings) -> Recorder {
-        Recorder { service: Some(ServiceRecorder::new(service)), ..Recorder::new(0, Rows::Views, None) }
+        Recorder { service: Some(ServiceRecorder::new(service)), ..Recorder::of_rows(0, Rows::Views, None) }
     }
 
     /// For a cluster over so many keys, some of which may be written later than their writes are taken.
-    pub fn new(keys: usize, rows: Rows, behind: Option<WritesBehind>) -> Recorder {
+    #[doc(hidden)]
+    pub fn of_rows(keys: usize, rows: Rows, behind: Option<WritesBehind>) -> Recorder {
         let shards = match rows {
             Rows::OfShards(shards) | Rows::OfShardsAndRings(shards) => Some(shards),
             _ => None,
@@ -139,7 +137,6 @@ impl Recorder {
             Rows::Counters => Versions::Count,
             Rows::Siblings | Rows::Views => Versions::Nothing,
         };
-        let builds_upon = matches!(rows, Rows::Counters | Rows::BuiltUpon | Rows::Siblings);
         Recorder {
             counts: Counts::default(),
             outcomes_by_kind: Default::default(),
@@ -166,8 +163,7 @@ impl Recorder {
             stale_ages: Latencies::default(),
             lost_at_birth: Lost::default(),
             acknowledged: AcknowledgedWrites::new(keys, rows == Rows::Counters),
-            updates: builds_upon.then(|| UpdateLedger::new(keys)),
-            unseen: None,
+            former: compat::Former::default(),
             siblings: Vec::new(),
             overtaken_by: None,
             promotions: shards.map(PromotionLedger::new),
@@ -187,23 +183,6 @@ impl Recorder {
         self.history.get_or_insert_with(PagedVec::default);
     }
 
-    /// Looks from now on for writes that were overwritten by whoever had not seen them.
-    pub fn look_for_unseen(&mut self) {
-        self.unseen = Some(Unseen::new(self.acknowledged.key_count()));
-    }
-
-    /// A request is about to write a row in which it has seen this.
-    pub fn builds_upon(&mut self, id: OperationId, key: KeyId, seen: Versioned) {
-        let seen = self.in_order(key, seen);
-        if let Some(unseen) = &mut self.unseen {
-            unseen.builds_upon(id, seen);
-        }
-    }
-
-    pub fn unseen(&self) -> Option<&Unseen> {
-        self.unseen.as_ref()
-    }
-
     pub fn history(&self) -> impl Iterator<Item = &Operation> {
         self.history.iter().flat_map(|history| history.iter())
     }
@@ -215,16 +194,6 @@ impl Recorder {
     /// Whether writes to a row are taken before its store has them: by a cache that writes behind, or by an event log.
     pub fn is_behind(&self, key: KeyId) -> bool {
         self.behind.as_ref().is_some_and(|behind| behind.has(key))
-    }
-
-    /// Whether there are such rows.
-    pub fn has_behind(&self) -> bool {
-        self.behind.is_some()
-    }
-
-    /// What is known of the writes to such rows.
-    pub fn behind(&self) -> Option<&WritesBehind> {
-        self.behind.as_ref()
     }
 
     /// An event log has a write.
@@ -273,15 +242,7 @@ impl Recorder {
 
     /// What was not done, or nobody knows of, is held against nobody.
     fn ended(&mut self, done: &Completed) -> Option<Finding> {
-        if let Some(unseen) = &mut self.unseen {
-            unseen.ended(done.id);
-        }
-        if let Some(behind) = self.behind.as_mut().filter(|behind| behind.has(done.key))
-            && done.kind.is_write()
-            && matches!(done.outcome, Outcome::Unknown(_))
-        {
-            behind.given_up(done.key, done.id.0, done.invoked);
-        }
+        self.former.ended(done.id);
         None
     }
 
@@ -442,35 +403,11 @@ impl Recorder {
         let is_behind_own = shadowed.is_some_and(|shadowed| shadowed.by_own);
         self.overtaken_by = shadowed.map(|shadowed| shadowed.by);
         self.sessions.wrote(write, is_behind_own && !is_of_shards, now);
-        let lost = match &mut self.promotions {
-            Some(promotions) if is_of_shards => {
-                promotions.acknowledged(usize::from(write.shard), write.result.version, write.key)
-            }
-            _ => shadowed.is_some() && self.updates.is_none(),
-        };
-        if let Some(updates) = &mut self.updates {
-            updates.acknowledged(write);
-        }
-        if let Some(unseen) = &mut self.unseen {
-            let promotions = &self.promotions;
-            let is_gone = |shard: u16, version| {
-                promotions.as_ref().is_some_and(|promotions| promotions.is_lost(usize::from(shard), version))
-            };
-            let overwritten = unseen.acknowledged(write, lost, is_gone);
-            self.lost_at_birth.last_write_wins += overwritten;
-            self.counts.lost_writes += overwritten;
-        }
-        if lost {
-            let rule = match shadowed {
-                _ if is_of_shards => &mut self.lost_at_birth.failover,
-                Some(shadowed) if shadowed.by_delete => &mut self.lost_at_birth.tombstone,
-                _ => &mut self.lost_at_birth.last_write_wins,
-            };
-            *rule += 1;
-            self.counts.lost_writes += 1;
-            self.counts.split_brain_writes += u64::from(is_of_shards);
-        }
-        lost.then_some(Finding::LostWrite)
+        let promotions = self.promotions.as_mut().filter(|_| is_of_shards);
+        let is_late = promotions
+            .is_some_and(|epochs| epochs.acknowledged(write.shard.into(), write.result.version, write.key));
+        (self.former.is_counting && self.count_by_history(write, shadowed, is_late))
+            .then_some(Finding::LostWrite)
     }
 
     /// Whether a shard ordered an acknowledged write. Nodes of a ring answer as equals.
@@ -495,61 +432,15 @@ impl Recorder {
         Violation { broken, key: done.key, witnesses }
     }
 
-    /// An update is about to be sent that builds upon a value, the first or a further one.
-    pub fn basis(&mut self, key: KeyId, update: u64, value: u64, is_first: bool) {
-        if let Some(updates) = &mut self.updates {
-            updates.basis(key, update, value, is_first);
-        }
-    }
-
     /// The read that completes next saw this sibling as well.
     pub fn saw(&mut self, value: u64) {
         self.siblings.push(value);
     }
 
-    /// What updates build upon, where they do.
-    pub fn updates(&mut self) -> Option<&mut UpdateLedger> {
-        self.updates.as_mut()
-    }
-
-    /// A node of a SQL cluster became primary; returns how many acknowledged writes that lost, and the evidence of one.
-    pub fn promoted(&mut self, shard: usize, epoch: u32, base: u64) -> (u64, Option<Violation>) {
-        let Some(promotions) = &mut self.promotions else { return (0, None) };
-        let (lost, last) = promotions.promoted(shard, epoch, base);
-        self.count_lost(lost, last, Broken::Failover { writes: lost })
-    }
-
-    /// The same, of a shard whose servers have all lost their disks.
-    pub fn wiped(&mut self, shard: usize) -> (u64, Option<Violation>) {
-        let Some(promotions) = &mut self.promotions else { return (0, None) };
-        let (lost, last) = promotions.wiped(shard);
-        self.count_lost(lost, last, Broken::Gone { writes: lost })
-    }
-
-    fn count_lost(
-        &mut self,
-        lost: u64,
-        last: Option<(u64, KeyId)>,
-        broken: Broken,
-    ) -> (u64, Option<Violation>) {
-        self.counts.lost_writes += lost;
-        self.lost_at_birth.failover += lost;
-        let violation = last.and_then(|(version, key)| {
-            let witness = self.acknowledged.find(key, |content| content.version == version)?;
-            Some(Violation { broken, key, witnesses: vec![witness] })
-        });
-        (lost, violation)
-    }
-
-    /// The evidence of lost updates: one of them, and another that built upon the same.
-    pub fn lost_update(
-        &self,
-        updates: u64,
-        (key, lost, rival): (KeyId, u64, Option<u64>),
-    ) -> Option<Violation> {
-        let find = |value: u64| self.acknowledged.find(key, |content| content.value == value);
-        let witnesses = std::iter::once(find(lost)?).chain(rival.and_then(find)).collect();
-        Some(Violation { broken: Broken::LostUpdate { updates }, key, witnesses })
+    /// A server of a SQL shard has begun an epoch after the transaction with the number `base`.
+    #[doc(hidden)]
+    pub fn began_epoch(&mut self, shard: usize, epoch: u32, base: u64) {
+        self.promotions.iter_mut().for_each(|promotions| promotions.began_epoch(shard, epoch, base));
     }
 
     /// Whether a write of a SQL cluster is no part of its shard's history any more.

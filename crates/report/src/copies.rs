@@ -46,11 +46,15 @@ pub struct CopyReport {
     pub part: String,
     /// Who writes there, unless the copy is a search index or a provider.
     pub via: Option<String>,
-    /// Writes that have taken effect, that are on their way, that never will, and second effects of one write.
+    /// Writes that have taken effect, that are on their way, and that never will or that the copy has lost again.
     pub applied: u64,
     pub waiting: u64,
     pub missing: u64,
+    /// Effects after the first one of each write, and how many writes had such.
     pub twice: u64,
+    pub repeated: u64,
+    /// Writes that have taken effect here, and that the source of truth has lost.
+    pub orphaned: u64,
     /// From a write until it took effect; the longest includes those that still wait.
     pub age_ms_p50: Option<f64>,
     pub age_ms_p99: Option<f64>,
@@ -64,6 +68,10 @@ pub struct CopiesReport {
     pub waiting: u64,
     /// Second effects at providers. A second write of the same row to a store does no harm.
     pub effects_twice: u64,
+    /// The writes that had these.
+    pub repeated: u64,
+    /// Writes that took effect in a copy, and that the source of truth has lost.
+    pub orphaned: u64,
     /// Pairs of writes to one row at two primaries, neither of which knew of the other.
     pub conflicts: u64,
     pub age_ms_max: Option<f64>,
@@ -81,18 +89,19 @@ impl CopiesReport {
             waiting: copy.waiting,
             missing: copy.missing,
             twice: copy.twice,
+            repeated: copy.repeated,
+            orphaned: copy.orphaned,
             age_ms_p50: copy.age_ms_p50,
             age_ms_p99: copy.age_ms_p99,
             age_ms_max: copy.age_ms_max,
         });
+        let providers = || copies.iter().filter(|copy| design.kind_of(copy.part) == Kind::ThirdParty);
         (!copies.is_empty()).then(|| CopiesReport {
             missing: copies.iter().map(|copy| copy.missing).sum(),
             waiting: copies.iter().map(|copy| copy.waiting).sum(),
-            effects_twice: copies
-                .iter()
-                .filter(|copy| design.kind_of(copy.part) == Kind::ThirdParty)
-                .map(|copy| copy.twice)
-                .sum(),
+            effects_twice: providers().map(|copy| copy.twice).sum(),
+            repeated: providers().map(|copy| copy.repeated).sum(),
+            orphaned: copies.iter().map(|copy| copy.orphaned).sum(),
             conflicts: run.conflicts(),
             age_ms_max: copies.iter().filter_map(|copy| copy.age_ms_max).reduce(f64::max),
             each: each.collect(),

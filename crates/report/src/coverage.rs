@@ -7,9 +7,8 @@
 //! Coverage is decided by kind of data, not by row. It errs towards undecided.
 
 use faultline_cluster::run::ClusterRun;
-use faultline_scenario::design::{Content, Design};
+use faultline_scenario::design::Design;
 use faultline_scenario::kind::Kind;
-use faultline_scenario::meaning::Meaning;
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -46,12 +45,12 @@ impl Unjudged {
         run: &ClusterRun,
         family: fn(&Design, &[&str]) -> Option<Unjudged>,
     ) -> Option<Unjudged> {
-        if run.recorder().unchecked == 0 {
-            return None;
-        }
         let design = &run.blueprint().design;
         let kinds = if design.has_own_kinds() { design.own_kinds() } else { &run.blueprint().kinds };
-        family(design, &Vec::from_iter(kinds.iter().map(String::as_str)))
+        // Single operations on replicated rows are judged, and their transactions are not.
+        let is_replicated = kinds.iter().any(|data| design.is_replicated(data));
+        let has_any = run.recorder().unchecked > 0 || run.derived_reads() > 0 || is_replicated;
+        family(design, &Vec::from_iter(kinds.iter().map(String::as_str))).filter(|_| has_any)
     }
 }
 
@@ -62,7 +61,6 @@ enum Cause {
     NoStore,
     /// A store that users ask also applies the writes of another store.
     Replicated,
-    Expires,
     /// Workers write these rows, so users' writes do not determine them.
     WrittenByWorkers,
 }
@@ -74,23 +72,30 @@ pub fn unjudged_writes(design: &Design, kinds: &[&str]) -> Option<Unjudged> {
         let ends = ends(design, data).into_iter().filter(|part| !design.is_store(*part));
         ends.filter(|part| passed.contains(part)).map(|part| (Cause::NoStore, part)).collect::<Vec<_>>()
     };
-    summarize(design, kinds.iter().flat_map(|data| [causes(design, data), unstored(data)].concat()))
+    summarize(design, kinds.iter().flat_map(|data| [storeless(design, data), unstored(data)].concat()))
 }
 
 /// The reads of these kinds of data whose staleness would go unnoticed. A search in an index is not a read of a row.
 pub fn unjudged_reads(design: &Design, kinds: &[&str]) -> Option<Unjudged> {
-    summarize(design, kinds.iter().flat_map(|data| causes(design, data)))
+    // A store orders the values that workers make among users' writes. A log or a second store does not.
+    let is_unordered = |data: &&&str| design.is_written_later(data) || design.is_replicated(data);
+    let derived = kinds.iter().filter(is_unordered).flat_map(|data| written_by_workers(design, data));
+    summarize(design, kinds.iter().flat_map(|data| storeless(design, data)).chain(derived))
 }
 
-/// The operations on these kinds of data that are missing from the history, which the checks of order and of primaries read.
+/// The operations on these kinds of data that the check of linearizability cannot place in the history.
 pub fn unrecorded_operations(design: &Design, kinds: &[&str]) -> Option<Unjudged> {
-    summarize(design, kinds.iter().flat_map(|data| causes(design, data)))
+    summarize(
+        design,
+        kinds.iter().flat_map(|data| [storeless(design, data), written_by_workers(design, data)].concat()),
+    )
 }
 
 /// The transactions on these kinds of data that cannot be ordered, because the versions of two stores are not comparable.
 pub fn unjudged_transactions(design: &Design, kinds: &[&str]) -> Option<Unjudged> {
-    let all = kinds.iter().flat_map(|data| causes(design, data));
-    summarize(design, all.filter(|(cause, _)| *cause == Cause::Replicated))
+    let replicated =
+        kinds.iter().filter(|data| design.is_replicated(data)).flat_map(|data| ends(design, data));
+    summarize(design, replicated.map(|part| (Cause::Replicated, part)))
 }
 
 /// The parts at which users' requests for a kind of data end: stores, and services that have none.
@@ -98,31 +103,17 @@ fn ends(design: &Design, data: &str) -> BTreeSet<usize> {
     design.parts_of(Kind::Users).flat_map(|users| design.asked_first(users, data)).collect()
 }
 
-/// Explains [`Design::is_judged`]: each cause with a part that it concerns.
-fn causes(design: &Design, data: &str) -> Vec<(Cause, usize)> {
-    if design.is_judged(data) {
-        return Vec::new();
-    }
-    let ends = ends(design, data);
-    let has_store = ends.iter().any(|part| design.is_store(*part));
-    let mut causes = Vec::new();
-    for &part in &ends {
-        if !has_store && !design.only_searches(part) {
-            causes.push((Cause::NoStore, part));
-        }
-        if matches!(&design.parts[part].content, Content::Cache(cache) if cache.expire_ms.is_some()) {
-            causes.push((Cause::Expires, part));
-        }
-    }
-    for wire in &design.wires {
-        if wire.meaning == Meaning::Replicates && ends.contains(&wire.to) && design.carries(wire, data) {
-            causes.push((Cause::Replicated, wire.to));
-        }
-        if wire.into.as_deref() == Some(data) {
-            causes.push((Cause::WrittenByWorkers, wire.to));
-        }
-    }
-    causes
+/// The services that answer for a kind of data which no store keeps.
+fn storeless(design: &Design, data: &str) -> Vec<(Cause, usize)> {
+    let services =
+        ends(design, data).into_iter().filter(|part| !design.is_judged(data) && !design.only_searches(*part));
+    services.map(|part| (Cause::NoStore, part)).collect()
+}
+
+/// The parts in which workers write rows of a kind of data.
+fn written_by_workers(design: &Design, data: &str) -> Vec<(Cause, usize)> {
+    let wires = design.wires.iter().filter(|wire| wire.into.as_deref() == Some(data));
+    wires.map(|wire| (Cause::WrittenByWorkers, wire.to)).collect()
 }
 
 /// Joins causes into one clause. A counting service has a ledger of its own, which judges every view.
@@ -139,7 +130,6 @@ fn summarize(design: &Design, causes: impl Iterator<Item = (Cause, usize)>) -> O
         match cause {
             Cause::NoStore => text!("promise.unjudged.no-store", parts),
             Cause::Replicated => text!("promise.unjudged.replicated", parts),
-            Cause::Expires => text!("promise.unjudged.expires", parts),
             Cause::WrittenByWorkers => text!("promise.unjudged.workers", parts),
         }
     };

@@ -5,7 +5,7 @@
 //! | promise | covers |
 //! |---|---|
 //! | `no-acknowledged-write-lost`, `each-effect-once` | every acknowledged write |
-//! | `one-primary` | every write that a database's primary acknowledged to a user |
+//! | `one-primary` | every write that the primary of a database or a memory store acknowledged to a user |
 //! | `never-older-than` | every successful read of a row |
 //! | `linearizable` | every read and write of a row |
 //! | `every-view-counted-once` | every acknowledged view |
@@ -26,7 +26,7 @@ use crate::coverage::{
 use crate::verdict::Verdict;
 use faultline_check::calls::Call;
 use faultline_check::dependencies::Level;
-use faultline_check::history::HISTORY_MAX;
+use faultline_check::history::{HISTORY_MAX, Operation};
 use faultline_check::linearizability::search::Limits;
 use faultline_check::linearizability::{Object, Verdict as RowVerdict, check};
 use faultline_check::violation::{Broken, Violation};
@@ -34,7 +34,7 @@ use faultline_cluster::run::ClusterRun;
 use faultline_engine::SimTime;
 use faultline_measure::recorder::Counts;
 use faultline_quantity::Unit;
-use faultline_scenario::design::Design;
+use faultline_scenario::design::{Content, Design};
 use faultline_scenario::kind::Kind;
 use faultline_scenario::promise::Promise;
 use faultline_scenario::requests::programs;
@@ -42,6 +42,7 @@ use faultline_scenario::schema::{Scenario, VersionsMode, WorkloadSection};
 use faultline_session::script::Script;
 use faultline_session::transaction_words::{anomaly_name, describe_cycle, row_name};
 use faultline_texts::text;
+use faultline_workload::operation::DERIVED;
 use serde::{Deserialize, Serialize};
 
 /// A second is not normal if the share of failed requests is this much above the share before the first fault.
@@ -118,8 +119,11 @@ fn misfit_under(
         }
         Promise::OnePrimary => {
             let is_answered_by_primary = |data: &str| {
-                !design.is_written_later(data)
-                    && design.databases().any(|(part, _)| Some(part) == design.record_of(data))
+                let has_primary = |store: &usize| match &design.parts[*store].content {
+                    Content::Cache(cache) => cache.replica,
+                    content => matches!(content, Content::Database(_)),
+                };
+                !design.is_written_later(data) && design.sources_of(data).iter().any(has_primary)
             };
             (!design.kinds(workload).any(is_answered_by_primary))
                 .then(|| CoversNothing(text!("promise.misfit.no-primary")))
@@ -174,7 +178,7 @@ fn unjudged(promise: Promise, run: &ClusterRun) -> Option<Unjudged> {
     match promise {
         Promise::NoAcknowledgedWriteLost | Promise::EachEffectOnce => Unjudged::in_run(run, unjudged_writes),
         Promise::NeverOlderThan { .. } => Unjudged::in_run(run, unjudged_reads),
-        Promise::Linearizable | Promise::OnePrimary => Unjudged::in_run(run, unrecorded_operations),
+        Promise::Linearizable => Unjudged::in_run(run, unrecorded_operations),
         Promise::Serializable
         | Promise::SnapshotIsolation
         | Promise::TotalUnchanged
@@ -184,6 +188,7 @@ fn unjudged(promise: Promise, run: &ClusterRun) -> Option<Unjudged> {
         | Promise::Available { .. }
         | Promise::P99Below { .. }
         | Promise::BackWithin { .. }
+        | Promise::OnePrimary
         | Promise::StoresAgree
         | Promise::EveryViewCountedOnce => None,
     }
@@ -255,9 +260,14 @@ impl Standing {
             Promise::OnePrimary => {
                 counted(run.writes_of_deposed(), |count| text!("promise.found.late", count))
             }
-            Promise::StoresAgree => match (run.diverged_rows().unwrap_or(0), copies().missing) {
-                (0, missing @ 1..) => counted(missing, |count| text!("promise.found.copies-lack", count)),
-                (diverged, _) => counted(diverged, |count| text!("promise.found.diverged", count)),
+            Promise::StoresAgree => match (copies(), run.diverged_rows().unwrap_or(0)) {
+                (CopiesReport { orphaned: orphaned @ 1.., .. }, _) => {
+                    counted(orphaned, |count| text!("promise.found.orphaned", count))
+                }
+                (CopiesReport { missing: missing @ 1.., .. }, _) => {
+                    counted(missing, |count| text!("promise.found.copies-lack", count))
+                }
+                (_, diverged) => counted(diverged, |count| text!("promise.found.diverged", count)),
             },
             Promise::Serializable => isolated(run, Level::Serializable),
             Promise::SnapshotIsolation => isolated(run, Level::SnapshotIsolation),
@@ -278,14 +288,18 @@ impl Standing {
                 }
             },
             Promise::EachEffectOnce => {
-                match (recorder.repeated_effects() + copies().effects_twice, run.lost_acknowledged_writes()) {
+                match (recorder.repeated_effects() + copies().repeated, run.lost_acknowledged_writes()) {
                     (0, 0) if let never @ 1.. = effects_missing(run) => {
                         counted(never, |count| text!("promise.found.never", count))
                     }
                     (0, lost @ 1..) => counted(lost, |count| text!("promise.found.lost", count)),
-                    (twice @ 1.., _) if recorder.repeated_effects() == 0 => {
-                        counted(twice, |count| text!("promise.found.provider-twice", count))
-                    }
+                    (twice @ 1.., _) if recorder.repeated_effects() == 0 => counted(twice, |count| {
+                        text!(
+                            "promise.found.provider-twice",
+                            count,
+                            extra = Unit::Count.written(copies().effects_twice as f64)
+                        )
+                    }),
                     (repeated, _) => counted(repeated, |count| text!("promise.found.repeated", count)),
                 }
             }
@@ -296,7 +310,7 @@ impl Standing {
 /// Whether a promise is broken in a way that the rest of the run cannot undo. It costs little to ask.
 pub fn is_broken_for_good(promise: Promise, run: &ClusterRun, script: &Script) -> bool {
     let only_grows = match promise {
-        // What a ring or a service seems to have lost can still turn up.
+        // A view that is overdue can still be counted.
         Promise::NoAcknowledgedWriteLost => {
             run.recorder().counts.lost_writes > 0 && run.recorder().service.is_none()
         }
@@ -424,8 +438,16 @@ fn linearizable(run: &ClusterRun) -> Standing {
     if run.recorder().history().count() >= HISTORY_MAX {
         return by_stale_reads(text!("promise.unjudged.too-long"));
     }
-    let calls: Vec<Call> =
-        run.history().enumerate().filter_map(|(place, operation)| operation.call(place)).collect();
+    // No client has written a value that workers made.
+    let is_explained = |(_, operation): &(usize, Operation)| {
+        operation.kind.is_write() || operation.result.value & DERIVED == 0
+    };
+    let calls: Vec<Call> = run
+        .history()
+        .enumerate()
+        .filter(is_explained)
+        .filter_map(|(place, operation)| operation.call(place))
+        .collect();
     let Ok(rows) = check(&calls, Object::Register, LIMITS) else {
         return by_stale_reads(text!("promise.unjudged.no-registers"));
     };

@@ -12,7 +12,7 @@ use super::script::ScriptReport;
 use super::service::ServiceReport;
 use super::storage::StorageReport;
 use super::transactions::TransactionsReport;
-use super::truth::{LedgerReport, SessionsReport};
+use super::truth::{LedgerReport, LossReport, SessionsReport};
 use super::verdict::{Check, judge};
 use faultline_cluster::run::ClusterRun;
 use faultline_measure::cost::{Cost, RoleCost};
@@ -112,6 +112,8 @@ pub struct ClusterReport {
     pub staleness: Staleness,
     pub sessions: SessionsReport,
     pub lost_acknowledged_writes: u64,
+    /// When, where and why they were lost.
+    pub losses: Vec<LossReport>,
     /// Acknowledged writes that wait in event logs for a worker; none without a log.
     pub writes_waiting: Option<u64>,
     /// What became of every acknowledged write; none behind a service.
@@ -426,6 +428,7 @@ impl ClusterReport {
             staleness: staleness(session, run),
             sessions: SessionsReport::of(run),
             lost_acknowledged_writes: summary.lost_acknowledged_writes,
+            losses: LossReport::all_of(run),
             writes_waiting: run.writes_waiting(),
             ledger: LedgerReport::of(run),
             convergence_ms_max: run.convergence().longest().map(|longest| longest.as_ms_f64()),

@@ -5,6 +5,7 @@ use super::service::{ServiceReport, ViewsReport};
 use super::storage::StorageReport;
 use super::transactions::TransactionsReport;
 use super::truth::LostReport;
+use crate::truth::LossReport;
 use faultline_measure::written::{decimals, whole};
 use faultline_texts::text;
 use std::fmt::Write;
@@ -31,7 +32,7 @@ const PART: bool = true;
 /// The figures of every cluster, row by row. Causes follow in a list of their own. What no cluster has is left out.
 pub fn rows(report: &RunReport) -> Vec<Row> {
     type Figure = fn(&ClusterReport) -> String;
-    let figures: [(bool, &str, Figure); 92] = [
+    let figures: [(bool, &str, Figure); 94] = [
         (WHOLE, text!("report.figure.invoked"), |cluster| whole(cluster.operations.invoked)),
         (PART, text!("report.figure.ok"), |cluster| whole(cluster.operations.ok)),
         (PART, text!("report.figure.failed"), |cluster| whole(cluster.operations.failed)),
@@ -117,7 +118,9 @@ pub fn rows(report: &RunReport) -> Vec<Row> {
             cluster.writes_waiting.map_or(NONE.to_string(), whole)
         }),
         (WHOLE, text!("report.figure.conflicts"), |cluster| {
-            some(cluster.ledger.map_or(0, |ledger| ledger.conflicted))
+            // Those of two primaries have a line of their own.
+            let of_primaries = cluster.copies.as_ref().map_or(0, |copies| copies.conflicts);
+            some(cluster.ledger.map_or(0, |ledger| ledger.conflicted.saturating_sub(of_primaries)))
         }),
         (PART, text!("report.figure.split_brain"), |cluster| some(cluster.split_brain_writes)),
         (WHOLE, text!("report.figure.errant"), |cluster| some(cluster.errant_transactions)),
@@ -131,7 +134,13 @@ pub fn rows(report: &RunReport) -> Vec<Row> {
         (PART, text!("report.figure.copies_age"), |cluster| {
             milliseconds(cluster.copies.as_ref().and_then(|copies| copies.age_ms_max))
         }),
-        (WHOLE, text!("report.figure.effects_twice"), |cluster| {
+        (WHOLE, text!("report.figure.orphaned"), |cluster| {
+            some(cluster.copies.as_ref().map_or(0, |copies| copies.orphaned))
+        }),
+        (WHOLE, text!("report.figure.repeated"), |cluster| {
+            some(cluster.copies.as_ref().map_or(0, |copies| copies.repeated))
+        }),
+        (PART, text!("report.figure.effects_twice"), |cluster| {
             some(cluster.copies.as_ref().map_or(0, |copies| copies.effects_twice))
         }),
         (WHOLE, text!("report.figure.write_conflicts"), |cluster| {
@@ -317,11 +326,15 @@ pub fn text(report: &RunReport) -> String {
     for table in report.clusters.iter().take(1).flat_map(|cluster| &cluster.bill) {
         let _ = writeln!(out, "\n{}: {}", table.title, table.assumes);
     }
-    if !(report.faults.is_empty() && report.checks.is_empty()) {
+    let losses: Vec<String> = report.clusters.iter().flat_map(loss_lines).collect();
+    if !(report.faults.is_empty() && report.checks.is_empty() && losses.is_empty()) {
         out.push('\n');
     }
     for fault in &report.faults {
         let _ = writeln!(out, "{}", fault_line(fault));
+    }
+    for line in losses {
+        let _ = writeln!(out, "{line}");
     }
     for check in &report.checks {
         let _ = writeln!(out, "check: {check}");
@@ -367,6 +380,21 @@ pub fn ran(report: &RunReport) -> String {
         let _ = write!(out, "; took {} ms, {} events a second", decimals(wall_ms, 0), whole(speed as u64));
     }
     out
+}
+
+/// When, where and why a cluster lost writes: a line for each of the first losses, and one for the rest.
+fn loss_lines(cluster: &ClusterReport) -> Vec<String> {
+    const LISTED_MAX: usize = 6;
+    let line = |loss: &LossReport| {
+        let (at, until) = (decimals(loss.at_ms / 1e3, 2), decimals(loss.until_ms / 1e3, 2));
+        let is_span = at != until;
+        let when =
+            if is_span { text!("report.loss.span", at, until) } else { text!("report.loss.moment", at) };
+        text!("report.loss", cluster = cluster.name, when, writes = whole(loss.writes), why = loss.why)
+    };
+    let rest: u64 = cluster.losses.iter().skip(LISTED_MAX).map(|loss| loss.writes).sum();
+    let more = (rest > 0).then(|| text!("report.loss.more", cluster = cluster.name, writes = whole(rest)));
+    cluster.losses.iter().take(LISTED_MAX).map(line).chain(more).collect()
 }
 
 /// A fault and what it touched, in one line.

@@ -1,6 +1,6 @@
 //! Where each kind of data goes in a design: who is asked for it, which store has the last word on it, and who has derived copies.
 
-use crate::design::{Content, Design, Wire};
+use crate::design::{Design, Wire};
 use crate::kind::Kind;
 use crate::meaning::Meaning;
 use crate::schema::WorkloadSection;
@@ -266,18 +266,29 @@ impl Design {
         leads(one, other) || leads(other, one)
     }
 
-    /// Whether rows of a kind have one source of truth, which only users' requests change. Checkers judge no others.
-    pub fn is_judged(&self, data: &str) -> bool {
+    /// The sources of truth of a kind of data: the first stores that users' writes reach. There are several where primaries
+    /// replicate to each other. A follower that only answers reads is none.
+    pub fn sources_of(&self, data: &str) -> Vec<usize> {
+        let users = || self.parts_of(Kind::Users);
+        let (first, written) =
+            (users().flat_map(|users| self.asked_first(users, data)), self.passed(users(), data, true));
+        let sources: BTreeSet<usize> =
+            first.filter(|part| self.is_store(*part) && written.contains(part)).collect();
+        if sources.is_empty() { Vec::from_iter(self.record_of(data)) } else { Vec::from_iter(sources) }
+    }
+
+    /// Whether users can read rows of a kind in a store that a connector fills.
+    pub fn is_replicated(&self, data: &str) -> bool {
         let first: BTreeSet<usize> =
             self.parts_of(Kind::Users).flat_map(|users| self.asked_first(users, data)).collect();
-        let is_changed = |wire: &Wire| {
+        self.wires.iter().any(|wire| {
             wire.meaning == Meaning::Replicates && first.contains(&wire.to) && self.carries(wire, data)
-                || wire.into.as_deref() == Some(data)
-        };
-        let expires = |store: &usize| matches!(&self.parts[*store].content, Content::Cache(cache) if cache.expire_ms.is_some());
-        first.iter().any(|part| self.is_store(*part))
-            && !first.iter().any(expires)
-            && !self.wires.iter().any(is_changed)
+        })
+    }
+
+    /// Whether rows of a kind are kept in a store. Checkers judge no others.
+    pub fn is_judged(&self, data: &str) -> bool {
+        self.record_of(data).is_some()
     }
 
     /// A part that is asked for a kind of data, and has wires only for other kinds. What nobody reads can go to a log or a queue alone.

@@ -46,7 +46,7 @@ pub fn columns() -> [&'static str; 4] {
 /// Of designs with their names, kinds and figures at the end.
 pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>) -> Ending {
     let (mut worst, mut worst_kind, mut counts, mut came) = (Wrong::Nothing, "", false, Vec::new());
-    let (mut cause, mut are_replaced, mut has_log) = ("", false, false);
+    let (mut cause, mut against_loss, mut has_log) = ("", None, false);
     let mut remedy = "";
     let (mut all, mut advice, mut had_faults) = (Vec::new(), None, false);
     for (name, kind, figures) in designs {
@@ -56,7 +56,7 @@ pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>
         if wrong > worst {
             (worst, worst_kind, counts) = (wrong, kind, figures.service.is_some());
             has_log = figures.writes_waiting.is_some();
-            are_replaced = figures.overwritten_unseen * 2 > figures.lost_acknowledged_writes;
+            against_loss = figures.loss_advice.as_deref();
             let failures =
                 figures.causes.iter().filter(|(cause, _)| !faultline_measure::cause::is_rejection(cause));
             cause = failures.max_by_key(|(_, count)| *count).map_or("", |(cause, _)| cause);
@@ -92,9 +92,7 @@ pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>
         (Wrong::Failed, true) => advice.unwrap_or(text!("ending.next.failed")),
         (Wrong::Inconsistent, _) => remedy,
         (Wrong::Lost, _) if counts => text!("ending.next.lost-views"),
-        (Wrong::Lost, false) if are_replaced => text!("ending.next.replaced"),
-        (Wrong::Lost, false) => text!("ending.next.lost"),
-        (Wrong::Lost, true) => text!("ending.next.lost-ring"),
+        (Wrong::Lost, _) => against_loss.unwrap_or(text!("ending.next.lost")),
     };
     // With the same traffic and the same faults.
     let better = all.iter().find(|(_, kind, wrong)| *kind == worst_kind && *wrong < worst);

@@ -273,6 +273,8 @@ pub struct Figures {
     pub cut_short: u64,
     /// Acknowledged writes that wait in event logs; none without a log.
     pub writes_waiting: Option<u64>,
+    /// What to try against the cause that has lost most writes.
+    pub loss_advice: Option<String>,
     /// None without derived copies.
     pub copies: Option<super::copy_figures::CopyFigures>,
     /// Whether more of them wait than are merely on their way.

@@ -30,6 +30,8 @@ pub mod lanes;
 pub mod layout;
 pub mod link;
 pub mod lookback;
+#[doc(hidden)]
+pub mod loss_words;
 pub mod measured;
 pub mod narrator;
 pub mod packed;

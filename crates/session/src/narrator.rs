@@ -8,6 +8,7 @@
 //! breaks. Test: `crates/report/tests/suite/story.rs`.
 
 use super::frame::Severity;
+use super::loss_words;
 use super::service_words::tell as tell_service;
 use super::story::{Told, Topic};
 use super::{causes, front_words, root_cause_words, sql_words, transaction_words};
@@ -166,10 +167,6 @@ impl Narrator {
                 };
                 (Severity::Violation, text)
             }
-            Notable::Wiped { shard, lost } => (
-                Severity::Violation,
-                text!("said.wiped", lost = whole(*lost), shard = shard_name(run, &self.ranges, *shard)),
-            ),
             Notable::Restored { shard, restore } => (
                 Severity::Warning,
                 text!(
@@ -198,6 +195,10 @@ impl Narrator {
             }
             Notable::CopyRepeats { part, writes } => {
                 return Some(front_words::tell_repeats(run, *part, *writes));
+            }
+            Notable::CopyOrphans { part, writes } => {
+                let text = text!("said.copy.orphans", part = front_words::part_name(run, *part), writes);
+                return Some((Some(Topic::CopyOrphans(*part as u8)), Severity::Violation, text));
             }
             Notable::Conflicts { conflicts } => {
                 return Some((
@@ -242,14 +243,12 @@ impl Narrator {
             Notable::StillAsked { node, by } => {
                 (Severity::Warning, text!("said.still_asked", node = name(run, *node), by = name(run, *by)))
             }
-            Notable::Gone { lost, is_of_ring } => {
-                let lost = self.count(Topic::WritesGone, *lost);
-                return Some((
-                    Some(Topic::WritesGone),
-                    Severity::Violation,
-                    text!("said.gone", lost, is_of_ring),
-                ));
+            Notable::Lost { loss, so_far } => {
+                let text = loss_words::tell(run, loss, *so_far);
+                return Some((Some(Topic::Lost(loss.cause)), Severity::Violation, text));
             }
+            #[allow(deprecated)]
+            Notable::Gone { .. } | Notable::Wiped { .. } => return None,
             Notable::Failing { outage, errors, cause } => {
                 let text = text!(
                     "said.failing",
@@ -484,14 +483,15 @@ fn first_of_its_kind(run: &ClusterRun, operation: &Completed, finding: &Finding)
     let client = operation.id.client() + 1;
     let key = run.blueprint().traffic.keys.name(operation.key);
     match finding {
-        Finding::StaleRead(Stale { age, missed_own, .. }) => text!(
+        Finding::StaleRead(Stale { age, missed, missed_own, .. }) => text!(
             "said.stale_read",
             client,
             key,
             node = name(run, operation.endpoint),
             from_cache = operation.served_by == ServedBy::Cache,
             from_replica = operation.served_by == ServedBy::Replica,
-            is_later = operation.served_by != ServedBy::Cache && run.recorder().is_behind(operation.key),
+            is_later = operation.served_by != ServedBy::Cache
+                && loss_words::was_on_its_way(run, operation.key, missed.operation),
             missed_own,
             age = duration(*age),
         ),

@@ -142,6 +142,7 @@ impl Session {
         let traffic = traffic(&scenario, recording);
         let cluster = |section| ClusterRun::new(&scenario, section, &traffic, &prices, seed, bucket);
         let mut state = State::new(scenario.clusters.iter().map(cluster).collect());
+        state.clusters.iter_mut().for_each(|run| run.end_at(end));
         if scenario.checks.promised().any(|promise| promise == Promise::Linearizable) {
             state.clusters.iter_mut().for_each(ClusterRun::keep_history);
         }

@@ -6,6 +6,7 @@
 use super::frame::{Evidence, Line, NARRATION_MAX, Severity};
 use super::run::Session;
 use faultline_engine::SimTime;
+use faultline_ledger::loss::LossCause;
 use faultline_texts::text;
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -20,6 +21,7 @@ pub enum Topic {
     LateWrites,
     OvertakenWrites,
     UpdatesLost,
+    #[deprecated = "lines have `Topic::Lost`"]
     WritesGone,
     Anomalies,
     Total,
@@ -52,6 +54,9 @@ pub enum Topic {
     RepairOverdue,
     HintsExpired,
     PauseNoticed,
+    /// Writes that were lost for one cause.
+    Lost(LossCause),
+    CopyOrphans(u8),
 }
 
 /// A sentence that is to be told.

@@ -2,6 +2,7 @@
 
 use super::Session;
 use faultline_cluster::resolve::Directory;
+use faultline_cluster::run::Bypass;
 use faultline_engine::FaultKind;
 use faultline_scenario::design::Design;
 use faultline_scenario::error::UnknownName;
@@ -60,6 +61,15 @@ pub fn warnings(session: &Session) -> Vec<String> {
         }
     }
     warnings.extend(session.clusters().iter().filter_map(|run| unreached(&run.blueprint().design)));
+    let workload = &session.scenario().workload;
+    for run in session.clusters().iter().filter(|_| workload.reads < 1.0 || !workload.requests.is_empty()) {
+        let design = &run.blueprint().design;
+        for Bypass { copy, takers, is_complete, .. } in run.bypasses(workload) {
+            let takers: Vec<&str> = takers.iter().map(|part| design.parts[*part].key.as_str()).collect();
+            let (copy, takers) = (&design.parts[copy].key, takers.join(", "));
+            warnings.push(text!("said.bypassed", design = design.name, copy, takers, is_complete));
+        }
+    }
     warnings
 }
 

@@ -9,6 +9,7 @@ mod callers;
 mod consumer_settings;
 pub mod directory;
 mod front_settings;
+pub mod ledger_plan;
 mod part_settings;
 pub mod records;
 mod ring_settings;

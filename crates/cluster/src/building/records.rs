@@ -23,7 +23,10 @@ pub struct Records {
     shards: usize,
     /// Kinds of data whose writes are taken before their store has them.
     later: Carried,
-    /// Kinds of data without one source of truth, which no checker judges.
+    /// Kinds of data that users can read in a store that a connector fills, and those that workers write rows into.
+    replicated: Carried,
+    derived_into: Carried,
+    /// Kinds of data that no store keeps, and no checker judges.
     unjudged: Carried,
 }
 
@@ -44,6 +47,9 @@ impl Records {
             |name: &str| design.record_of(name).is_some_and(|store| design.kind_of(store) == Kind::Cache);
         let later = kinds_where(&|name| design.is_written_later(name) || is_in_memory(name));
         let unjudged = kinds_where(&|name| design.service().is_none() && !design.is_judged(name));
+        let replicated = kinds_where(&|name| design.service().is_none() && design.is_replicated(name));
+        let derived_into =
+            kinds_where(&|name| design.wires.iter().any(|wire| wire.into.as_deref() == Some(name)));
         let (of_kind, copies): (Vec<_>, Vec<_>) = match design.service() {
             Some(_) => (vec![design.record()], vec![Vec::new()]),
             None => names.map(|name| (design.record_of(name), copies(design, name))).unzip(),
@@ -58,7 +64,7 @@ impl Records {
             })
         };
         let first_shard = maps.iter().enumerate().map(first).collect();
-        Records { data, of_kind, copies, first_shard, shards, later, unjudged }
+        Records { data, of_kind, copies, first_shard, shards, later, replicated, derived_into, unjudged }
     }
 
     /// Whether checkers judge a row.
@@ -111,7 +117,22 @@ impl Records {
 
     /// What is taken before its store has it: by a cache that writes behind, or by an event log.
     pub fn written_later(&self, keys: usize) -> Option<WritesBehind> {
-        (!self.later.is_empty()).then(|| WritesBehind::new(keys, self.data.clone(), self.later))
+        let kinds = self.later.with(self.replicated);
+        (!kinds.is_empty()).then(|| WritesBehind::new(keys, self.data.clone(), kinds))
+    }
+
+    pub(crate) fn has_replicated(&self) -> bool {
+        !self.replicated.is_empty()
+    }
+
+    /// Whether the writes of a row have no common order but the time at which a source of truth stored them.
+    pub(crate) fn is_ordered_by_time(&self, key: KeyId) -> bool {
+        self.replicated.without(self.later).has(self.data.of(key))
+    }
+
+    /// Whether workers write values into a row that they have made of other writes.
+    pub(crate) fn is_derived_into(&self, key: KeyId) -> bool {
+        self.derived_into.has(self.data.of(key))
     }
 
     /// Whether writes to a row are taken before its store has them.

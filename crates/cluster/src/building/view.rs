@@ -7,7 +7,6 @@ use faultline_ring::ring_node::RingNode;
 use faultline_ring::token_ring::TokenRing;
 use faultline_ring::view::View;
 use faultline_scenario::names::{Post, Seat};
-use faultline_service::object_store::ObjectStore;
 use faultline_sql::config_service::ConfigService;
 use faultline_sql::shard_map::{ShardEntry, ShardMap};
 
@@ -82,9 +81,5 @@ impl<'a> ClusterView<'a> {
         let Some(view) = self.ring_view(part) else { return Vec::new() };
         let place = |node: NodeId| self.world.process(node).as_ring().map(RingNode::index);
         self.nodes_of(part).filter(|node| place(*node).is_some_and(|place| view.is_member(place))).collect()
-    }
-
-    pub fn object_store(self, part: usize) -> Option<&'a ObjectStore> {
-        self.nodes_of(part).find_map(|node| self.world.process(node).as_object_store())
     }
 }

@@ -4,9 +4,9 @@
 //! modules are observers. They read a [`ClusterView`](crate::building::view::ClusterView), on request or at the end of each bucket,
 //! and never change the trace.
 
-pub mod audits;
 pub mod bill;
 pub mod capacity;
+pub mod copies;
 pub mod flows;
 pub mod incidents;
 pub mod log_backlog;
@@ -24,3 +24,4 @@ pub mod trouble;
 pub mod utilization;
 pub mod view_counts;
 pub mod watcher;
+pub mod writes;

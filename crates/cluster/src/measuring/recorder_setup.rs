@@ -1,8 +1,6 @@
 //! Chooses the checkers and ledgers that the recorder of a cluster needs.
 
-use super::audits::copies;
 use crate::building::blueprint::Blueprint;
-use crate::building::world::data_of;
 use faultline_engine::SimDuration;
 use faultline_measure::limits::LimitLedger;
 use faultline_measure::recorder::{Recorder, Rows};
@@ -14,19 +12,14 @@ use faultline_scenario::script::Script;
 
 pub(crate) fn recorder(scenario: &Scenario, blueprint: &Blueprint) -> Recorder {
     let traffic = &blueprint.traffic;
-    let data = data_of(scenario, &blueprint.design, traffic);
     let mut recorder = match &blueprint.service {
         Some(service) => Recorder::of_service(service),
         None => {
             let later = blueprint.records.written_later(traffic.keys.len());
-            Recorder::new(traffic.keys.len(), rows(scenario, blueprint), later)
+            Recorder::of_rows(traffic.keys.len(), rows(scenario, blueprint), later)
         }
     };
-    recorder.copies = copies::ledger(&blueprint.design, &scenario.workload, &data);
     recorder.limits = limits(&blueprint.design);
-    if traffic.has_requests() && blueprint.service.is_none() {
-        recorder.look_for_unseen();
-    }
     let is_audited =
         scenario.has_transactions() || scenario.checks.promised().any(Promise::is_about_transactions);
     if is_audited && blueprint.service.is_none() {

@@ -2,18 +2,20 @@
 //!
 //! Every change of the world goes through [`Simulation::run_until`] or [`Simulation::apply`], so no listener misses an output.
 
-use super::audits::losses::Losses;
 use super::replication;
 use super::tap::OpenTap;
 use super::watcher::Watcher;
+use super::writes::Writes;
 use crate::building::blueprint::Blueprint;
 use crate::building::view::ClusterView;
 use crate::message::{Control, Message, Output};
 use crate::role::Role;
 use faultline_engine::{FaultId, FaultKind, NodeId, NodeSet, SimTime, Touched, World};
+use faultline_ledger::plan::Plan;
+use faultline_ledger::{Observed, WriteLedger};
 use faultline_measure::convergence::Convergence;
 use faultline_measure::recorder::Recorder;
-use faultline_scenario::fault::{FaultSpec, Undertaking};
+use faultline_scenario::fault::FaultSpec;
 use faultline_workload::client_event::ClientControl;
 use faultline_workload::operation::{KeyId, Number};
 use std::rc::Rc;
@@ -31,20 +33,29 @@ pub(crate) struct Simulation {
     pub watcher: Watcher,
     /// Present while messages are being captured.
     pub tap: Option<OpenTap>,
-    pub losses: Losses,
+    /// The messages that a script holds back, each with its receiver.
+    pub held_back: Vec<(NodeId, Message)>,
     pub convergence: Convergence,
 }
 
 impl Simulation {
-    pub fn new(blueprint: Blueprint, world: World<Role>, recorder: Recorder) -> Simulation {
+    pub fn new(
+        blueprint: Blueprint,
+        mut world: World<Role>,
+        recorder: Recorder,
+        plan: Option<Plan>,
+    ) -> Simulation {
+        if plan.is_some() {
+            world.collect_reports();
+        }
         let blueprint = Rc::new(blueprint);
-        let watcher = Watcher::new(Rc::clone(&blueprint), recorder);
+        let watcher = Watcher::new(Rc::clone(&blueprint), recorder, plan.map(Writes::new));
         Simulation {
             world,
             blueprint,
             watcher,
             tap: None,
-            losses: Losses::default(),
+            held_back: Vec::new(),
             convergence: Convergence::default(),
         }
     }
@@ -70,9 +81,12 @@ impl Simulation {
         (ClusterView { world: &self.world, blueprint: &self.blueprint }, &mut self.watcher)
     }
 
-    /// The acknowledged writes that are known to be lost.
-    pub fn lost_acknowledged_writes(&self) -> u64 {
-        self.watcher.recorder.counts.lost_writes + self.losses.found()
+    /// The write ledger, with what it may look at. A counting service has none.
+    pub fn ledger(&self) -> Option<(&WriteLedger, Observed<'_>)> {
+        Some((
+            &self.watcher.writes.as_ref()?.ledger,
+            Observed { world: &self.world, held_back: &self.held_back },
+        ))
     }
 
     /// Processes all events up to and including `until`.
@@ -80,8 +94,19 @@ impl Simulation {
         while self.tap.is_some() && self.world.next_event_time().is_some_and(|time| time <= until) {
             self.step(None);
         }
-        let Simulation { world, watcher, .. } = self;
-        world.run_until(until, &mut |now, node, output| watcher.output(now, node, output));
+        let Simulation { world, watcher, held_back, .. } = self;
+        while world.step_until(until, &mut |now, node, output| watcher.output(now, node, output)) {
+            watcher.follow_writes(world, held_back);
+        }
+        // This only moves the clock.
+        world.run_until(until, &mut |_, _, _| {});
+    }
+
+    /// Lets the ledger decide its doubts without waiting for its next survey.
+    pub fn settle_writes(&mut self) {
+        self.watcher.writes.iter_mut().for_each(|writes| writes.ledger.hurry());
+        self.watcher.follow_writes(&mut self.world, &self.held_back);
+        self.watcher.tell_writes(self.world.now());
     }
 
     /// Makes one change to the world: a single event, a control, a fault, or an edit of the messages in flight.
@@ -90,14 +115,16 @@ impl Simulation {
         mut listener: Option<Listener>,
         change: impl FnOnce(&mut World<Role>, Outputs) -> T,
     ) -> T {
-        let Simulation { world, watcher, .. } = self;
-        change(world, &mut |now, node, output| {
+        let Simulation { world, watcher, held_back, .. } = self;
+        let result = change(world, &mut |now, node, output| {
             let stale_reads = watcher.recorder.counts.stale_reads;
             watcher.output(now, node, output);
             if let Some(listener) = &mut listener {
                 listener(node, output, watcher.recorder.counts.stale_reads > stale_reads);
             }
-        })
+        });
+        watcher.follow_writes(world, held_back);
+        result
     }
 
     /// Processes the next event.
@@ -126,15 +153,6 @@ impl Simulation {
 
     pub fn begin_fault(&mut self, fault: &FaultSpec) -> FaultId {
         let kind = self.blueprint.directory.resolve(fault);
-        let is_of_ring = |(undertaking, _): (Undertaking, u16)| undertaking.is_of_ring();
-        let may_lose = matches!(kind, FaultKind::Crash { .. } | FaultKind::Kill { .. })
-            || fault.operation().is_some_and(is_of_ring);
-        self.losses.has_lost_disk |= matches!(kind, FaultKind::Crash { disk_lost: true, .. });
-        let Blueprint { records, design, .. } = &*self.blueprint;
-        if self.watcher.recorder.has_behind() || may_lose && records.has_rings(design) {
-            self.losses.is_due = true;
-            self.watcher.changed_at = self.world.now();
-        }
         self.apply(None, |world, mut outputs| world.begin_fault(kind, &mut outputs))
     }
 
@@ -164,8 +182,7 @@ impl Simulation {
 
     /// Lets a script hold, deliver or discard messages in flight. `edit` must not process events.
     pub fn edit_network<T>(&mut self, edit: impl FnOnce(&mut World<Role>, &Blueprint) -> T) -> T {
-        let blueprint = Rc::clone(&self.blueprint);
-        self.apply(None, |world, _| edit(world, &blueprint))
+        edit(&mut self.world, &self.blueprint)
     }
 
     /// Starts or stops keeping a copy of each sent message for [`take_sends`](Self::take_sends).

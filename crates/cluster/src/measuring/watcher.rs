@@ -2,13 +2,14 @@
 
 use super::incidents::IncidentWatch;
 use super::trouble::RootCause;
+use super::writes::{Promotion, Writes};
 use crate::building::blueprint::Blueprint;
 use crate::message::Output;
 use faultline_check::dependencies;
-use faultline_check::violation::Violation;
+use faultline_check::violation::{Broken, Violation};
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_front::message::FrontEvent;
-use faultline_measure::effort::Incident;
+use faultline_ledger::loss::{Loss, LossCause};
 use faultline_measure::recorder::{Finding, Recorder};
 use faultline_measure::restores::Restore;
 use faultline_ring::event::RingEvent;
@@ -16,10 +17,9 @@ use faultline_ring::place::Move;
 use faultline_scenario::fault::Undertaking;
 use faultline_scenario::names::Post;
 use faultline_service::message::ServiceEvent;
-use faultline_sql::binlog::Position;
 use faultline_sql::event::SqlEvent;
 use faultline_workload::client_event::{ClientEvent, Completed};
-use faultline_workload::operation::{Cause, KeyId, Number, Outcome};
+use faultline_workload::operation::{Cause, DERIVED, KeyId, Number, OperationKind};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
@@ -121,12 +121,17 @@ pub enum Notable {
         node: NodeId,
         by: NodeId,
     },
-    /// So many more acknowledged writes of a cache that writes behind are neither there nor in its store; or no node of a ring has them.
+    /// Acknowledged writes are lost, and so many have been lost for that cause by now.
+    Lost {
+        loss: Loss,
+        so_far: u64,
+    },
+    #[deprecated = "runs tell `Notable::Lost`"]
     Gone {
         is_of_ring: bool,
         lost: u64,
     },
-    /// Every server of a shard has lost its disk, and with it so many acknowledged writes.
+    #[deprecated = "runs tell `Notable::Lost`"]
     Wiped {
         shard: u8,
         lost: u64,
@@ -138,6 +143,11 @@ pub enum Notable {
     },
     /// So many writes have taken effect there a second time.
     CopyRepeats {
+        part: usize,
+        writes: u64,
+    },
+    /// So many writes have taken effect there that the source of truth has lost.
+    CopyOrphans {
         part: usize,
         writes: u64,
     },
@@ -186,16 +196,10 @@ pub(crate) struct Watcher {
     /// Ring nodes that were believed dead since the last bucket, once for each that came to believe it.
     convicted: Vec<NodeId>,
     notable: VecDeque<(SimTime, Notable)>,
-    /// Shard, epoch and time of each promotion.
-    promotions: Vec<(usize, u32, SimTime)>,
-    /// Shards whose writes were told to be lost with all their disks, and that have had no promotion since.
-    pub(super) wiped: Vec<usize>,
-    /// Writes that were sent after a promotion, and that an earlier primary acknowledged.
-    pub writes_of_deposed: u64,
-    /// Whether a worker has skipped an event.
-    pub has_skipped: bool,
-    /// When a fault last began, a node came or went, or a node told of a change.
-    pub changed_at: SimTime,
+    /// None with a counting service, whose views have a checker of their own.
+    pub writes: Option<Box<Writes>>,
+    /// Reads that returned a value which workers had made. No client has written it, so no history explains it.
+    pub derived_reads: u64,
     /// By kind of finding: when evidence of one was last kept, how many there are, and how many are told.
     last_kept: [Option<SimTime>; Findings::KINDS],
     found: [u64; Findings::KINDS],
@@ -203,7 +207,7 @@ pub(crate) struct Watcher {
 }
 
 impl Watcher {
-    pub fn new(blueprint: Rc<Blueprint>, recorder: Recorder) -> Watcher {
+    pub fn new(blueprint: Rc<Blueprint>, recorder: Recorder, writes: Option<Writes>) -> Watcher {
         Watcher {
             failed_at: vec![None; blueprint.design.parts.len()],
             blueprint,
@@ -211,11 +215,8 @@ impl Watcher {
             incidents: IncidentWatch::default(),
             convicted: Vec::new(),
             notable: VecDeque::new(),
-            promotions: Vec::new(),
-            wiped: Vec::new(),
-            writes_of_deposed: 0,
-            has_skipped: false,
-            changed_at: SimTime::ZERO,
+            writes: writes.map(Box::new),
+            derived_reads: 0,
             last_kept: [None; Findings::KINDS],
             found: [0; Findings::KINDS],
             told: [0; Findings::KINDS],
@@ -256,21 +257,14 @@ impl Watcher {
             }
             Output::Front(FrontEvent::Taken { key, content }) => self.recorder.taken(key, content),
             Output::Front(FrontEvent::Logged { key, content }) => self.recorder.logged(key, content),
-            Output::Front(FrontEvent::BuildsUpon { id, key, seen }) => {
-                self.recorder.builds_upon(id, key, seen)
+            Output::Front(FrontEvent::BuildsUpon { id, seen, .. }) => {
+                self.writes.iter_mut().for_each(|writes| writes.ledger.has_seen(id.0, seen, now));
             }
-            // Without a store, a write counts only once it is confirmed.
-            Output::Front(FrontEvent::Stored { key, .. }) if self.blueprint.records.of(key).is_none() => {}
-            Output::Front(FrontEvent::Stored { key, write }) => {
-                self.recorder.copies.iter_mut().for_each(|ledger| ledger.written(key, write, now))
-            }
-            Output::Front(FrontEvent::Captured { key, write }) => {
-                let database = self.part_of(node);
-                self.recorder.copies.iter_mut().for_each(|ledger| ledger.captured(database, key, write, now));
-            }
+            // The ledger hears of these by reports.
+            Output::Front(FrontEvent::Stored { .. } | FrontEvent::Captured { .. }) => {}
             Output::Front(FrontEvent::Applied { node: at, key, write }) => {
                 let parts = (self.part_of(at), self.part_of(node));
-                self.recorder.copies.iter_mut().for_each(|ledger| ledger.applied(parts, key, write, now));
+                self.writes.iter_mut().for_each(|writes| writes.applied(parts, key, write, now));
             }
             Output::Front(FrontEvent::Admitted { client }) => {
                 let part = self.part_of(node);
@@ -280,11 +274,7 @@ impl Watcher {
                     .filter(|ledger| ledger.part == part)
                     .for_each(|ledger| ledger.admitted(client, now));
             }
-            Output::Front(event) => {
-                self.has_skipped |=
-                    matches!(event, FrontEvent::Skipped { .. } | FrontEvent::DeadLetter { .. });
-                self.tell(now, Notable::Front(event));
-            }
+            Output::Front(event) => self.tell(now, Notable::Front(event)),
             Output::Client(ClientEvent::Invoked { kind, key, .. }) => self.recorder.invoked(kind, key, now),
             Output::Client(ClientEvent::Shown { after }) => {
                 if let Some(service) = &mut self.recorder.service {
@@ -301,7 +291,9 @@ impl Watcher {
                 }
             }
             Output::Client(ClientEvent::Basis { id, key, value, is_first }) => {
-                self.recorder.basis(key, id.0, value, is_first);
+                self.writes
+                    .iter_mut()
+                    .for_each(|writes| writes.ledger.builds_upon(key, id.0, value, is_first, now));
             }
             Output::Client(
                 ClientEvent::Returned { .. } | ClientEvent::Statement(_) | ClientEvent::Transaction(_),
@@ -334,21 +326,10 @@ impl Watcher {
                 let counted = |shard: u8| usize::from(first) + usize::from(shard);
                 match event {
                     SqlEvent::Promoted { shard, epoch, base, .. } => {
-                        self.promotions.push((counted(shard), epoch, now));
-                        let (lost, violation) = self.recorder.promoted(counted(shard), epoch, base);
-                        if lost > 0 {
-                            self.incidents.count(Incident::LostWrites);
-                        }
-                        // What is taken before it is written is looked for elsewhere.
-                        let is_told = self.wiped.extract_if(.., |wiped| *wiped == counted(shard)).count() > 0;
-                        if !self.blueprint.records.is_written_later(self.part_of(node))
-                            && (lost > 0 || !is_told)
-                        {
-                            self.tell(now, Notable::PromotionLost { shard, lost });
-                        }
-                        violation
-                            .into_iter()
-                            .for_each(|violation| self.tell(now, Notable::Violated(violation)));
+                        self.recorder.began_epoch(counted(shard), epoch, base);
+                        self.writes
+                            .iter_mut()
+                            .for_each(|writes| writes.promotions.push(Promotion { node, shard }));
                     }
                     SqlEvent::RestoreBegins { shard, .. } => self.recorder.restores.begins(counted(shard)),
                     SqlEvent::PointReached { shard, reached, .. } => {
@@ -403,21 +384,38 @@ impl Watcher {
 
     /// An operation has ended, and the recorder takes it in. It is all of its request, or a step of it.
     fn ended(&mut self, now: SimTime, mut done: Completed, is_whole: bool) {
+        let is_ok = done.outcome.is_ok();
+        let lost = (is_ok && done.kind.is_write()).then(|| self.acknowledge(&done, now)).flatten();
         let records = &self.blueprint.records;
-        if let Some(ledger) = self.recorder.copies.as_mut().filter(|_| done.kind.is_write()) {
-            match done.outcome {
-                Outcome::Ok => ledger.written(done.key, done.id.0, now),
-                Outcome::Unknown(_) => ledger.in_doubt(done.key, done.id.0, now),
-                Outcome::Failed(_) => {}
-            }
-        }
         if !records.is_judged(done.key) || !done.served_by.has_row() {
             return self.recorder.unjudged(&done, is_whole, now);
         }
+        if is_ok && done.kind == OperationKind::Read {
+            let has_expired = |writes: &Writes| writes.ledger.was_expired(done.key, done.invoked, now);
+            let is_derived = done.result.value & DERIVED != 0 && records.is_derived_into(done.key);
+            self.derived_reads += u64::from(is_derived);
+            if is_derived && self.recorder.is_behind(done.key) {
+                return self.recorder.unjudged(&done, is_whole, now);
+            }
+            // A row that has expired is rightly absent, whatever was written to it.
+            if done.result.version == 0 && self.writes.as_deref().is_some_and(has_expired) {
+                return if is_whole {
+                    self.recorder.concluded(&done, false, now)
+                };
+            }
+            if records.has_replicated() && !is_derived {
+                done.result.value &= !DERIVED;
+            }
+        }
         let take_in = if is_whole { Recorder::completed } else { Recorder::stepped };
         done.shard += records.of(done.key).and_then(|part| records.first_shard(part)).unwrap_or(0);
-        if let Some(finding) = take_in(&mut self.recorder, &done, now) {
-            self.found(now, done, finding);
+        match (take_in(&mut self.recorder, &done, now), lost.map(|lost| lost.cause)) {
+            (_, Some(LossCause::ReplacedPrimary)) => {
+                self.found(now, Findings::LateWrites, done, Finding::LostWrite)
+            }
+            (_, Some(_)) => self.found(now, Findings::OvertakenWrites, done, Finding::LostWrite),
+            (Some(stale), None) => self.found(now, Findings::StaleReads, done, stale),
+            (None, None) => {}
         }
     }
 
@@ -431,25 +429,16 @@ impl Watcher {
         self.notable.drain(..).collect()
     }
 
-    fn found(&mut self, now: SimTime, operation: Completed, finding: Finding) {
-        let what = match finding {
-            Finding::StaleRead(_) => Findings::StaleReads,
-            Finding::LostWrite if self.recorder.is_of_shards(&operation) => Findings::LateWrites,
-            Finding::LostWrite => Findings::OvertakenWrites,
-        };
-        if what == Findings::LateWrites {
-            let own = Position::of_version(operation.result.version).epoch;
-            let had_deposed = |(shard, epoch, at): &(usize, u32, SimTime)| {
-                *shard == usize::from(operation.shard) && *epoch > own && *at <= operation.invoked
-            };
-            self.writes_of_deposed += u64::from(self.promotions.iter().any(had_deposed));
-        }
+    fn found(&mut self, now: SimTime, what: Findings, operation: Completed, finding: Finding) {
         let kind = what as usize;
         self.found[kind] += 1;
         if self.last_kept[kind].is_none_or(|last| now.since(last) >= FINDINGS_EVERY) {
             self.last_kept[kind] = Some(now);
             self.told[kind] = self.found[kind];
-            let violation = self.recorder.violation(&operation, &finding, now);
+            let mut violation = self.recorder.violation(&operation, &finding, now);
+            if what == Findings::LateWrites {
+                violation.broken = Broken::SplitBrain;
+            }
             self.tell(now, Notable::Found { what, operation, finding, so_far: self.found[kind] });
             self.tell(now, Notable::Violated(violation));
         }
@@ -457,6 +446,7 @@ impl Watcher {
 
     /// Tells how many findings there are that were not told one by one.
     pub fn tell_rest(&mut self, now: SimTime) {
+        self.tell_writes(now);
         for what in Findings::ALL {
             let so_far = self.found[what as usize];
             if std::mem::replace(&mut self.told[what as usize], so_far) < so_far {
@@ -481,9 +471,6 @@ impl Watcher {
     }
 
     pub fn tell(&mut self, now: SimTime, notable: Notable) {
-        if matches!(notable, Notable::Sql(_) | Notable::Ring(_) | Notable::Service(_) | Notable::Front(_)) {
-            self.changed_at = now;
-        }
         if self.notable.len() == NOTABLE_MAX {
             self.notable.pop_front();
         }

@@ -18,6 +18,7 @@ use faultline_check::history::Operation;
 use faultline_check::views::Compared;
 use faultline_engine::{FaultId, NodeId, PagedVec, SimDuration, SimTime, Touched, World};
 use faultline_front::edge::EdgeCounts;
+use faultline_ledger::loss::{Loss, LossCause};
 use faultline_measure::convergence::Convergence;
 use faultline_measure::cost::RoleCost;
 use faultline_measure::effort::{Incident, Incidents, Part};
@@ -27,6 +28,7 @@ use faultline_measure::recorder::{Recorder, operation};
 use faultline_measure::summary::Summary;
 use faultline_ring::row::Row;
 use faultline_ring::token_ring::TokenRing;
+use faultline_scenario::kind::Kind;
 use faultline_sql::shard_map::ShardMap;
 use faultline_workload::operation::{KeyId, Number, OperationId, OperationKind};
 
@@ -142,25 +144,9 @@ impl ClusterRun {
         summary::open_operations(self.view())
     }
 
-    /// The acknowledged writes that are known to be lost.
-    pub fn lost_acknowledged_writes(&self) -> u64 {
-        self.simulation.lost_acknowledged_writes()
-    }
-
-    /// Writes that were invoked after a promotion and acknowledged by the deposed primary.
-    pub fn writes_of_deposed(&self) -> u64 {
-        self.simulation.watcher.writes_of_deposed
-    }
-
     /// Whether the rows are replicated counters.
     pub fn has_counters(&self) -> bool {
         self.blueprint().design.has_counters()
-    }
-
-    /// A row of a ring, merged over all members. `None` if its source of truth is no ring.
-    pub fn row_left(&self, key: KeyId) -> Option<Row> {
-        let members = self.view().ring_members(self.blueprint().ring_of(key)?);
-        (!members.is_empty()).then(|| rows::left_of(self.world(), &members, key))
     }
 
     /// The value of a row at its primary, or merged over all replicas and hints of a ring. `None` if there is no such row.
@@ -240,11 +226,6 @@ impl ClusterRun {
 
 /// Logs, queues and the counting service.
 impl ClusterRun {
-    /// The acknowledged writes that wait for a worker. `None` without a log or a queue.
-    pub fn writes_waiting(&self) -> Option<u64> {
-        log_backlog::writes_waiting(self.view())
-    }
-
     /// The logs and queues that have a backlog, by part.
     pub fn backlogs(&self, now: SimTime) -> Vec<usize> {
         log_backlog::backlogs(self.view(), now)
@@ -351,14 +332,23 @@ impl ClusterRun {
         self.simulation.watcher.incidents.counts()
     }
 
-    /// The reported incidents, and those that only an audit finds: writes that a ring lost, and wrong counts.
+    /// A row of a ring, merged over all members. `None` if its source of truth is no ring.
+    pub fn row_left(&self, key: KeyId) -> Option<Row> {
+        let members = self.view().ring_members(self.blueprint().ring_of(key)?);
+        (!members.is_empty()).then(|| rows::left_of(self.world(), &members, key))
+    }
+
+    /// The reported incidents, and those that only checkers find: lost writes, and wrong counts.
     pub fn incidents(&self) -> Incidents {
         let mut incidents = self.reported_incidents();
-        let Blueprint { records, design, .. } = self.blueprint();
-        let lost = self.lost_acknowledged_writes() - self.simulation.losses.found_behind;
-        if records.has_rings(design) && lost > 0 {
-            incidents.count(Incident::LostWrites, 1);
-        }
+        // Each failure of a holder is one incident. All that a ring loses is found by one comparison of its replicas.
+        let is_of_ring =
+            |loss: &&Loss| self.blueprint().design.kind_of(self.part_of(loss.node)) == Kind::Ring;
+        let (of_rings, others): (Vec<&Loss>, Vec<&Loss>) = self.losses().iter().partition(is_of_ring);
+        let is_failure =
+            |loss: &&Loss| !loss.cause.is_by_another_write() && loss.cause != LossCause::ReplacedPrimary;
+        let losses = others.into_iter().filter(is_failure).count() + of_rings.len().min(1);
+        incidents.count(Incident::LostWrites, losses as _);
         let compared = self.recorder().service.as_ref().map(|service| service.compared);
         if compared.is_some_and(|compared| compared.overdue + compared.excess > 0) {
             incidents.count(Incident::CountsWrong, 1);

@@ -63,6 +63,11 @@ pub(super) struct Gate {
 pub(super) type Read<'a> = &'a dyn Fn(&World<Role>, (NodeId, NodeId), &Message) -> Option<Cargo>;
 
 impl Gate {
+    /// All messages that it holds, each with its receiver.
+    pub fn messages(&self) -> impl ExactSizeIterator<Item = (NodeId, &Message)> {
+        self.held.iter().map(|held| (held.way.to, &held.message))
+    }
+
     pub fn holds_any(&self) -> bool {
         !self.held.is_empty()
     }

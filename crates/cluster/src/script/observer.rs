@@ -67,22 +67,14 @@ impl Observer {
     /// Begins to look.
     pub fn begin(&mut self, simulation: &mut Simulation) {
         simulation.record_sends(true);
-        self.lost = self.lost_in(simulation);
+        self.lost = simulation.recorder().counts.lost_writes;
         self.nodes =
             simulation.world().node_ids().map(|node| Rc::new(self.state_of(simulation, node))).collect();
     }
 
-    /// Where single operations are followed, only a failover's losses count: those of a ring are found by the second, among all rows.
-    fn lost_in(&self, simulation: &Simulation) -> u64 {
-        match self.reader.focus.operations {
-            Some(_) => simulation.recorder().counts.lost_writes,
-            None => simulation.lost_acknowledged_writes(),
-        }
-    }
-
     /// Notes the losses that checkers have found since it last looked.
     pub fn see_losses(&mut self, simulation: &Simulation) {
-        let lost = self.lost_in(simulation);
+        let lost = simulation.recorder().counts.lost_writes;
         if lost > self.lost {
             self.happenings.push(Happening::WritesLost { writes: lost - self.lost });
             self.lost = lost;
@@ -226,9 +218,14 @@ impl Observer {
         act: impl FnOnce(&mut Gate, &mut World<Role>, Read) -> T,
     ) -> T {
         let Observer { gate, reader, .. } = self;
-        simulation.edit_network(|world, blueprint| {
+        let result = simulation.edit_network(|world, blueprint| {
             act(gate, world, &|world, ends, message| reader.read(world, blueprint, ends, message))
-        })
+        });
+        // One call either holds messages or lets some go.
+        if gate.messages().len() != simulation.held_back.len() {
+            simulation.held_back = gate.messages().map(|(to, message)| (to, message.clone())).collect();
+        }
+        result
     }
 
     fn hear(&mut self, node: NodeId, output: Output, is_stale: bool) {

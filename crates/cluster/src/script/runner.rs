@@ -241,6 +241,7 @@ impl Runner {
     /// Ends the script, and delivers the messages that it holds.
     pub(crate) fn abandon(mut self, simulation: &mut Simulation) {
         simulation.edit_network(|world, _| self.observer.gate.deliver_all(world));
+        simulation.held_back.clear();
     }
 
     /// Held messages stay held after the last step, and so do those behind them.

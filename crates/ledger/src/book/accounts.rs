@@ -2,9 +2,9 @@
 
 use super::entry::{Entry, Marks, Trouble};
 use crate::loss::{Incident, Loss, LossCause, Losses};
-use faultline_engine::SimTime;
+use faultline_engine::{NodeId, SimTime};
 use faultline_workload::operation::KeyId;
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 /// A change that matters to the derived copies.
 #[derive(Clone, Copy)]
@@ -28,8 +28,8 @@ pub(crate) struct Accounts {
     pub news: Losses,
     /// By copy: writes that have taken effect there, and that this book has lost.
     pub ghosts: Vec<u64>,
-    /// Rows with a write in doubt.
-    pub doubted: BTreeSet<KeyId>,
+    /// The rows that the next survey has to look into, each with the node that gave the last reason.
+    pub doubted: BTreeMap<KeyId, NodeId>,
     /// Whether there is a doubt that no survey has seen.
     pub has_new_doubt: bool,
     /// Collected only where there are copies.
@@ -57,11 +57,20 @@ impl Accounts {
     pub(super) fn doubt(&mut self, key: KeyId, entry: &mut Entry, incident: Incident) {
         self.set_safe(entry, false);
         entry.held_by = 0;
+        // The value that a hint had is replaced when the hint is delivered.
+        let is_replaced = incident.cause == LossCause::HintExpired && !entry.bases().is_empty();
+        let incident =
+            if is_replaced { Incident { cause: LossCause::Overwritten, ..incident } } else { incident };
         let extra = entry.extra_mut();
         // A consumer that moves on has done nothing wrong if its store had confirmed the write.
         let earlier = extra.exposed_by.filter(|_| incident.cause == LossCause::Skipped);
         extra.trouble = Some(Trouble::Doubt(Incident { at: incident.at, ..earlier.unwrap_or(incident) }));
-        self.doubted.insert(key);
+        self.stir(key, incident.node);
+    }
+
+    /// Notes that a node has replaced a value which other writes may build upon. The next survey finds out what that has cost.
+    pub(super) fn stir(&mut self, key: KeyId, node: NodeId) {
+        self.doubted.insert(key, node);
         self.has_new_doubt = true;
     }
 

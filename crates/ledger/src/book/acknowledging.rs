@@ -4,7 +4,7 @@ use super::accounts::Accounts;
 use super::entry::{Entry, Marks, Trouble};
 use super::row::Row;
 use super::{Book, Intent};
-use crate::ledger::Acknowledgement;
+use crate::ledger::{Acknowledgement, LostAtOnce};
 use crate::loss::{Incident, LossCause};
 use crate::plan::{Home, Order};
 use faultline_engine::SimTime;
@@ -31,9 +31,9 @@ impl Book {
         self.intents.insert(id, Intent { at: now, bases: Vec::new(), seen: Some(seen) });
     }
 
-    /// A client was told that a write is done. Returns the cause if the write is lost already.
+    /// A client was told that a write is done. Says so if the write is lost already.
     #[inline]
-    pub fn acknowledge(&mut self, home: &Home, told: Acknowledgement, now: SimTime) -> Option<LossCause> {
+    pub fn acknowledge(&mut self, home: &Home, told: Acknowledgement, now: SimTime) -> Option<LostAtOnce> {
         let Acknowledgement { write, version, invoked, node } = told;
         let key = write.key;
         let row = self.row(key);
@@ -59,11 +59,17 @@ impl Book {
             Some(Trouble::Doubt(incident)) if is_direct && incident.cause == LossCause::Failover => {
                 accounts.lose(key, entry, incident, None);
                 accounts.lose_late(key, entry, late(incident), now);
-                return Some(LossCause::ReplacedPrimary);
+                return Some(LostAtOnce {
+                    cause: LossCause::ReplacedPrimary,
+                    was_sent_after_promotion: false,
+                });
             }
             Some(Trouble::Gone(incident)) => {
                 accounts.lose_late(key, entry, late(incident), now);
-                return Some(late(incident).cause);
+                // The incident of a stray write has the time at which the primary was replaced.
+                let was_sent_after_promotion =
+                    incident.cause == LossCause::ReplacedPrimary && incident.at <= invoked;
+                return Some(LostAtOnce { cause: late(incident).cause, was_sent_after_promotion });
             }
             Some(Trouble::Doubt(_)) => accounts.has_new_doubt = true,
             // No holder has reported it: it is in a prepared transaction, or in a Paxos proposal.
@@ -79,7 +85,7 @@ impl Book {
             }
             let incident = |cause: LossCause| Incident { at: now, node, cause };
             if let Some(cause) = find_overtaken(row, accounts, key, place, &incident) {
-                return Some(cause);
+                return Some(LostAtOnce { cause, was_sent_after_promotion: false });
             }
             find_unseen(row, accounts, key, place, incident(LossCause::Overwritten));
         }

@@ -5,15 +5,16 @@ use super::row::Row;
 use super::{Book, COMPACTED_MIN};
 use crate::plan::Order;
 use faultline_engine::SimTime;
+use faultline_engine::custody::Effect;
 use faultline_workload::operation::{DERIVED, KeyId, Versioned};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// What has to be remembered of a row.
 pub(crate) struct Pins<'p> {
     /// The states and writes that some node or message has.
     pub held: Vec<Versioned>,
-    /// A disk has this state, and will pass through the later ones as it is synced.
-    pub unsynced_from: Option<u64>,
+    /// Disks have these states, and will pass through the later ones as they are synced.
+    pub unsynced: Vec<Versioned>,
     /// By part and shard: the oldest version that a server can still pass through, by replication or by a restore.
     pub floors: &'p BTreeMap<(usize, u16), u64>,
     /// When the oldest operation began that a client waits for. It may have read or written anything since.
@@ -43,16 +44,24 @@ impl Book {
     pub fn compact(&mut self, order: Order, key: KeyId, pins: &Pins) {
         let Some((row, _)) = self.open(key) else { return };
         let pinned = pinned(row, order, pins);
-        let mut is_kept = vec![true; row.entries.len()];
-        for place in (0..row.entries.len()).filter(|place| !pinned[*place]) {
-            let (earlier, later) = row.entries.split_at_mut(place + 1);
-            let entry = &earlier[place];
-            is_kept[place] = match entry.is_safe {
-                true => !hand_over(order, entry, later),
-                false => {
-                    !entry.is_gone() && (entry.weight > 0 || entry.held_by != 0 || entry.doubt().is_some())
+        let is_needed = |entry: &Entry| {
+            entry.is_safe
+                || !entry.is_gone() && (entry.weight > 0 || entry.held_by != 0 || entry.doubt().is_some())
+        };
+        let mut is_kept: Vec<bool> =
+            row.entries.iter().zip(&pinned).map(|(entry, pinned)| *pinned || is_needed(entry)).collect();
+        let is_free: Vec<bool> =
+            row.entries.iter().zip(&pinned).map(|(entry, pinned)| !pinned && entry.is_safe).collect();
+        match order {
+            Order::ReadModifyWrite | Order::Siblings => {
+                merge_ancestors(&mut row.entries, order, &is_free, &mut is_kept)
+            }
+            Order::Applied | Order::Timestamp | Order::Counter => {
+                for place in (0..row.entries.len()).filter(|place| is_free[*place]) {
+                    let (earlier, later) = row.entries.split_at_mut(place + 1);
+                    is_kept[place] = !hand_over(order, &earlier[place], later);
                 }
-            };
+            }
         }
         row.stored = is_kept[..row.stored].iter().filter(|is_kept| **is_kept).count();
         let mut is_kept = is_kept.into_iter();
@@ -72,51 +81,111 @@ fn pinned(row: &Row, order: Order, pins: &Pins) -> Vec<bool> {
     };
     held.extend(pins.held.iter().map(|state| (state.value & !DERIVED, 0)));
     held.sort_unstable();
+    let place_of = |state: &Versioned| match order {
+        Order::Counter => row
+            .entries
+            .iter()
+            .position(|entry| entry.bases() == [state.value] && entry.version >= state.version),
+        _ => row.position_of(state),
+    };
+    let unsynced_from = pins.unsynced.iter().map(|state| place_of(state).unwrap_or(0)).min();
     let is_recent = |entry: &Entry| {
         (if entry.is_acknowledged() { entry.acknowledged } else { entry.invoked }) >= pins.oldest_request
     };
     let is_pinned = |(place, entry): (usize, &Entry)| {
-        let floor = pins
-            .floors
-            .get(&(entry.store.into(), entry.shard))
-            .copied()
-            .into_iter()
-            .chain(pins.unsynced_from)
-            .min();
+        let floor = pins.floors.get(&(entry.store.into(), entry.shard)).copied();
         held.binary_search(&(entry.id & !DERIVED, 0)).is_ok()
             || entry.bases().first().is_some_and(|actor| {
                 held.binary_search(&(*actor, entry.version)).is_ok() && order == Order::Counter
             })
             || entry.is_safe && entry.version > 0 && floor.is_some_and(|floor| entry.version >= floor)
+            || entry.is_safe && unsynced_from.is_some_and(|from| place >= from)
             || is_recent(entry)
             || row.entries.get(place + 1).is_some_and(is_recent)
     };
     row.entries.iter().enumerate().map(is_pinned).collect()
 }
 
-/// Gives the count of a safe write to the one write that stands for it from now on. Returns false if there is no such write.
+/// Gives the count of a safe write to the next one, which stands for it from now on. Returns false if there is none.
 fn hand_over(order: Order, entry: &Entry, later: &mut [Entry]) -> bool {
-    let heir = match order {
-        Order::Applied | Order::Timestamp => {
-            later.iter_mut().find(|other| !other.is_gone() && other.version > 0)
-        }
-        Order::Counter => later.iter_mut().find(|other| other.bases() == entry.bases()),
-        Order::ReadModifyWrite | Order::Siblings => {
-            let is_blind = |other: &Entry| {
-                order == Order::ReadModifyWrite && other.bases().is_empty() && other.version > entry.version
-            };
-            let mut children = later
-                .iter_mut()
-                .filter(|other| !other.is_gone() && (other.bases().contains(&entry.id) || is_blind(other)));
-            children.next().filter(|child| child.bases().is_empty() || children.next().is_none())
-        }
+    let is_next = |other: &&mut Entry| match order {
+        Order::Counter => other.bases() == entry.bases(),
+        _ => !other.is_gone() && other.version > 0,
     };
-    let Some(heir) = heir.filter(|heir| heir.is_safe) else { return false };
-    heir.absorb(entry);
-    if order != Order::Counter && !heir.bases().is_empty() {
-        let bases = &mut heir.extra_mut().bases;
-        bases.retain(|basis| *basis != entry.id && !entry.bases().contains(basis));
-        bases.extend(entry.bases());
+    later.iter_mut().find(is_next).filter(|heir| heir.is_safe).map(|heir| heir.absorb(entry)).is_some()
+}
+
+/// Merges writes that build upon each other. A free write can only be reached through the remembered writes that descend from it, so
+/// free writes with the same such descendants survive or are lost together. The latest of them stands for all.
+fn merge_ancestors(entries: &mut [Entry], order: Order, is_free: &[bool], is_kept: &mut [bool]) {
+    let places: BTreeMap<u64, usize> =
+        entries.iter().enumerate().map(|(place, entry)| (entry.id, place)).collect();
+    let free_bases = |entry: &Entry| {
+        entry
+            .bases()
+            .iter()
+            .filter_map(|basis| places.get(basis).copied())
+            .filter(|place| is_free[*place])
+            .collect::<Vec<_>>()
+    };
+    let is_blind = |entry: &Entry| {
+        order == Order::ReadModifyWrite
+            && entry.version > 0
+            && entry.bases().is_empty()
+            && entry.effect != Effect::Add
+    };
+    let is_heir = |place: &usize| {
+        !is_free[*place]
+            && is_kept[*place]
+            && (is_blind(&entries[*place]) || !free_bases(&entries[*place]).is_empty())
+    };
+    let heirs: Vec<usize> = (0..entries.len()).filter(is_heir).collect();
+    // By entry: the heirs that it is, or that descend from it through free writes.
+    let mut heirs_of: Vec<BTreeSet<usize>> = vec![BTreeSet::new(); entries.len()];
+    heirs.iter().for_each(|heir| heirs_of[*heir] = BTreeSet::from([*heir]));
+    let mut classes: BTreeMap<BTreeSet<usize>, usize> = BTreeMap::new();
+    for place in (0..entries.len()).rev() {
+        let mut own = std::mem::take(&mut heirs_of[place]);
+        if is_free[place] {
+            own.extend(heirs.iter().filter(|heir| {
+                is_blind(&entries[**heir]) && entries[**heir].version > entries[place].version
+            }));
+        }
+        free_bases(&entries[place]).into_iter().for_each(|basis| heirs_of[basis].extend(&own));
+        if is_free[place] && !own.is_empty() {
+            let latest = *classes.entry(own).or_insert(place);
+            if latest != place {
+                let (earlier, later) = entries.split_at_mut(latest);
+                later[0].absorb(&earlier[place]);
+                let remembered = earlier[place]
+                    .bases()
+                    .iter()
+                    .filter(|basis| places.get(basis).is_some_and(|place| !is_free[*place]));
+                for basis in
+                    remembered.filter(|basis| !later[0].bases().contains(basis)).copied().collect::<Vec<_>>()
+                {
+                    later[0].extra_mut().bases.push(basis);
+                }
+                is_kept[place] = false;
+            }
+        }
     }
-    true
+    let forgotten: BTreeSet<u64> =
+        entries.iter().zip(&*is_kept).filter(|(_, is_kept)| !**is_kept).map(|(entry, _)| entry.id).collect();
+    for bases in entries.iter_mut().filter_map(|entry| entry.extra.as_mut()).map(|extra| &mut extra.bases) {
+        // Zero keeps it apart from a write that has read nothing.
+        bases.iter_mut().filter(|basis| forgotten.contains(basis)).for_each(|basis| *basis = 0);
+        bases.sort_unstable();
+        bases.dedup();
+    }
+    for (heirs, latest) in &classes {
+        let id = entries[*latest].id;
+        for heir in
+            heirs.iter().filter(|heir| !entries[**heir].bases().is_empty()).copied().collect::<Vec<_>>()
+        {
+            if !entries[heir].bases().contains(&id) {
+                entries[heir].extra_mut().bases.push(id);
+            }
+        }
+    }
 }

@@ -134,8 +134,16 @@ impl Book {
             + self.intents.len()
     }
 
+    pub fn row_len(&self, key: KeyId) -> usize {
+        self.row(key).map_or(0, |row| row.entries.len())
+    }
+
     pub fn knows(&self, key: KeyId, id: u64) -> bool {
         self.entry(key, id).is_some()
+    }
+
+    pub fn is_waiting(&self, key: KeyId, id: u64) -> bool {
+        self.entry(key, id).is_some_and(Entry::is_unsettled)
     }
 
     /// Whether a store has applied a write, or a client was told that it is done.

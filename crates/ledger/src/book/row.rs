@@ -62,7 +62,7 @@ impl Row {
         self.entries.push(entry);
         match self.entries.len() {
             len if len == SEARCHED_MAX + 1 => self.index(),
-            len if len > SEARCHED_MAX => drop(self.ids.insert(id)),
+            len if len > SEARCHED_MAX => self.ids.extend([id]),
             _ => {}
         }
         self.entries.len() - 1

@@ -46,11 +46,11 @@ impl Book {
     }
 
     /// A leader that was replaced has taken a write. That counts for nothing, and it is the cause if nobody else has the write.
-    pub fn stray(&mut self, write: Write, node: NodeId, now: SimTime) {
+    pub fn stray(&mut self, write: Write, node: NodeId, replaced_at: SimTime, now: SimTime) {
         let Some(place) = self.find_or_add(write, now) else { return };
         let Some((row, accounts)) = self.open(write.key) else { return };
         let (entry, incident) =
-            (&mut row.entries[place], Incident { at: now, node, cause: LossCause::ReplacedPrimary });
+            (&mut row.entries[place], Incident { at: replaced_at, node, cause: LossCause::ReplacedPrimary });
         if entry.marks.has(Marks::BUFFERED) {
             entry.extra_mut().exposed_by = Some(incident);
         } else if entry.is_unsettled() && !entry.is_acknowledged() {
@@ -71,11 +71,12 @@ impl Book {
         let place = match known.map(|(row, place)| (row, place, &row.entries[place])) {
             // A further replica has the same.
             Some((row, _, entry)) if home.order != Order::Applied && entry.version >= version => {
-                let is_in_order = home.order == Order::Timestamp && !row.has_exposed;
-                if is_in_order || entry.trouble().is_none() || entry.is_acknowledged() {
-                    return !is_in_order;
+                let is_unclear = row.has_exposed;
+                if home.order == Order::Timestamp {
+                    return is_unclear;
                 }
-                known.map(|(_, place)| place)
+                self.accounts.stir(write.key, applied.node);
+                return false;
             }
             Some((.., entry)) if entry.effect == Effect::Add && entry.is_safe => {
                 self.add(write.key, Entry::new(Write { effect: Effect::Add, ..write }, at))
@@ -102,7 +103,8 @@ impl Book {
                 if place >= row.stored {
                     row.move_to(place, row.stored);
                 }
-                true
+                accounts.stir(write.key, applied.node);
+                false
             }
         }
     }

@@ -7,12 +7,12 @@ use crate::book::{Balance, Book, Change};
 use crate::copies::{CopyCounts, Deliveries};
 use crate::loss::{Loss, LossCause};
 use crate::nodes::{Authorities, Observed};
-use crate::plan::{Copying, DerivedCopy, Home, Plan, place_of_feed};
+use crate::plan::{Copying, DerivedCopy, Home, Order, Plan, place_of_feed};
 use crate::survey::{Found, Survey};
 use faultline_engine::custody::Write;
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_workload::holding::{Custody, Held};
-use faultline_workload::operation::{DERIVED, KeyId, Versioned};
+use faultline_workload::operation::{DERIVED, KeyId, Number, Versioned};
 use std::collections::BTreeSet;
 use std::rc::Rc;
 use surveys::Schedule;
@@ -28,8 +28,13 @@ pub struct Acknowledgement {
     pub node: NodeId,
 }
 
-/// What the ledger has found since it was last asked.
-pub type News = Vec<Loss>;
+/// A write that is lost by the time that it is acknowledged.
+#[derive(Clone, Copy, Debug)]
+pub struct LostAtOnce {
+    pub cause: LossCause,
+    /// A replaced primary has taken it, although it was sent after the new one was in office.
+    pub was_sent_after_promotion: bool,
+}
 
 /// Follows the writes of one cluster.
 #[derive(Clone)]
@@ -61,14 +66,14 @@ impl WriteLedger {
         &self.plan
     }
 
-    /// Takes in an acknowledgement. Returns the cause if the write is lost already.
+    /// Takes in an acknowledgement. Says so if the write is lost already.
     #[inline]
-    pub fn acknowledge(&mut self, told: Acknowledgement, now: SimTime) -> Option<LossCause> {
+    pub fn acknowledge(&mut self, told: Acknowledgement, now: SimTime) -> Option<LostAtOnce> {
         let home = self.plan.home_of(told.write.key);
         let lost = if home.stores.is_empty() { None } else { self.sources.acknowledge(home, told, now) };
         self.pass_on_changes(now);
         if let Some(deliveries) = &mut self.deliveries
-            && lost.is_none_or(LossCause::is_by_another_write)
+            && lost.is_none_or(|lost| lost.cause.is_by_another_write())
         {
             deliveries.commit(&self.plan, told.write.id, now);
         }
@@ -100,7 +105,7 @@ impl WriteLedger {
         };
         let (copy, id) = (self.plan.copies.iter().position(is_meant)?, id & !DERIVED);
         let age = self.deliveries.as_mut()?.apply(copy, id, now)?;
-        self.sources.mark_copies(key, id, 0, 1 << copy);
+        self.sources.mark_copies(key, id, 0, 1 << copy & !self.plan.peers_of(key));
         Some((copy, age))
     }
 
@@ -118,7 +123,12 @@ impl WriteLedger {
                     let binlog = self.plan.feeds_from(store, None) & place_of_feed(store);
                     deliveries.hold((key, id), binlog, self.plan.owed[store][self.plan.kind_of(key)], now);
                     deliveries.commit(&self.plan, id, now);
-                    self.sources.mark_copies(key, id, deliveries.reach_of(id), deliveries.applied_at(id));
+                    self.sources.mark_copies(
+                        key,
+                        id,
+                        deliveries.reach_of(id),
+                        deliveries.applied_at(id) & !self.plan.peers_of(key),
+                    );
                 }
                 Change::Gone { id } => deliveries.cancel(id),
             }
@@ -169,7 +179,8 @@ impl WriteLedger {
         !self.sources.accounts.news.0.is_empty()
     }
 
-    pub fn take_news(&mut self) -> News {
+    /// Takes the losses that were decided since the last call.
+    pub fn take_news(&mut self) -> Vec<Loss> {
         std::mem::take(&mut self.sources.accounts.news.0)
     }
 
@@ -206,6 +217,11 @@ impl WriteLedger {
         self.sources.was_expired(self.plan.home_of(key), key, since, now)
     }
 
+    /// Whether a write is on its way to its store.
+    pub fn is_waiting(&self, key: KeyId, id: u64) -> bool {
+        self.sources.is_waiting(key, id)
+    }
+
     /// How many writes it remembers one by one.
     pub fn remembered(&self) -> usize {
         let mirrored: usize = self.mirrors.iter().map(|(_, book)| book.len()).sum();
@@ -221,6 +237,41 @@ impl WriteLedger {
             }
         });
         newest
+    }
+
+    /// Reads the value that people see in a row: that of its source of truth, or that of the latest write that waits to replace it.
+    pub fn values<'l>(&'l self, seen: Observed<'l>) -> impl Fn(KeyId) -> Option<Number> + 'l {
+        let is_waiting = |key: KeyId| self.sources.is_unsettled(key);
+        let survey =
+            (self.waiting() > 0).then(|| Survey::take(&self.plan, &self.authorities, seen, &is_waiting));
+        move |key| {
+            let home = self.plan.home_of(key);
+            let buffered = survey
+                .iter()
+                .flat_map(|survey| survey.of_row(key))
+                .filter(|found| found.is_at_rest() && found.place & home.route != 0);
+            let mut waiting =
+                buffered.filter(|found| found.content.version == 0 && self.is_waiting(key, found.id()));
+            if let Some(number) = waiting.next_back().and_then(|found| found.content.number) {
+                return Some(number);
+            }
+            let tables = self.authorities.tables(&self.plan, seen, home, key);
+            match home.order {
+                Order::Counter => {
+                    let is_latest = |share: &&Versioned| {
+                        tables
+                            .iter()
+                            .all(|other| other.value != share.value || other.version <= share.version)
+                    };
+                    tables
+                        .iter()
+                        .filter(is_latest)
+                        .filter_map(|share| share.number)
+                        .reduce(Number::saturating_add)
+                }
+                _ => tables.iter().max_by_key(|state| (state.version, state.value))?.number,
+            }
+        }
     }
 
     /// Rows that a copy has otherwise than the source of truth. A row does not count while a write to it is under way, nor at a

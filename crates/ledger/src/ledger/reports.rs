@@ -93,7 +93,7 @@ impl WriteLedger {
                 self.changed(seat, has_rows, incident, seen);
             }
             Report::Leads { shard, epoch, is_restore } => {
-                if self.authorities.elect(seat.part, shard, node, epoch) {
+                if self.authorities.elect(seat.part, shard, (node, epoch), now) {
                     self.changed(
                         seat,
                         true,
@@ -133,7 +133,7 @@ impl WriteLedger {
         let Applied { write, store, shard, node, at, .. } = applied;
         let (plan, key) = (&*self.plan, write.key);
         let is_leader = self.authorities.speaks_for(store, shard, node);
-        let overwritten = Incident { at, node, cause: LossCause::Overwritten };
+        let moved = Incident { at, node, cause: LossCause::Moved };
         let home = plan.home_of(key);
         if home.stores.contains(&store) {
             let original = write.id & !DERIVED;
@@ -141,14 +141,17 @@ impl WriteLedger {
                 home.stores.len() > 1 && write.id != original && self.sources.knows(key, original);
             let is_unclear = match () {
                 () if is_from_peer => self.sources.is_unsettled(key),
-                () if is_leader => self.sources.store(home, applied),
+                () if is_leader => {
+                    self.sources.store(home, applied)
+                        | self.authorities.is_misplaced(plan, seen, (store, node), key)
+                }
                 () => {
-                    self.sources.stray(write, node, at);
+                    self.sources.stray(write, node, self.authorities.led_since(store, shard), at);
                     false
                 }
             };
             if is_unclear {
-                self.sources.examine(home, key, self.authorities.tables(plan, seen, home, key), overwritten);
+                self.sources.examine(home, key, self.authorities.tables(plan, seen, home, key), moved);
             }
             match self.deliveries.as_mut().filter(|_| home.stores.len() > 1 && is_leader) {
                 Some(deliveries) if write.id == original => {
@@ -174,7 +177,7 @@ impl WriteLedger {
             };
             let Some(home) = &copy.home else { continue };
             if book.store(home, Applied { write, ..applied }) && home.order == Order::Timestamp {
-                book.examine(home, key, self.authorities.tables(plan, seen, home, key), overwritten);
+                book.examine(home, key, self.authorities.tables(plan, seen, home, key), moved);
             }
         }
     }
@@ -188,7 +191,7 @@ impl WriteLedger {
         if home.route & places != 0 && write.id & DERIVED == 0 {
             match is_leader {
                 true => self.sources.buffer(write, places, merges, now),
-                false => self.sources.stray(write, node, now),
+                false => self.sources.stray(write, node, self.authorities.led_since(seat.part, shard), now),
             }
         }
         self.passed(seat.part, if is_leader { places } else { 0 }, write, now);

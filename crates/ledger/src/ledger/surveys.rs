@@ -14,7 +14,7 @@ use faultline_workload::operation::{KeyId, Versioned};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A survey is followed by a pause of this for each write and event that it has looked at, so that surveys stay a small part of a run.
-const PAUSE_PER_ITEM: SimDuration = SimDuration(2_000);
+const PAUSE_PER_ITEM: SimDuration = SimDuration(20_000);
 /// A write that a message carries is looked for again after this, and then after twice as long each time.
 const RECHECK_FIRST: SimDuration = SimDuration::from_ms(1);
 const RECHECK_MAX: SimDuration = SimDuration::from_ms(64);
@@ -81,17 +81,26 @@ impl WriteLedger {
         }
     }
 
+    /// Decides now what can be decided. At the end of a run, no loss is left for a later survey.
+    pub fn hurry(&mut self) {
+        if self.schedule.due != SimTime::MAX {
+            self.schedule.due = SimTime::ZERO;
+        }
+    }
+
     #[cold]
     fn settle_doubts(&mut self, seen: Observed) {
         let (plan, now) = (&*std::rc::Rc::clone(&self.plan), seen.world.now());
-        let mut rows: BTreeSet<KeyId> = self.sources.accounts.doubted.clone();
-        rows.extend(self.mirrors.iter().flat_map(|(_, book)| &book.accounts.doubted));
+        let mut rows: BTreeSet<KeyId> = self.sources.accounts.doubted.keys().copied().collect();
+        rows.extend(self.mirrors.iter().flat_map(|(_, book)| book.accounts.doubted.keys()));
         rows.extend(self.deliveries.iter().flat_map(|deliveries| deliveries.doubted_rows()));
         let survey = Survey::take(plan, &self.authorities, seen, &|key| rows.contains(&key));
+        let mut cost = survey.cost;
         for key in rows {
             for (book, home) in Self::books_of(plan, &mut self.sources, &mut self.mirrors, key) {
-                if book.accounts.doubted.contains(&key) {
-                    settle_row(book, home, key, (plan, &self.authorities, seen), &survey);
+                if let Some(node) = book.accounts.doubted.get(&key).copied() {
+                    cost += book.row_len(key);
+                    settle_row(book, home, (key, node), (plan, &self.authorities, seen), &survey);
                 }
             }
         }
@@ -109,7 +118,7 @@ impl WriteLedger {
             remains |= deliveries.has_doubts();
         }
         let schedule = &mut self.schedule;
-        schedule.earliest = now + SimDuration(PAUSE_PER_ITEM.0 * survey.cost as u64);
+        schedule.earliest = now + SimDuration(PAUSE_PER_ITEM.0 * cost as u64);
         schedule.due = if remains { schedule.earliest.max(now + schedule.recheck) } else { SimTime::MAX };
         schedule.recheck = SimDuration(schedule.recheck.0 * 2).min(RECHECK_MAX);
     }
@@ -127,7 +136,7 @@ impl WriteLedger {
                 let home = own_home.unwrap_or_else(|| plan.home_of(key));
                 let mut pins = Pins {
                     held: Vec::new(),
-                    unsynced_from: None,
+                    unsynced: Vec::new(),
                     floors: &floors,
                     oldest_request: survey.oldest_request,
                 };
@@ -154,7 +163,7 @@ impl WriteLedger {
 fn settle_row(
     book: &mut Book,
     home: &Home,
-    key: KeyId,
+    (key, node): (KeyId, NodeId),
     (plan, authorities, seen): (&Plan, &Authorities, Observed),
     survey: &Survey,
 ) {
@@ -172,8 +181,7 @@ fn settle_row(
     }
     book.find_holders(home, key, &found);
     // Replicas apply what was in flight without a report. A write that only now turns out to be gone was overwritten there.
-    let incident =
-        Incident { at: seen.world.now(), node: plan.nodes[home.stores[0]][0], cause: LossCause::Overwritten };
+    let incident = Incident { at: seen.world.now(), node, cause: LossCause::Overwritten };
     book.examine(home, key, authorities.tables(plan, seen, home, key), incident);
     book.find_holders(home, key, &found);
     if !book.conclude(home, key, &found) {
@@ -192,8 +200,9 @@ fn pin_states(pins: &mut Pins, seen: Observed, node: NodeId, key: KeyId) {
     let mut durable: Vec<Versioned> = Vec::new();
     role.row(seen.disk(node), key, &mut |held| durable.push(held.content));
     if durable != pins.held[before..] {
-        let oldest = durable.iter().map(|state| state.version).min().unwrap_or(0);
-        pins.unsynced_from = Some(pins.unsynced_from.map_or(oldest, |other| other.min(oldest)));
+        let memory = &pins.held[before..];
+        pins.unsynced.extend(durable.iter().filter(|state| !memory.contains(state)));
+        pins.unsynced.extend(durable.is_empty().then(Versioned::default));
         pins.held.append(&mut durable);
     }
 }

@@ -227,8 +227,16 @@ fn of_copies(of: CopyFigures) -> Vec<Figure> {
         all.push(none_is_right(
             "effects twice",
             text!("cluster.effects-twice"),
-            of.effects_twice,
+            of.repeated,
             text!("copies.twice.remedy"),
+        ));
+    }
+    if of.orphaned > 0 {
+        all.push(none_is_right(
+            "orphaned",
+            text!("cluster.orphaned"),
+            of.orphaned,
+            text!("copies.orphaned.remedy"),
         ));
     }
     if of.conflicts > 0 {

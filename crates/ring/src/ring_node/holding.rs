@@ -18,7 +18,9 @@ pub(super) fn visit_row(key: KeyId, row: &Row, custody: Custody, visit: Visit) {
         Row::Register(cell) => show(cell.content),
         Row::Siblings(siblings) => siblings.versions().iter().for_each(|sibling| show(sibling.cell.content)),
         Row::Counter(counter) => {
-            counter.counts().for_each(|(actor, count)| show(Versioned::of(actor, count)))
+            for ((actor, count), (_, sum)) in counter.counts().zip(counter.sums()) {
+                show(Versioned { value: actor, version: count, number: sum.try_into().ok() });
+            }
         }
     }
 }

@@ -9,6 +9,7 @@ mod drawn_raft;
 mod drawn_sql;
 mod failure_detection;
 mod gossip;
+mod ledger;
 mod links;
 mod loaded_designs;
 mod lost_behind;

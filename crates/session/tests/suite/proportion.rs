@@ -89,32 +89,13 @@ fn ring_of(keys: u32) -> Session {
 }
 
 #[test]
-fn many_rows_are_audited_less_often_and_their_loss_is_found_as_soon() {
-    let [few, many] = [5_000, 200_000].map(|keys| {
+fn a_loss_among_many_rows_is_counted_when_it_happens() {
+    for keys in [5_000, 200_000] {
         let mut session = ring_of(keys);
-        session.run_until(SimTime::from_ms(15_000));
-        let before = session.clusters()[0].lost_acknowledged_writes();
-        session.run_until(SimTime::from_ms(15_000) + session.bucket());
-        let run = &session.clusters()[0];
-        assert!(
-            run.lost_acknowledged_writes() > before + 300,
-            "{keys} keys: {}",
-            run.lost_acknowledged_writes()
-        );
-        (run.audits() as usize, run.buckets().len())
-    });
-    assert!(few.0 + 3 >= few.1, "{few:?}");
-    assert!((many.1 / 10..many.1 / 6).contains(&many.0), "{many:?}");
-}
-
-#[test]
-fn the_last_bucket_of_a_run_is_audited_wherever_it_ends() {
-    for end_ms in [2_000, 2_060, 2_130] {
-        let mut session = ring_of(200_000);
-        session.set_end(SimTime::from_ms(end_ms));
-        session.run_until(SimTime(session.end().0 - session.bucket().0));
-        let before = session.clusters()[0].audits();
-        session.run_until(session.end());
-        assert_eq!(session.clusters()[0].audits(), before + 1, "{end_ms}");
+        session.run_until(SimTime::from_ms(14_999));
+        assert_eq!(session.clusters()[0].lost_acknowledged_writes(), 0, "{keys} keys");
+        session.run_until(SimTime::from_ms(15_001));
+        let lost = session.clusters()[0].lost_acknowledged_writes();
+        assert!(lost > 300, "{keys} keys: {lost}");
     }
 }

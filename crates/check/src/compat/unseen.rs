@@ -11,7 +11,7 @@
 //! Of each row the latest [`WRITES_REMEMBERED`] acknowledged writes are remembered. The order is the store's own; there is
 //! none between shards. A write whose outcome nobody knows is held against nobody.
 
-use super::violation::Violation;
+use crate::violation::Violation;
 use faultline_engine::PagedVec;
 use faultline_workload::client_event::Completed;
 use faultline_workload::operation::{KeyId, OperationId, Versioned};
@@ -44,6 +44,7 @@ impl Written {
 
 /// What requests read before they wrote, and what became of it.
 #[derive(Clone)]
+#[deprecated = "the write ledger of a run does this"]
 pub struct Unseen {
     rows: PagedVec<Option<Rc<Vec<Written>>>>,
     /// Of writes under way: the version that their request has read.

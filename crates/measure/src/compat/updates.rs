@@ -43,6 +43,7 @@ struct Updates {
 
 /// What was acknowledged of every key, and what it builds upon.
 #[derive(Clone)]
+#[deprecated = "the write ledger of a run does this"]
 pub struct UpdateLedger {
     keys: PagedVec<Option<Rc<Updates>>>,
     acknowledged: u64,

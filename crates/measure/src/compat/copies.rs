@@ -97,6 +97,7 @@ impl DerivedCopy {
 }
 
 #[derive(Clone)]
+#[deprecated = "the write ledger of a run does this"]
 pub struct CopyLedger {
     data: Kinds,
     pub copies: Vec<DerivedCopy>,

@@ -1,0 +1,301 @@
+//! Tells the write ledger what a design means: which stores are the sources of truth, which holders lead there, and which
+//! derived copies are owed a write.
+
+use super::blueprint::Blueprint;
+use super::world::data_of;
+use crate::role::Role;
+use faultline_engine::{NodeId, SimDuration, World};
+use faultline_ledger::plan::{
+    Copies, Copying, DerivedCopy, Feed, Home, Order, Places, Plan, Seat, place_of_feed, place_of_part,
+};
+use faultline_scenario::design::{Content, Design, Wire};
+use faultline_scenario::kind::Kind;
+use faultline_scenario::meaning::Meaning;
+use faultline_scenario::names::Post;
+use faultline_scenario::schema::{Scenario, VersionsMode, WorkloadSection};
+use faultline_scenario::script::Script;
+use faultline_workload::data::Carried;
+use std::collections::BTreeSet;
+
+pub(crate) fn ledger_plan(scenario: &Scenario, blueprint: &Blueprint, world: &World<Role>) -> Plan {
+    let Blueprint { design, directory, traffic, .. } = blueprint;
+    let flows: Vec<Flow> = design.kinds(&scenario.workload).map(|data| Flow { design, data }).collect();
+    let reads_before_writing = traffic.counts || scenario.script.as_ref().is_some_and(Script::only_adds);
+    let post_of = |node: &NodeId| directory.seats[node.index()].post;
+    let nodes_of = |part: usize| world.node_ids().filter(move |node| blueprint.part_of(*node) == part);
+    let nodes: Vec<Vec<NodeId>> = (0..design.parts.len()).map(|part| nodes_of(part).collect()).collect();
+    let seat = |node: NodeId| {
+        let part = blueprint.part_of(node);
+        Seat {
+            part,
+            place: if post_of(&node) == Post::Connector { place_of_feed(part) } else { place_of_part(part) },
+        }
+    };
+    let feed = |reader: usize| {
+        if design.has_connector(reader) {
+            let members = nodes_of(reader).filter(|node| post_of(node) == Post::Connector).collect();
+            return Some(Feed { log: reader, reader, members, group: None });
+        }
+        let log = design.source_of(reader)?;
+        let group = world.process(nodes[log][0]).as_broker()?.settings().group_of(*nodes[reader].first()?);
+        Some(Feed { log, reader, members: nodes[reader].clone(), group: Some(group) })
+    };
+    let home = |flow: &Flow| {
+        let stores = design.sources_of(flow.data);
+        let route = flow.route_to(stores.iter().fold(0, |places, store| places | place_of_part(*store)));
+        home(design, stores, route, reads_before_writing)
+    };
+    let copies = derived_copies(&flows);
+    let owed = |part: usize| {
+        flows.iter().enumerate().map(|(kind, flow)| flow.owed_from(part, kind, &copies)).collect()
+    };
+    let is_cache =
+        |node: &NodeId| matches!(design.kind_of(blueprint.part_of(*node)), Kind::Cache | Kind::Cdn);
+    Plan {
+        keys: traffic.keys.len(),
+        data: data_of(scenario, design, traffic),
+        homes: flows.iter().map(home).collect(),
+        seats: world.node_ids().map(seat).collect(),
+        feeds: (0..design.parts.len()).filter_map(feed).filter(|feed| !feed.members.is_empty()).collect(),
+        owed: (0..design.parts.len()).map(owed).collect(),
+        caches: world.node_ids().filter(|node| traffic.has_requests() && is_cache(node)).collect(),
+        nodes,
+        copies,
+    }
+}
+
+fn home(design: &Design, stores: Vec<usize>, route: Places, reads_before_writing: bool) -> Home {
+    let content = stores.first().map(|store| &design.parts[*store].content);
+    let order = match content {
+        Some(Content::Ring(ring)) => match ring.versions {
+            VersionsMode::GCounter | VersionsMode::PnCounter => Order::Counter,
+            VersionsMode::Siblings => Order::Siblings,
+            _ if reads_before_writing => Order::ReadModifyWrite,
+            _ => Order::Timestamp,
+        },
+        _ => Order::Applied,
+    };
+    let expiry = if let Some(Content::Cache(cache)) = content { cache.expire_ms } else { None };
+    Home { stores, route, order, expiry: expiry.map(SimDuration::from_ms_f64) }
+}
+
+/// The copies in the order of their parts, and then the stores that only get dual writes.
+fn derived_copies(flows: &[Flow]) -> Vec<DerivedCopy> {
+    let mut copies: Vec<DerivedCopy> = Vec::new();
+    for (kind, flow) in flows.iter().enumerate() {
+        let (design, sources) = (flow.design, flow.design.sources_of(flow.data));
+        let wires = design.copies_of(flow.data);
+        let is_dual = |wire: &&Wire| {
+            design.is_store(wire.to)
+                && wire.meaning != Meaning::Derives
+                && !sources.is_empty()
+                && !sources.contains(&wire.to)
+                && wires.iter().all(|other| other.to != wire.to)
+                && matches!(design.kind_of(wire.from), Kind::Service | Kind::Workers)
+        };
+        let dual = flow.reached().into_iter().flat_map(|part| flow.wires_from(part)).filter(is_dual);
+        for (wire, is_dual) in wires.iter().map(|wire| (*wire, false)).chain(dual.map(|wire| (wire, true))) {
+            let reports_itself =
+                is_dual || matches!(design.kind_of(wire.to), Kind::SearchIndex | Kind::ThirdParty);
+            let (part, via) = (wire.to, Some(wire.from).filter(|_| !reports_itself));
+            let keeps_rows = design.is_store(part) || design.kind_of(part) == Kind::SearchIndex;
+            let copying = match wire.meaning {
+                _ if is_dual => Copying::DualWrite,
+                Meaning::Derives if keeps_rows => Copying::DerivedRows,
+                _ if keeps_rows => Copying::Rows,
+                _ => Copying::Effects,
+            };
+            let is_same = |copy: &DerivedCopy| {
+                (copy.part, copy.via, copy.copying == Copying::DualWrite) == (part, via, is_dual)
+            };
+            let index = copies.iter().position(is_same).unwrap_or_else(|| {
+                copies.push(DerivedCopy {
+                    part,
+                    via,
+                    copying,
+                    kinds: Carried::default(),
+                    route: 0,
+                    home: None,
+                });
+                copies.len() - 1
+            });
+            let copy = &mut copies[index];
+            copy.kinds = copy.kinds.with(Carried::of([kind].into_iter()));
+            copy.route |= flow.route_to(flow.sender(wire)) | place_of_part(part);
+            let has_book =
+                copying == Copying::DerivedRows || copying == Copying::Rows && !sources.contains(&part);
+            let home = has_book.then(|| home(design, vec![part], copy.route, false));
+            copy.home = home.filter(|home| matches!(home.order, Order::Applied | Order::Timestamp));
+        }
+    }
+    copies.sort_by_key(|copy| (copy.copying == Copying::DualWrite, copy.part, copy.via));
+    copies
+}
+
+/// The ways that writes of one kind of data take.
+struct Flow<'d> {
+    design: &'d Design,
+    data: &'d str,
+}
+
+impl<'d> Flow<'d> {
+    /// The wires along which a part sends a write on.
+    fn wires_from(&self, part: usize) -> Vec<&'d Wire> {
+        let Flow { design, data } = *self;
+        let routes = design.kind_of(part).is_router().then(|| design.routes(part, data, true));
+        let is_published = design.published_to(part, data).is_some();
+        let sends = |wire: &&Wire| match wire.meaning {
+            _ if !design.carries(wire, data) => false,
+            Meaning::Counts | Meaning::Searches | Meaning::Reads | Meaning::Invalidates => false,
+            Meaning::Caches => design.behind(wire.to).is_some(),
+            meaning if meaning.asks() => {
+                !is_published && routes.as_ref().is_none_or(|routes| routes.contains(&wire.to))
+            }
+            _ => true,
+        };
+        design.called_by(part).filter(sends).collect()
+    }
+
+    /// The parts that users' writes can get to.
+    fn reached(&self) -> BTreeSet<usize> {
+        let (mut reached, mut next) = (BTreeSet::new(), Vec::from_iter(self.design.parts_of(Kind::Users)));
+        while let Some(part) = next.pop() {
+            if reached.insert(part) {
+                let unchanged =
+                    self.wires_from(part).into_iter().filter(|wire| wire.meaning != Meaning::Derives);
+                next.extend(unchanged.map(|wire| wire.to).chain(self.readers(part)));
+            }
+        }
+        reached
+    }
+
+    /// The workers that get a write from a log or a queue.
+    fn readers(&self, channel: usize) -> impl Iterator<Item = usize> + '_ {
+        let Flow { design, data } = *self;
+        let reads = move |wire: &&Wire| {
+            wire.meaning == Meaning::Reads && (design.carries(wire, data) || design.is_writer(wire.from))
+        };
+        design.wires_to(channel).filter(reads).map(|wire| wire.from)
+    }
+
+    /// The place from which writes go along a wire: the part, or the connector of a database.
+    fn sender(&self, wire: &Wire) -> Places {
+        if self.design.has_connector(wire.from) { place_of_feed(wire.from) } else { place_of_part(wire.from) }
+    }
+
+    /// Some places, and all from which a write would get there as it is.
+    fn route_to(&self, ends: Places) -> Places {
+        let design = self.design;
+        let mut steps: Vec<(Places, Places)> = Vec::new();
+        for part in 0..design.parts.len() {
+            let (own, feed) = (place_of_part(part), place_of_feed(part));
+            let unchanged = self.wires_from(part).into_iter().filter(|wire| wire.meaning != Meaning::Derives);
+            steps.extend(unchanged.map(|wire| (self.sender(wire), place_of_part(wire.to))));
+            steps.extend(design.has_connector(part).then_some((own, feed)));
+            for reader in self.readers(part) {
+                match design.kind_of(part) {
+                    Kind::EventLog => steps.extend([
+                        (own, place_of_feed(reader)),
+                        (place_of_feed(reader), place_of_part(reader)),
+                    ]),
+                    _ => steps.push((own, place_of_part(reader))),
+                }
+            }
+        }
+        let mut route = ends;
+        while let Some((from, _)) = steps.iter().find(|(from, to)| route & to != 0 && route & from == 0) {
+            route |= from;
+        }
+        route
+    }
+
+    /// The copies that a write has to reach once a part has it.
+    fn owed_from(&self, part: usize, kind: usize, copies: &[DerivedCopy]) -> Copies {
+        let sources = self.design.sources_of(self.data);
+        self.owed_beyond(
+            part,
+            &Walk { kind, copies, sources: &sources, start: part },
+            &mut vec![None; self.design.parts.len()],
+        )
+    }
+
+    /// `known` has the result for each part that was visited.
+    fn owed_beyond(&self, part: usize, walk: &Walk, known: &mut [Option<Copies>]) -> Copies {
+        let design = self.design;
+        // What a source of truth sends on is owed when it stores the write. A buffer before it may merge the write into a later one.
+        if let Some(owed) = known[part].or((part != walk.start && walk.sources.contains(&part)).then_some(0))
+        {
+            return owed;
+        }
+        known[part] = Some(0);
+        let mut branches: Vec<Copies> =
+            self.readers(part).map(|reader| self.owed_beyond(reader, walk, known)).collect();
+        for wire in self.wires_from(part) {
+            let is_fed = |copy: &DerivedCopy| {
+                copy.part == wire.to && copy.via.is_none_or(|via| via == part) && copy.kinds.has(walk.kind)
+            };
+            let fed = walk.copies.iter().enumerate().filter(|(_, copy)| is_fed(copy));
+            let is_end = matches!(wire.meaning, Meaning::Derives | Meaning::Replicates);
+            let further = if is_end { 0 } else { self.owed_beyond(wire.to, walk, known) };
+            branches.push(fed.fold(further, |all, (index, _)| all | 1 << index));
+        }
+        // A router sends a write one way, and a queue gives it to one of its readers.
+        let chooses = design.kind_of(part).is_router() || design.kind_of(part) == Kind::Queue;
+        let owed = branches.into_iter().reduce(|one, other| if chooses { one & other } else { one | other });
+        *known[part].insert(owed.unwrap_or(0))
+    }
+}
+
+/// What stays the same while the wires are followed from one part.
+struct Walk<'w> {
+    kind: usize,
+    copies: &'w [DerivedCopy],
+    sources: &'w [usize],
+    start: usize,
+}
+
+/// A copy that some writes never get to, because no wire leads there from where they go.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Bypass {
+    pub copy: usize,
+    /// The parts that take these writes from users or from a load balancer.
+    pub takers: Vec<usize>,
+    /// Whether the copy gets no write at all.
+    pub is_complete: bool,
+}
+
+/// Finds the providers and indexes that get no write, and the copies of rows that miss some.
+pub(crate) fn bypasses(design: &Design, workload: &WorkloadSection, plan: &Plan) -> Vec<Bypass> {
+    let takers = |data: &str| -> BTreeSet<usize> {
+        let passed = design.passed(design.parts_of(Kind::Users), data, true);
+        let routers = passed.into_iter().filter(|part| design.kind_of(*part).is_router());
+        routers
+            .flat_map(|router| design.routes(router, data, true))
+            .filter(|part| !design.kind_of(*part).is_router())
+            .collect()
+    };
+    let bypass = |part: usize| {
+        let own = || plan.copies.iter().enumerate().filter(|(_, copy)| copy.part == part);
+        let is_complete = own().next().is_none();
+        let mut missed = BTreeSet::new();
+        for (kind, data) in design.kinds(workload).enumerate() {
+            let of_rows = own().filter(|(_, copy)| {
+                copy.kinds.has(kind) && matches!(copy.copying, Copying::Rows | Copying::DualWrite)
+            });
+            let wanted: Copies = of_rows.fold(0, |all, (index, _)| all | 1 << index);
+            let by_sources =
+                plan.homes[kind].stores.iter().fold(0, |all, store| all | plan.owed[*store][kind]);
+            let is_fed = |taker: &usize| (plan.owed[*taker][kind] | by_sources) & wanted != 0;
+            let is_written = design
+                .wires_to(part)
+                .any(|wire| wire.meaning != Meaning::Searches && design.carries(wire, data));
+            let is_sink = matches!(design.kind_of(part), Kind::SearchIndex | Kind::ThirdParty);
+            let is_meant = wanted != 0 && !plan.homes[kind].stores.contains(&part)
+                || is_complete && is_sink && is_written;
+            missed.extend(takers(data).into_iter().filter(|taker| is_meant && !is_fed(taker)));
+        }
+        (!missed.is_empty()).then(|| Bypass { copy: part, takers: missed.into_iter().collect(), is_complete })
+    };
+    design.reached().into_iter().filter_map(bypass).collect()
+}

@@ -1,0 +1,260 @@
+//! Connects the write ledger to a run: feeds it, keeps the recorder's counts equal to its own, and tells what it finds.
+
+use super::watcher::{Notable, Watcher};
+use crate::building::blueprint::Blueprint;
+use crate::message::Message;
+use crate::role::Role;
+use faultline_check::ledger::Lost;
+use faultline_check::violation::{Broken, Violation, Witness};
+use faultline_engine::custody::{Effect, Report, Write};
+use faultline_engine::{NodeId, SimDuration, SimTime, World};
+use faultline_ledger::loss::{Evidence, Loss, LossCause};
+use faultline_ledger::plan::{Copying, Plan};
+use faultline_ledger::{Acknowledgement, CopyCounts, LostAtOnce, Observed, WriteLedger};
+use faultline_measure::latency::Latencies;
+use faultline_scenario::kind::Kind;
+use faultline_workload::client_event::Completed;
+use faultline_workload::holding::Holder;
+use faultline_workload::operation::{DERIVED, KeyId, OperationId, OperationKind, Versioned};
+
+/// Losses of one cause are told at once if the last were told so long ago, and otherwise at the end of the bucket.
+const TOLD_EVERY: SimDuration = SimDuration::from_ms(1_000);
+
+/// How far the losses of one cause have been told.
+#[derive(Clone, Copy, Default)]
+struct Told {
+    at: Option<SimTime>,
+    /// The writes that the story has to count, and the latest loss among them that it has not yet.
+    writes: u64,
+    untold: Option<Loss>,
+}
+
+/// A promotion of the event that is being observed.
+#[derive(Clone, Copy)]
+pub(super) struct Promotion {
+    pub node: NodeId,
+    pub shard: u8,
+}
+
+/// The ledger of a run, and what has been told of it.
+#[derive(Clone)]
+pub(crate) struct Writes {
+    pub ledger: WriteLedger,
+    reports: Vec<(NodeId, Report)>,
+    pub(super) promotions: Vec<Promotion>,
+    /// The shards, by part, that have lost writes since their last promotion.
+    bereaved: Vec<(usize, Option<u16>)>,
+    told: [Told; LossCause::COUNT],
+    /// By copy: from a write until it took effect, and the counts that were told last.
+    pub ages: Vec<Latencies>,
+    copies_told: Vec<CopyCounts>,
+    conflicts_told: u64,
+    /// Writes that were sent after a promotion, and that an earlier primary acknowledged.
+    pub of_deposed: u64,
+}
+
+impl Writes {
+    pub fn new(plan: Plan) -> Writes {
+        let listed = plan.copies.iter().filter(|copy| copy.copying != Copying::DualWrite).count();
+        Writes {
+            ledger: WriteLedger::new(plan),
+            reports: Vec::new(),
+            promotions: Vec::new(),
+            bereaved: Vec::new(),
+            told: Default::default(),
+            ages: vec![Latencies::of_delays(); listed],
+            copies_told: vec![CopyCounts::default(); listed],
+            conflicts_told: 0,
+            of_deposed: 0,
+        }
+    }
+
+    /// A write has taken effect in a part, as that part or the one that wrote it says.
+    pub fn applied(&mut self, parts: (usize, usize), key: KeyId, write: u64, now: SimTime) {
+        if let Some((copy, age)) = self.ledger.applied(parts, key, write, now) {
+            self.ages[copy].record(age);
+        }
+    }
+}
+
+/// The ledger's losses under the four headings of the report.
+pub(crate) fn by_rule(ledger: &WriteLedger, blueprint: &Blueprint) -> Lost {
+    let mut lost = Lost::default();
+    for loss in ledger.losses() {
+        *match loss.cause {
+            LossCause::Overtaken | LossCause::Overwritten => &mut lost.last_write_wins,
+            LossCause::Tombstone => &mut lost.tombstone,
+            LossCause::Failover | LossCause::Restore | LossCause::ReplacedPrimary => &mut lost.failover,
+            // What a database server loses with its disk, the next primary begins without.
+            _ if blueprint.design.kind_of(blueprint.part_of(loss.node)) == Kind::Database => {
+                &mut lost.failover
+            }
+            _ => &mut lost.replicas,
+        } += loss.writes;
+    }
+    lost
+}
+
+impl Watcher {
+    /// Lets the ledger see what the latest event, fault or control has done.
+    #[inline]
+    pub(super) fn follow_writes(&mut self, world: &mut World<Role>, held_back: &[(NodeId, Message)]) {
+        if self.writes.as_ref().is_some_and(|writes| world.has_reports() || writes.ledger.is_due(world.now()))
+        {
+            self.observe_reports(world, held_back);
+        }
+    }
+
+    fn observe_reports(&mut self, world: &mut World<Role>, held_back: &[(NodeId, Message)]) {
+        let Some(writes) = &mut self.writes else { return };
+        world.take_reports(&mut writes.reports);
+        writes.ledger.observe(&writes.reports, Observed { world, held_back });
+        // Versions of different stores cannot be compared, so the reads of such rows are judged by when a source stored them.
+        for (node, report) in writes.reports.drain(..).filter(|_| self.blueprint.records.has_replicated()) {
+            if let Report::Stored { write: Write { key, id, .. }, .. } = report
+                && id & DERIVED == 0
+                && self.blueprint.records.is_ordered_by_time(key)
+                && writes.ledger.plan().home_of(key).stores.contains(&self.blueprint.part_of(node))
+            {
+                self.recorder.logged(key, Versioned::of(id, world.now().0));
+            }
+        }
+        if writes.ledger.has_news() || !writes.promotions.is_empty() {
+            self.tell_losses(world.now(), &|node| world.process(node).shard());
+        }
+    }
+
+    /// Takes in an acknowledged write. Says so if it is lost already; the caller tells that.
+    #[inline]
+    pub(super) fn acknowledge(&mut self, done: &Completed, now: SimTime) -> Option<LostAtOnce> {
+        let writes = self.writes.as_mut()?;
+        let effect = match done.kind {
+            OperationKind::Delete => Effect::Delete,
+            kind if kind.counts() => Effect::Add,
+            _ => Effect::Set,
+        };
+        let write = Write { key: done.key, id: done.id.0, effect };
+        let told = Acknowledgement {
+            write,
+            version: done.result.version,
+            invoked: done.invoked,
+            node: done.endpoint,
+        };
+        let lost = writes.ledger.acknowledge(told, now);
+        if !writes.ledger.has_news() {
+            return None;
+        }
+        writes.of_deposed += u64::from(lost.is_some_and(|lost| lost.was_sent_after_promotion));
+        let is_finding = |lost: &LostAtOnce| {
+            matches!(lost.cause, LossCause::ReplacedPrimary | LossCause::Overtaken | LossCause::Tombstone)
+        };
+        let finding = lost.filter(is_finding);
+        match finding {
+            Some(_) => {
+                writes.ledger.take_news();
+                self.count_losses();
+            }
+            None => self.tell_losses(now, &|_| None),
+        }
+        finding
+    }
+
+    fn count_losses(&mut self) {
+        let Some(Writes { ledger, .. }) = self.writes.as_deref() else { return };
+        self.recorder.counts.lost_writes = ledger.lost();
+        self.recorder.counts.split_brain_writes = ledger.lost_by(LossCause::ReplacedPrimary);
+        self.recorder.lost_at_birth = by_rule(ledger, &self.blueprint);
+    }
+
+    #[cold]
+    fn tell_losses(&mut self, now: SimTime, shard_of: &dyn Fn(NodeId) -> Option<u16>) {
+        self.count_losses();
+        let Some(writes) = &mut self.writes else { return };
+        let (mut losses, mut notables) = (writes.ledger.take_news(), Vec::new());
+        let place_of = |node: NodeId| (self.blueprint.part_of(node), shard_of(node));
+        for Promotion { node, shard } in std::mem::take(&mut writes.promotions) {
+            let is_own = |loss: &mut Loss| {
+                loss.node == node && matches!(loss.cause, LossCause::Failover | LossCause::Restore)
+            };
+            let own = losses.extract_if(.., is_own).reduce(|one, other| Loss::joined(one, other));
+            let was_bereaved = writes.bereaved.extract_if(.., |place| *place == place_of(node)).count() > 0;
+            // That nothing is lost is said only if nothing was lost before either, and nothing can still turn out to be.
+            if own.is_some()
+                || !was_bereaved
+                    && writes.ledger.waiting() == 0
+                    && !self.blueprint.records.is_written_later(place_of(node).0)
+            {
+                notables.push(Notable::PromotionLost { shard, lost: own.map_or(0, |loss| loss.writes) });
+            }
+            notables.extend(own.and_then(|loss| violation(&loss, Broken::Failover { writes: loss.writes })));
+        }
+        for loss in losses {
+            let is_of_database = self.blueprint.design.kind_of(place_of(loss.node).0) == Kind::Database;
+            if is_of_database
+                && loss.cause != LossCause::ReplacedPrimary
+                && !writes.bereaved.contains(&place_of(loss.node))
+            {
+                writes.bereaved.push(place_of(loss.node));
+            }
+            let told = &mut writes.told[loss.cause as usize];
+            (told.writes, told.untold) = (told.writes + loss.writes, Some(loss));
+            if told.at.is_none_or(|at| now.since(at) >= TOLD_EVERY || at == now) {
+                told.at = Some(now);
+                notables.extend(told.tell(writes.ledger.acknowledged()));
+                let broken = match loss.cause {
+                    LossCause::Overwritten => Broken::LostUpdate { updates: told.writes },
+                    _ => Broken::Gone { writes: loss.writes },
+                };
+                notables.extend(violation(&loss, broken));
+            }
+        }
+        notables.into_iter().for_each(|notable| self.tell(now, notable));
+    }
+
+    /// Brings the story up to the ledger's counts.
+    pub(super) fn tell_writes(&mut self, now: SimTime) {
+        let Some(writes) = &mut self.writes else { return };
+        let Writes { ledger, told, copies_told, conflicts_told, .. } = &mut **writes;
+        let mut notables: Vec<Notable> =
+            told.iter_mut().filter_map(|told| told.tell(ledger.acknowledged())).collect();
+        for (index, before) in copies_told.iter_mut().enumerate() {
+            let (part, counts) = (ledger.plan().copies[index].part, ledger.copy(index));
+            let news = [
+                (counts.missing > before.missing)
+                    .then_some(Notable::CopyLacks { part, writes: counts.missing }),
+                (counts.repeated > before.repeated)
+                    .then_some(Notable::CopyRepeats { part, writes: counts.repeated }),
+                (counts.orphaned > before.orphaned)
+                    .then_some(Notable::CopyOrphans { part, writes: counts.orphaned }),
+            ];
+            notables.extend(news.into_iter().flatten());
+            *before = counts;
+        }
+        if std::mem::replace(conflicts_told, ledger.conflicts()) < *conflicts_told {
+            notables.push(Notable::Conflicts { conflicts: *conflicts_told });
+        }
+        notables.into_iter().for_each(|notable| self.tell(now, notable));
+    }
+}
+
+impl Told {
+    fn tell(&mut self, acknowledged: u64) -> Option<Notable> {
+        let loss = self.untold.take()?;
+        Some(match loss.cause {
+            LossCause::Overwritten => Notable::UpdatesLost { lost: self.writes, acknowledged },
+            _ => Notable::Lost { loss, so_far: self.writes },
+        })
+    }
+}
+
+/// The evidence of a loss: one of its writes, and the one that took its place.
+fn violation(loss: &Loss, broken: Broken) -> Option<Notable> {
+    let witness = |write: Evidence| Witness {
+        operation: OperationId(write.id),
+        invoked: write.invoked,
+        completed: write.acknowledged,
+    };
+    let example = loss.example?;
+    let witnesses = std::iter::once(example).chain(loss.rival).map(witness).collect();
+    Some(Notable::Violated(Violation { broken, key: example.key, witnesses }))
+}

@@ -1,0 +1,5 @@
+//! Former ledgers, which no run uses. They stay for programs that use the library.
+#![allow(deprecated)]
+
+pub mod copies;
+pub mod updates;
