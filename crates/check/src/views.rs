@@ -106,4 +106,19 @@ impl ViewLedger {
         }
         compared
     }
+
+    /// The views that were taken and that `held` lacks: all of them, and those whose window ended before `due`.
+    /// Unlike [`compare`](Self::compare), it does not excuse dead letters.
+    pub fn shortfall(&self, due: SimTime, held: impl Fn(KeyId, u32) -> u64) -> (u64, u64) {
+        let (mut all, mut overdue) = (0, 0);
+        for (at, cell) in self.cells.iter().enumerate().filter(|(_, cell)| cell.taken > 0) {
+            let (video, window) = (at as u32 / self.windows, at as u32 % self.windows);
+            let lacking = u64::from(cell.taken).saturating_sub(held(video, window));
+            all += lacking;
+            if (u64::from(window) + 1) * self.window.0 <= due.0 {
+                overdue += lacking;
+            }
+        }
+        (all, overdue)
+    }
 }

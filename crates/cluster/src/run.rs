@@ -4,6 +4,7 @@
 
 mod compat;
 mod queries;
+mod views;
 mod writes;
 
 pub use crate::building::ledger_plan::Bypass;
@@ -21,7 +22,6 @@ use crate::measuring::simulation::Simulation;
 use crate::measuring::tap::{OpenTap, Tap, Wanted};
 use crate::measuring::transactions::{self, Audit};
 use crate::measuring::utilization::Utilization;
-use crate::measuring::view_counts::ViewAudit;
 use crate::measuring::watcher::Notable;
 use crate::script::{Focus, Runner};
 use faultline_check::sessions::{Sessions, Versions};
@@ -33,6 +33,7 @@ use faultline_scenario::prices::PriceSheet;
 use faultline_scenario::schema::{ClusterSection, Scenario};
 use faultline_workload::generator::Traffic;
 use std::rc::Rc;
+use views::ViewAudit;
 
 /// One point of the time series.
 #[derive(Clone, Copy, Debug)]
@@ -128,6 +129,7 @@ impl ClusterRun {
     pub fn check_only_promises(&mut self) {
         self.simulation.watcher.recorder.sessions = Sessions::new(Versions::Nothing);
         self.audit.is_only_on_request = true;
+        self.view_audit.is_only_on_request = true;
     }
 
     /// Starts to capture messages and operations.
@@ -167,7 +169,7 @@ impl ClusterRun {
                 self.simulation.settle_writes();
             }
             if upto < stop {
-                return;
+                return self.audit_views_at_end();
             }
             self.close_bucket();
             if upto == until {
@@ -211,9 +213,9 @@ impl ClusterRun {
         let counts = self.recorder().counts;
         let counts = counts.since(&std::mem::replace(&mut self.counts_at_bucket, counts));
 
+        self.audit_views();
         let (view, watcher) = self.simulation.view_and_watcher();
         self.meter.observe(view);
-        self.view_audit.observe(view, watcher);
         self.membership.observe(view, watcher, bucket);
         watcher.tell_rest(now);
         self.utilization.observe(view, bucket);

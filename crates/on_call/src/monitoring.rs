@@ -125,8 +125,11 @@ impl Monitoring {
             self.complain(run, count as f32 > peak, complaint);
         };
         if let Some(views) = run.compared_views() {
-            audit(Metric::WritesMissing, views.overdue, text!("on_call.complaint.count"));
+            let lost = run.audited_views(run.world().now()).map_or(0, |audited| audited.lost);
+            audit(Metric::WritesMissing, lost, text!("on_call.complaint.count"));
             audit(Metric::CountedTwice, views.excess, text!("on_call.complaint.count"));
+            // Waiting views are no damage, but users see counts that are too low.
+            self.complain(run, views.overdue > lost, text!("on_call.complaint.count"));
             return;
         }
         // Users cannot know whether a write is lost or late: they say the same.

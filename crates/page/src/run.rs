@@ -142,6 +142,10 @@ impl Run {
             for text in now.figures.root_cause.iter_mut().flat_map(|(cause, advice)| [cause, advice]) {
                 *text = self.titled(Some(cluster), text);
             }
+            if let Some(views) = now.figures.views.as_mut().filter(|views| views.waiting > 0) {
+                views.waits_for = self.titled(Some(cluster), &views.waits_for);
+                views.advice = self.titled(Some(cluster), &views.advice);
+            }
         }
         self.moment = Moment {
             time_ns: frame.time_ns,
@@ -319,6 +323,9 @@ const NOTHING: SeriesPoint = SeriesPoint {
     lag_ms: f32::NAN,
     log_lag: f32::NAN,
     views_missing: f32::NAN,
+    views_lost: 0.0,
+    views_waiting: 0.0,
+    views_counted_twice: 0.0,
     usd_per_hour: 0.0,
 };
 

@@ -6,6 +6,7 @@
 //!
 //! Coverage is decided by kind of data, not by row. It errs towards undecided.
 
+use crate::view_promises::unjudged_views;
 use faultline_cluster::run::ClusterRun;
 use faultline_scenario::design::Design;
 use faultline_scenario::kind::Kind;
@@ -141,7 +142,7 @@ fn summarize(design: &Design, causes: impl Iterator<Item = (Cause, usize)>) -> O
 /// The figures of a cluster's report that are only lower bounds, by name.
 pub(crate) fn lower_bounds(run: &ClusterRun) -> BTreeMap<String, Unjudged> {
     let families = [
-        (&FIGURES_OF_WRITES[..], Unjudged::in_run(run, unjudged_writes)),
+        (&FIGURES_OF_WRITES[..], Unjudged::in_run(run, unjudged_writes).or_else(|| unjudged_views(run))),
         (&FIGURES_OF_READS[..], Unjudged::in_run(run, unjudged_reads)),
     ];
     let mut all = BTreeMap::new();

@@ -40,3 +40,5 @@ pub mod table;
 pub mod transactions;
 pub mod truth;
 pub mod verdict;
+mod view_evidence;
+mod view_promises;

@@ -24,6 +24,7 @@ use crate::coverage::{
     Unjudged, unjudged_reads, unjudged_transactions, unjudged_writes, unrecorded_operations,
 };
 use crate::verdict::Verdict;
+use crate::view_promises::{Exceptions, lost_views, miscounted_views};
 use faultline_check::calls::Call;
 use faultline_check::dependencies::Level;
 use faultline_check::history::{HISTORY_MAX, Operation};
@@ -220,8 +221,13 @@ impl Standing {
             {
                 counted(run.conflicts(), |count| text!("promise.found.conflicts", count))
             }
+            Promise::NoAcknowledgedWriteLost
+                if recorder.service.as_ref().is_some_and(|service| service.views.taken() > 0) =>
+            {
+                of_views(lost_views(run))
+            }
             Promise::NoAcknowledgedWriteLost => {
-                let lost = run.compared_views().map_or(run.lost_acknowledged_writes(), |views| views.overdue);
+                let lost = run.lost_acknowledged_writes();
                 let has_none = recorder.outcomes_by_kind[1].ok == 0 && recorder.acknowledged_writes() == 0;
                 if lost == 0 && has_none {
                     return covers_nothing(text!("promise.found.no-write"));
@@ -233,15 +239,7 @@ impl Standing {
                 let age = recorder.stale_age_max.as_ms_f64();
                 measured(age, age > ms, text!("promise.found.age", time = time(age)))
             }
-            Promise::EveryViewCountedOnce => {
-                let views = run.compared_views().unwrap_or_default();
-                let missing = views.overdue + views.dead;
-                counted(missing + views.excess, |count| match (missing, views.excess) {
-                    (_, 0) => text!("promise.found.missing", count),
-                    (0, _) => text!("promise.found.twice", count),
-                    _ => text!("promise.found.miscounted", count),
-                })
-            }
+            Promise::EveryViewCountedOnce => of_views(miscounted_views(run)),
             Promise::Answered { percent } => answered(run, percent, false),
             Promise::Available { percent } => answered(run, percent, true),
             Promise::P99Below { ms } => {
@@ -398,6 +396,13 @@ fn measured(amount: f64, is_broken: bool, said: String) -> Standing {
 
 fn counted(exceptions: u64, say: impl Fn(String) -> String) -> Standing {
     measured(exceptions as f64, exceptions > 0, say(Unit::Count.written(exceptions as f64)))
+}
+
+fn of_views(exceptions: Exceptions) -> Standing {
+    match exceptions {
+        Ok((views, said)) => measured(views as f64, views > 0, said),
+        Err(reason) => undecided(Unjudged::because(reason)),
+    }
 }
 
 fn undecided(Unjudged { parts, reason }: Unjudged) -> Standing {

@@ -4,6 +4,7 @@
 use super::cut_ledger::{self, CutLedger};
 use super::history_check::{self, CheckError, HistoryCheck};
 use super::space_time::{Diagram, of_history, of_run, of_turn, svg};
+use super::view_evidence;
 use faultline_check::assumptions::Assumptions;
 use faultline_check::import;
 use faultline_check::linearizability::Verdict;
@@ -12,6 +13,7 @@ use faultline_check::split::Fate;
 use faultline_engine::SimTime;
 use faultline_measure::written::whole;
 use faultline_session::Session;
+use faultline_session::frame::Evidence;
 use faultline_session::layout::layout;
 use faultline_session::lookback::{Stretch, Wanted};
 use faultline_session::question::{Answer, Picture, Sight};
@@ -41,8 +43,12 @@ pub fn look(session: &Session, sight: &Sight) -> Result<Picture, String> {
             Ok(Picture { steps: steps(&told.steps), from_ns, search, ..picture })
         }
         Sight::Turn { line, .. } => {
-            let mut lines = session.narration();
-            let told = lines.find(|other| other.number == line).and_then(|line| of_turn::look(session, line));
+            let line = session.narration().find(|other| other.number == line);
+            if let Some(line) = line.filter(|line| line.evidence == Some(Evidence::Views)) {
+                let picture = view_evidence::picture(session, line, &titles);
+                return picture.ok_or_else(|| text!("evidence.gone").to_string());
+            }
+            let told = line.and_then(|line| of_turn::look(session, line));
             let told = titled(told.ok_or_else(|| text!("evidence.gone").to_string())?, &titles);
             let from_ns = told.diagram.from_ns;
             let picture = drawn(&told.diagram, told.sentence);

@@ -427,7 +427,9 @@ impl ClusterReport {
             stale_age_ms: latency(run.recorder().stale_ages.summary()),
             staleness: staleness(session, run),
             sessions: SessionsReport::of(run),
-            lost_acknowledged_writes: summary.lost_acknowledged_writes,
+            lost_acknowledged_writes: run
+                .view_outcome()
+                .map_or(summary.lost_acknowledged_writes, |views| views.lost),
             losses: LossReport::all_of(run),
             writes_waiting: run.writes_waiting(),
             ledger: LedgerReport::of(run),

@@ -61,6 +61,11 @@ pub struct ViewsReport {
     pub missing: u64,
     /// Of these: those whose window ended over ten seconds ago, and one job more where workers work in jobs.
     pub overdue: u64,
+    /// Taken, and held by neither the database, nor a worker, nor the log; overdue or not. Includes the dead letters that were
+    /// taken. None if that is undecided.
+    pub lost: Option<u64>,
+    /// Overdue and still held. None if that is undecided.
+    pub waiting: Option<u64>,
     /// Counted and never asked for.
     pub counted_twice: u64,
     /// Dropped from the log before they were read.
@@ -77,6 +82,7 @@ impl ServiceReport {
         let compared = run.compared_views()?;
         let summary = run.recorder().service.as_ref()?.summary();
         let counts = summary.counts;
+        let decided = run.view_outcome().filter(|outcome| !outcome.is_undecided);
         let service = run.blueprint().service.as_ref()?;
         let world = run.world();
         let worked = now.0 as f64 * service.nodes.workers.len() as f64 - run.off_time(now).0 as f64;
@@ -96,6 +102,8 @@ impl ServiceReport {
                 counted: compared.counted,
                 missing: compared.missing,
                 overdue: compared.overdue,
+                lost: decided.map(|outcome| outcome.lost),
+                waiting: decided.map(|outcome| outcome.waiting),
                 counted_twice: compared.excess,
                 overtaken: counts.views_overtaken,
                 dead_letters_malformed: counts.dead_letters_malformed,

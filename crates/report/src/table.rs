@@ -32,7 +32,7 @@ const PART: bool = true;
 /// The figures of every cluster, row by row. Causes follow in a list of their own. What no cluster has is left out.
 pub fn rows(report: &RunReport) -> Vec<Row> {
     type Figure = fn(&ClusterReport) -> String;
-    let figures: [(bool, &str, Figure); 94] = [
+    let figures: [(bool, &str, Figure); 96] = [
         (WHOLE, text!("report.figure.invoked"), |cluster| whole(cluster.operations.invoked)),
         (PART, text!("report.figure.ok"), |cluster| whole(cluster.operations.ok)),
         (PART, text!("report.figure.failed"), |cluster| whole(cluster.operations.failed)),
@@ -187,6 +187,10 @@ pub fn rows(report: &RunReport) -> Vec<Row> {
         (PART, text!("report.figure.views_overdue"), |cluster| {
             views(cluster, |views| Some(views.overdue).filter(|_| views.missing > 0))
         }),
+        (PART, text!("report.figure.views_waiting"), |cluster| {
+            views(cluster, |views| views.waiting.filter(|_| views.overdue > 0))
+        }),
+        (PART, text!("report.figure.views_lost"), |cluster| views(cluster, |views| views.lost)),
         (PART, text!("report.figure.views_counted_twice"), |cluster| {
             views(cluster, |views| Some(views.counted_twice))
         }),

@@ -31,7 +31,7 @@ pub(super) fn last_second(run: &ClusterRun) -> (Counts, SimDuration) {
 pub(super) fn lately(run: &ClusterRun) -> Answers {
     let (counts, _) = last_second(run);
     let [_, read_ms, _, write_ms] = run.recorder().recent_quantiles_ms(run.world().now());
-    let views = run.recorder().service.as_ref().map(|service| service.compared.overdue);
+    let views = run.audited_views(run.world().now()).map(|views| views.lost);
     // Requests that hang have not failed yet, but nobody is answered either.
     let is_stuck = counts.invoked >= STUCK_MIN && counts.ok + counts.errors() == 0;
     Answers {

@@ -1,6 +1,7 @@
 //! What led to something, where messages did: those that nodes got, and those that never came.
 
 use super::frame::Evidence;
+use faultline_cluster::counted::ViewFinding;
 use faultline_cluster::run::ClusterRun;
 use faultline_cluster::watcher::Notable;
 use faultline_engine::NodeId;
@@ -46,6 +47,9 @@ pub(super) fn of(run: &ClusterRun, notable: &Notable) -> Option<Evidence> {
         Notable::Front(FrontEvent::Out { .. } | FrontEvent::BreakerOpened { .. })
         | Notable::Cause(_)
         | Notable::Failing { .. } => Some(Evidence::Failures),
+        Notable::Views(
+            ViewFinding::CountedTwice(1..) | ViewFinding::Lost(1..) | ViewFinding::Waiting(1.., _),
+        ) => Some(Evidence::Views),
         _ => None,
     }
 }

@@ -33,7 +33,7 @@ enum Wrong {
     Old,
     Behind,
     Failed,
-    /// A checker of transactions or of derived copies has found something.
+    /// A checker of transactions, of derived copies or of views has found something.
     Inconsistent,
     Lost,
 }
@@ -45,7 +45,7 @@ pub fn columns() -> [&'static str; 4] {
 
 /// Of designs with their names, kinds and figures at the end.
 pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>) -> Ending {
-    let (mut worst, mut worst_kind, mut counts, mut came) = (Wrong::Nothing, "", false, Vec::new());
+    let (mut worst, mut worst_kind, mut of_views, mut came) = (Wrong::Nothing, "", None, Vec::new());
     let (mut cause, mut against_loss, mut has_log) = ("", None, false);
     let mut remedy = "";
     let (mut all, mut advice, mut had_faults) = (Vec::new(), None, false);
@@ -54,7 +54,7 @@ pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>
         all.push((name, kind, wrong));
         had_faults |= figures.before_fault.is_some();
         if wrong > worst {
-            (worst, worst_kind, counts) = (wrong, kind, figures.service.is_some());
+            (worst, worst_kind, of_views) = (wrong, kind, figures.views.as_ref());
             has_log = figures.writes_waiting.is_some();
             against_loss = figures.loss_advice.as_deref();
             let failures =
@@ -67,13 +67,14 @@ pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>
             Checked::Nothing if count == 0 => "–".to_string(),
             _ => whole(count),
         };
+        let is_undecided = figures.views.as_ref().is_some_and(|views| views.is_undecided);
         came.push(Came {
             name: name.to_string(),
             is_good: wrong <= Wrong::Old,
             sentence: sentence(figures, wrong),
             cells: [
                 share(answered(figures), ended(figures)),
-                if_checked(lost(figures)),
+                if is_undecided { "–".to_string() } else { if_checked(lost(figures)) },
                 if_checked(figures.stale_reads),
                 format!("${}", whole(figures.usd_per_month.round() as u64)),
             ],
@@ -90,8 +91,8 @@ pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>
         (Wrong::Failed, _) if is_conflict(cause) => against(cause),
         (Wrong::Failed, false) => advice.unwrap_or(against(cause)),
         (Wrong::Failed, true) => advice.unwrap_or(text!("ending.next.failed")),
+        (Wrong::Inconsistent | Wrong::Lost, _) if let Some(views) = of_views => views.advice.as_str(),
         (Wrong::Inconsistent, _) => remedy,
-        (Wrong::Lost, _) if counts => text!("ending.next.lost-views"),
         (Wrong::Lost, _) => against_loss.unwrap_or(text!("ending.next.lost")),
     };
     // With the same traffic and the same faults.
@@ -133,9 +134,9 @@ pub(super) fn ended(figures: &Figures) -> u64 {
     answered(figures) + figures.unanswered()
 }
 
-/// Writes that were confirmed and are gone, or views that were taken and should have been counted long ago.
+/// Writes or views that were confirmed and are gone.
 pub(super) fn lost(figures: &Figures) -> u64 {
-    figures.service.map_or(figures.lost_acknowledged_writes, |service| service.views_overdue)
+    figures.views.as_ref().map_or(figures.lost_acknowledged_writes, |views| views.lost)
 }
 
 fn is_answered(figures: &Figures) -> bool {
@@ -143,6 +144,9 @@ fn is_answered(figures: &Figures) -> bool {
 }
 
 pub fn inconsistency(figures: &Figures) -> Option<(String, String, &'static str)> {
+    if let Some(views) = &figures.views {
+        return views.wrong();
+    }
     figures.transactions.and_then(|transactions| transactions.wrong()).or_else(|| figures.copies?.wrong())
 }
 
@@ -169,8 +173,8 @@ fn sentence(figures: &Figures, wrong: Wrong) -> String {
     let failed_too = || if is_answered(figures) { String::new() } else { text!("ending.failed-too", share) };
     let mut said = match wrong {
         Wrong::Lost => {
-            let lost = match figures.service {
-                Some(_) => text!("ending.lost-views", views = whole(lost(figures))),
+            let lost = match &figures.views {
+                Some(views) => views.sentences(),
                 None => text!("ending.lost-writes", writes = whole(lost(figures))),
             };
             lost + &failed_too()

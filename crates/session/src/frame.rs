@@ -231,7 +231,7 @@ pub struct WireFrame {
 pub struct Answers {
     /// The share of the requests that ended which got an answer; none if none ended.
     pub answered: Option<f64>,
-    /// Confirmed writes that are gone, or views that should have been counted long ago.
+    /// Confirmed writes that are gone, or confirmed views that nothing holds any more.
     pub lost: u64,
     pub stale_reads: u64,
     /// Of reads or writes, whichever are slower; none if nothing was answered.
@@ -287,6 +287,8 @@ pub struct Figures {
     pub visible_at: Option<(f64, f64)>,
     /// Of a counting service; none without one.
     pub service: Option<ServiceFigures>,
+    /// Its lost, waiting and twice counted views.
+    pub views: Option<super::view_figures::ViewFigures>,
     pub usd_per_hour: f64,
     pub usd_per_month: f64,
     /// Of it, what is paid whether or not anything is used.
@@ -418,6 +420,11 @@ pub struct SeriesPoint {
     /// bucket; NaN without a counting service.
     pub log_lag: f32,
     pub views_missing: f32,
+    /// Views that are known to be lost, overdue and waiting, or counted twice at the end of the bucket; zero without a
+    /// counting service.
+    pub views_lost: f32,
+    pub views_waiting: f32,
+    pub views_counted_twice: f32,
     pub usd_per_hour: f32,
 }
 
@@ -503,6 +510,8 @@ pub enum Evidence {
     Copies { nodes: Vec<u16> },
     /// Requests that failed.
     Failures,
+    /// What became of the views of a counting service.
+    Views,
 }
 
 /// That something was found which should not be: when, and in which cluster. The evidence can be [asked

@@ -13,14 +13,15 @@ use super::layout::{all_arcs, labels};
 use super::root_cause_words;
 use super::run::{Future, Session};
 use super::transaction_figures::TransactionFigures;
-use faultline_cluster::counted::PartitionNow;
+use super::view_figures::ViewFigures;
+use faultline_cluster::counted::{PartitionNow, ViewOutcome};
 use faultline_cluster::message::{CLASS_REQUEST, CLASS_RESPONSE};
 use faultline_cluster::role::Role;
 use faultline_cluster::run::{Bucket, ClusterRun};
 use faultline_engine::node::Body;
 use faultline_engine::random::mix;
 use faultline_engine::world::InFlight;
-use faultline_engine::{NodeId, SimDuration};
+use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_event_log::message::{CLASS_FETCHED, CLASS_GROUP, CLASS_LOG_REPLICATION, CLASS_PRODUCED};
 use faultline_front::message::{CLASS_CHECK, CLASS_LOOKED_UP};
 use faultline_ring::message::{CLASS_GOSSIP, CLASS_READ_RESPONSE, CLASS_REPAIR, CLASS_WRITE_ACKNOWLEDGEMENT};
@@ -75,11 +76,12 @@ pub fn cluster_frame(
 
 /// The series from a bucket on.
 pub fn series(run: &ClusterRun, bucket: SimDuration, from: usize) -> Vec<SeriesPoint> {
-    let points = run.buckets().iter().skip(from);
-    points.map(|point| series_point(point, bucket)).collect()
+    let views = |number: usize| run.audited_views(SimTime(run.bucket().0 * (number as u64 + 1)));
+    let points = run.buckets().iter().skip(from).zip(from..);
+    points.map(|(point, number)| series_point(point, views(number).unwrap_or_default(), bucket)).collect()
 }
 
-fn series_point(bucket: &Bucket, length: SimDuration) -> SeriesPoint {
+fn series_point(bucket: &Bucket, views: ViewOutcome, length: SimDuration) -> SeriesPoint {
     let per_second = |count: u64| (count as f64 / (length.0 as f64 / 1e9)) as f32;
     let counts = &bucket.counts;
     SeriesPoint {
@@ -96,6 +98,9 @@ fn series_point(bucket: &Bucket, length: SimDuration) -> SeriesPoint {
         lag_ms: bucket.lag_ms.map_or(f32::NAN, |lag| lag as f32),
         log_lag: bucket.views.map_or(f32::NAN, |(lag, _)| lag as f32),
         views_missing: bucket.views.map_or(f32::NAN, |(_, missing)| missing as f32),
+        views_lost: views.lost as f32,
+        views_waiting: views.waiting as f32,
+        views_counted_twice: views.counted_twice as f32,
         usd_per_hour: bucket.usd_per_hour as f32,
     }
 }
@@ -158,6 +163,7 @@ fn figures(session: &Session, run: &ClusterRun) -> Figures {
         visible_after_ms: probes.and_then(|_| visibility.t_visibility_ms()),
         visible_at: first.copied().zip(visibility.consistent_share(0)),
         service: service_figures(run, over),
+        views: ViewFigures::of(run, over),
         usd_per_hour: summary.cost.usd_per_hour,
         usd_per_month: summary.cost.usd_per_month,
         standing_usd_per_month: tariff.standing_usd_per_hour() * tariff.hours_per_month,

@@ -51,5 +51,6 @@ pub mod titles;
 mod transaction_figures;
 pub mod transaction_words;
 pub mod unknown_names;
+mod view_figures;
 
 pub use run::Session;

@@ -179,6 +179,7 @@ impl Narrator {
             Notable::OperationOver { .. } | Notable::Violated(_) => return None,
             Notable::Ring(event) => return self.tell_ring(run, at, event),
             Notable::Service(event) => tell_service(run, event)?,
+            Notable::Views(finding) => return super::view_figures::tell(run, *finding),
             Notable::Front(event) => {
                 let (severity, text) = front_words::tell(run, event)?;
                 let topic = match event {

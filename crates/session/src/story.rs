@@ -26,6 +26,9 @@ pub enum Topic {
     Anomalies,
     Total,
     EffectsRepeated,
+    ViewsTwice,
+    ViewsLost,
+    ViewsWaiting,
     /// Of a derived copy, by its part.
     CopyLacks(u8),
     CopyRepeats(u8),

@@ -9,6 +9,7 @@ mod outages;
 pub mod root_cause;
 mod saturation;
 mod unattended;
+mod waiting_views;
 
 use crate::building::view::ClusterView;
 use crate::measuring::watcher::Watcher;

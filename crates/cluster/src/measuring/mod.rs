@@ -23,5 +23,6 @@ pub mod transactions;
 pub mod trouble;
 pub mod utilization;
 pub mod view_counts;
+pub mod view_losses;
 pub mod watcher;
 pub mod writes;

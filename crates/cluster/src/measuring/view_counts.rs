@@ -1,7 +1,6 @@
 //! Observes the counting service: the views in its log, in its workers and in its store.
 
 use super::rows::left_of;
-use super::watcher::Watcher;
 use crate::building::view::ClusterView;
 use crate::role::Role;
 use faultline_check::views::Compared;
@@ -10,14 +9,11 @@ use faultline_event_log::broker::BrokerRole;
 use faultline_measure::recorder::Recorder;
 use faultline_ring::row::Row;
 use faultline_service::object_store::ObjectStore;
-use faultline_service::settings::Trigger;
+use faultline_service::settings::{ServiceSettings, Trigger};
 use faultline_service::view::DEVICES;
 use faultline_service::worker::counting::raw_views;
 use faultline_workload::operation::KeyId;
 use faultline_workload::tally::Tally;
-
-/// Interval between two comparisons.
-const COMPARE_EVERY: SimDuration = SimDuration::from_ms(1_000);
 
 /// A view that is not counted so long after its window has ended is overdue; where workers work in jobs, one job later.
 const OVERDUE_AFTER: SimDuration = SimDuration::from_ms(10_000);
@@ -43,42 +39,78 @@ pub struct PartitionNow {
     pub put_aside: u64,
 }
 
-/// Repeats the comparison of stored and accepted views once a second.
-#[derive(Clone, Default)]
-pub(crate) struct ViewAudit {
-    compared_at: SimTime,
+/// What became of the acknowledged views that are not counted exactly once.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ViewOutcome {
+    /// Views that neither the database, nor a worker, nor the log holds. They need not be overdue.
+    pub lost: u64,
+    /// Overdue views that are still held.
+    pub waiting: u64,
+    /// What those wait for. `None` if none wait.
+    pub obstacle: Option<Obstacle>,
+    pub counted_twice: u64,
+    /// Whether the holders could not be determined. `lost` and `waiting` are then zero, and mean nothing.
+    pub is_undecided: bool,
 }
 
-impl ViewAudit {
-    pub fn observe(&mut self, view: ClusterView, watcher: &mut Watcher) {
-        if view.now().since(self.compared_at) < COMPARE_EVERY {
-            return;
-        }
-        self.compared_at = view.now();
-        if let Some(compared) = compared_views(view, &watcher.recorder)
-            && let Some(service) = &mut watcher.recorder.service
-        {
-            service.compared = compared;
-        }
-    }
+/// What keeps overdue views from the database.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Obstacle {
+    /// A node is down, paused, cut off or slowed.
+    Node(NodeId),
+    /// A malformed view blocks a partition of this worker.
+    MalformedView(NodeId),
+    /// No node is in trouble, and the database does not take the workers' rows fast enough.
+    Database,
+    /// No node is in trouble, and the workers are behind the log.
+    Workers,
+}
+
+/// The new value of a figure of [`ViewOutcome`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum ViewFinding {
+    CountedTwice(u64),
+    Lost(u64),
+    Waiting(u64, Option<Obstacle>),
 }
 
 /// Compares the counts in the store with the views that were accepted. `None` without a counting service.
 pub(crate) fn compared_views(view: ClusterView<'_>, recorder: &Recorder) -> Option<Compared> {
     let service = view.blueprint.service.as_ref()?;
     let views = &recorder.service.as_ref()?.views;
-    let (tables, sizes) = (&service.tables, &service.tables.sizes);
     let rows = counting_rows(view);
-    let value = |key: KeyId| rows(key).0;
-    let store = object_store(view);
-    let cold = |key: KeyId| store.map_or(0, |store| store.cold(key).count());
-    let between_jobs = match service.processing.trigger {
-        Trigger::Stream => SimDuration::ZERO,
-        Trigger::Every(every) => every,
+    Some(views.compare(view.now(), due(view), views_in(view, service, |key| rows(key).0)))
+}
+
+/// The acknowledged views that should be in the store by now and are not, including dead letters.
+pub(crate) fn overdue_or_dead(view: ClusterView<'_>, recorder: &Recorder) -> u64 {
+    let (Some(service), Some(recorded)) = (&view.blueprint.service, &recorder.service) else { return 0 };
+    let rows = counting_rows(view);
+    recorded.views.shortfall(due(view), views_in(view, service, |key| rows(key).0)).1
+}
+
+/// An uncounted view is overdue if its window ended before this time.
+pub(crate) fn due(view: ClusterView<'_>) -> SimTime {
+    let between_jobs = match view.blueprint.service.as_ref().map(|service| service.processing.trigger) {
+        Some(Trigger::Every(every)) => every,
+        Some(Trigger::Stream) | None => SimDuration::ZERO,
     };
-    let now = view.world.now();
-    let due = SimTime(now.0.saturating_sub((OVERDUE_AFTER + between_jobs).0));
-    Some(views.compare(now, due, |video, window| {
+    SimTime(view.now().0.saturating_sub((OVERDUE_AFTER + between_jobs).0))
+}
+
+/// Counts the views of a video and a window in the rows that `value` reads, and in cold storage.
+pub(super) fn views_in<'a>(
+    view: ClusterView<'a>,
+    service: &'a ServiceSettings,
+    value: impl Fn(KeyId) -> u64 + 'a,
+) -> impl Fn(KeyId, u32) -> u64 + 'a {
+    let (tables, sizes) = (&service.tables, &service.tables.sizes);
+    let store = object_store(view);
+    let cold = move |key: KeyId| store.map_or(0, |store| store.cold(key).count());
+    move |video, window| {
         if sizes.raw_slots > 0 {
             let slot = |slot: u32| raw_views(value(tables.raw(video, window, slot)), None);
             let own = sizes.own_raw_slots();
@@ -92,7 +124,7 @@ pub(crate) fn compared_views(view: ClusterView<'_>, recorder: &Recorder) -> Opti
             };
             rows.map(count).sum()
         }
-    }))
+    }
 }
 
 fn object_store(view: ClusterView<'_>) -> Option<&ObjectStore> {
@@ -103,7 +135,7 @@ fn object_store(view: ClusterView<'_>) -> Option<&ObjectStore> {
 }
 
 /// Reads the value and the size of a row in the service's store: at the primary, or merged over a ring's replicas.
-fn counting_rows(view: ClusterView<'_>) -> impl Fn(KeyId) -> (u64, u32) + '_ {
+pub(super) fn counting_rows(view: ClusterView<'_>) -> impl Fn(KeyId) -> (u64, u32) + '_ {
     let members = view.blueprint.ring_part.map(|part| view.ring_members(part)).unwrap_or_default();
     let leaders = view.blueprint.database.map(|part| view.leaders(part)).unwrap_or_default();
     let map = view.blueprint.database.and_then(|part| view.shard_map(part));

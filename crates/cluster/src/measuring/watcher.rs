@@ -71,6 +71,8 @@ pub enum Notable {
     },
     Ring(RingEvent),
     Service(ServiceEvent),
+    /// The number of lost, waiting or twice counted views has changed.
+    Views(super::view_counts::ViewFinding),
     Front(FrontEvent),
     /// The overlay of a ring broke into parts, or is whole again (one part); the part of each node that is up.
     Overlay {

@@ -128,7 +128,8 @@ impl ClusterRun {
 impl ClusterRun {
     /// All figures since the start.
     pub fn summary(&self, now: SimTime) -> Summary {
-        summary::summary(self.bill(), self.lost_acknowledged_writes(), self.lag_ms_max, now)
+        let lost = self.lost_acknowledged_writes() + self.view_audit.latest().lost;
+        summary::summary(self.bill(), lost, self.lag_ms_max, now)
     }
 
     /// The completed operations, if the history is kept, and then the open ones.
@@ -349,8 +350,8 @@ impl ClusterRun {
             |loss: &&Loss| !loss.cause.is_by_another_write() && loss.cause != LossCause::ReplacedPrimary;
         let losses = others.into_iter().filter(is_failure).count() + of_rings.len().min(1);
         incidents.count(Incident::LostWrites, losses as _);
-        let compared = self.recorder().service.as_ref().map(|service| service.compared);
-        if compared.is_some_and(|compared| compared.overdue + compared.excess > 0) {
+        let views = self.view_audit.latest();
+        if views.lost + views.waiting + views.counted_twice > 0 {
             incidents.count(Incident::CountsWrong, 1);
         }
         incidents
@@ -379,7 +380,7 @@ impl ClusterRun {
         self.diagnostics.blame.cause_within(self.world().now(), span)
     }
 
-    fn diagnosis(&self) -> Diagnosis<'_> {
+    pub(super) fn diagnosis(&self) -> Diagnosis<'_> {
         self.diagnostics.diagnosis(self.view(), self.loads())
     }
 

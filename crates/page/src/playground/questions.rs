@@ -96,6 +96,11 @@ fn reply(question: Question, figures: &Figures, before: Option<Answers>) -> Repl
             // The worst stands first.
             let inconsistency = faultline_session::ending::inconsistency(figures);
             let (value, note, tone) = match (now.lost, wrong) {
+                (0, wrong) if figures.views.as_ref().is_some_and(|views| views.is_undecided) => (
+                    text!("question.undecided-views").to_string(),
+                    wrong.unwrap_or_else(|| right.to_string()),
+                    grade(true, twice > 0),
+                ),
                 (0, _) if let Some((words, ..)) = inconsistency => {
                     let is_of_transactions = figures.transactions.is_some_and(|of| of.wrong().is_some());
                     let note = if is_of_transactions {

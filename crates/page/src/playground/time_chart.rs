@@ -42,6 +42,23 @@ impl TimeChart {
             .collect()
     }
 
+    /// The lines and the caption of the worst finding about views; none without such a finding.
+    fn wrong_views(&self) -> Option<(Vec<Values>, String)> {
+        let found = |of: fn(&SeriesPoint) -> f32| {
+            let most = self.data.series.iter().flatten().map(of).fold(0.0, f32::max);
+            let lines = self.values(|points| points.iter().map(of).fold(0.0, f32::max));
+            (most > 0.0).then(|| (lines, number::count(most as u64)))
+        };
+        if let Some((lines, count)) = found(|point| point.views_lost) {
+            return Some((lines, text!("time.views-lost", count)));
+        }
+        if let Some((lines, count)) = found(|point| point.views_counted_twice) {
+            return Some((lines, text!("time.views-twice", count)));
+        }
+        let (lines, count) = found(|point| point.views_waiting)?;
+        Some((lines, text!("time.views-waiting", count)))
+    }
+
     /// The lines as shares of the chart's height, and what its top stands for.
     fn lines(&self) -> (Vec<Values>, String) {
         let sum = |points: &[SeriesPoint], of: fn(&SeriesPoint) -> f32| {
@@ -76,6 +93,10 @@ impl TimeChart {
                 }
                 for line in &mut lines {
                     (1..line.len()).for_each(|point| line[point] += line[point - 1]);
+                }
+                if !is_lost && let Some((lines, words)) = self.wrong_views() {
+                    let most = top(&lines);
+                    return (scaled(lines, &|value| value / most.max(1.0)), words);
                 }
                 let most = top(&lines);
                 (

@@ -17,6 +17,8 @@ const FAILURES_SHOWN: usize = 8;
 /// How far it is looked back for what broke or was mended before, and how far where nothing was.
 const BACK_MAX: SimDuration = SimDuration::from_ms(12_000);
 const BACK: SimDuration = SimDuration::from_ms(2_000);
+/// How much further back the last heartbeat of a silent node is looked for.
+const BACK_FOR_HEARTBEAT: SimDuration = SimDuration::from_ms(5_000);
 /// Copies come thick and fast.
 const BACK_FOR_COPIES: SimDuration = SimDuration::from_ms(300);
 /// How long everything was well, before what broke; and how long it is looked on.
@@ -28,7 +30,7 @@ pub fn look(session: &Session, line: &Line) -> Option<Told> {
     let cluster = usize::from(line.cluster?);
     let evidence = line.evidence.as_ref()?;
     let (wanted, nodes) = match evidence {
-        Evidence::Mark { .. } => return None,
+        Evidence::Mark { .. } | Evidence::Views => return None,
         Evidence::Messages { nodes } | Evidence::Copies { nodes } => {
             (Wanted::Around(nodes.iter().map(|node| NodeId(*node)).collect()), &nodes[..])
         }
@@ -42,12 +44,20 @@ pub fn look(session: &Session, line: &Line) -> Option<Told> {
             None => BACK,
         },
     };
-    let from = SimTime(at.0.saturating_sub(back.0));
-    let stretch = Stretch { cluster, from, to: (at + AFTER).min(session.end()), wanted };
-    let mut lookback = Lookback::new(session, stretch);
-    while !lookback.run_until(SimTime::MAX) {}
-    let mut tap = lookback.take_tap();
-    choose(&mut tap, evidence, at);
+    let look_back = |back: SimDuration| {
+        let from = SimTime(at.0.saturating_sub(back.0));
+        let stretch = Stretch { cluster, from, to: (at + AFTER).min(session.end()), wanted: wanted.clone() };
+        let mut lookback = Lookback::new(session, stretch);
+        while !lookback.run_until(SimTime::MAX) {}
+        let mut tap = lookback.take_tap();
+        choose(&mut tap, evidence, at);
+        (lookback, tap)
+    };
+    let (mut lookback, mut tap) = look_back(back);
+    // A node that failed between two heartbeats has sent nothing in that stretch.
+    if tap.journeys.is_empty() && matches!(evidence, Evidence::Messages { .. }) {
+        (lookback, tap) = look_back(back + BACK_FOR_HEARTBEAT);
+    }
     // What it says of itself is in the picture already.
     let is_promotion = tap.promoted.iter().any(|(promoted, _)| *promoted == at);
     let node = nodes.first().filter(|_| line.severity == Severity::Warning && !is_promotion);
@@ -87,7 +97,9 @@ fn choose(tap: &mut Tap, evidence: &Evidence, at: SimTime) {
             tap.journeys.retain(|journey| !journey.about.is_empty());
         }
         Evidence::Copies { .. } => tap.journeys.retain(is_copy),
-        Evidence::Messages { .. } | Evidence::Mark { .. } => tap.journeys.retain(|journey| !is_copy(journey)),
+        Evidence::Messages { .. } | Evidence::Mark { .. } | Evidence::Views => {
+            tap.journeys.retain(|journey| !is_copy(journey))
+        }
     }
     if !matches!(evidence, Evidence::Failures) {
         tap.operations.clear();

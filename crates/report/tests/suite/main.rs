@@ -40,3 +40,4 @@ mod transactions;
 mod twins;
 mod verdicts;
 mod versions;
+mod view_verdicts;

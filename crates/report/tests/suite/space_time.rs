@@ -143,7 +143,7 @@ fn all_content_every_turning_point_that_offers_a_reason_has_one() {
         let session = run_to(name, None);
         for line in session.narration() {
             let kind = match line.evidence {
-                None | Some(Evidence::Mark { .. }) => continue,
+                None | Some(Evidence::Mark { .. } | Evidence::Views) => continue,
                 Some(Evidence::Messages { .. }) => 0,
                 Some(Evidence::Copies { .. }) => 1,
                 Some(Evidence::Failures) => 2,

@@ -38,6 +38,8 @@ pub mod checkpoint;
 pub mod counting;
 mod membership;
 mod partition;
+#[doc(hidden)]
+pub mod progress;
 mod putting_aside;
 pub mod scaling;
 mod seen;

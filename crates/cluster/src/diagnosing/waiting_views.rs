@@ -1,0 +1,43 @@
+//! Finds what the overdue views of a counting service wait for.
+
+use super::root_cause::Diagnosis;
+use crate::measuring::view_counts::Obstacle;
+use faultline_engine::NodeId;
+use faultline_scenario::names::Post;
+
+impl Diagnosis<'_> {
+    /// If workers cannot get rid of their rows, the obstacle is on the way to the database. Otherwise it is on the way from the log.
+    pub fn obstacle_to_views(&self) -> Obstacle {
+        let (view, world) = (self.view, self.view.world);
+        let workers = || world.node_ids().filter_map(|node| Some((node, world.process(node).as_worker()?)));
+        if let Some((node, _)) = workers().find(|(_, worker)| worker.is_stuck()) {
+            return Obstacle::MalformedView(node);
+        }
+        let cannot_store =
+            workers().any(|(_, worker)| worker.is_in_trouble() || worker.waiting_rows() != (0, 0));
+        let maps = view.blueprint.database.and_then(|part| view.shard_map(part));
+        let is_primary =
+            |node: NodeId| maps.is_some_and(|map| map.shards.iter().any(|shard| shard.primary == node));
+        // The lower the rank, the surer it is that the views need the node.
+        let rank = |node: NodeId| {
+            let post = view.post_of(node);
+            let is_of_store = matches!(
+                post,
+                Post::QueryProxy(_) | Post::ShardProxy { .. } | Post::Mysql { .. } | Post::RingNode(_)
+            );
+            let is_of_log = matches!(post, Post::Broker(_) | Post::Worker(_) | Post::ObjectStore);
+            let is_on_path = if cannot_store { is_of_store } else { is_of_log };
+            (is_on_path || is_primary(node)).then_some((!is_on_path, !is_primary(node)))
+        };
+        let first = |is_in_trouble: &dyn Fn(NodeId) -> bool| {
+            let troubled = world.node_ids().filter(|node| is_in_trouble(*node));
+            troubled.filter_map(|node| Some((rank(node)?, node))).min().map(|(_, node)| node)
+        };
+        let is_slow =
+            |node| world.body(node).slow_factor() > 1.0 || world.body(node).disk_slow_factor() > 1.0;
+        let node = first(&|node| self.outage_of(node).is_some())
+            .or_else(|| first(&|node| self.is_cut_off(node)))
+            .or_else(|| first(&is_slow));
+        node.map_or(if cannot_store { Obstacle::Database } else { Obstacle::Workers }, Obstacle::Node)
+    }
+}

@@ -1,0 +1,164 @@
+//! Tells the views that a counting service has lost from those that are only waiting.
+//!
+//! An acknowledged view is held while it is in the database, in the sums of the worker that owns its partition, or in the log from
+//! that worker's offset on. A view that nothing holds is lost. Dead letters and the raw views in the object store are no holders,
+//! because only an operator would bring them to the database.
+//!
+//! The holders cannot be read off during a fault: a dead node may return with its disk, and a partition may have no owner or two.
+//! So they are read in a copy of the run whose faults are lifted and whose traffic is stopped. The copy runs only until the cluster
+//! is healthy, usually for some milliseconds. It does not have to work off a backlog, or to wait for the next batch job.
+//!
+//! Simplified: views are compared by their number for each video and window, not one by one. A view that is counted twice, or counted
+//! without an acknowledgement, hides a lost view of the same video and window.
+
+use super::simulation::Simulation;
+use super::view_counts::{counting_rows, views_in};
+use crate::building::view::ClusterView;
+use crate::role::Role;
+use faultline_engine::{FaultId, NodeId, SimDuration, SimTime};
+use faultline_event_log::broker::{Broker, BrokerRole};
+use faultline_service::view::View;
+use faultline_service::worker::progress::{Progress, UnstoredRow};
+use faultline_workload::operation::KeyId;
+use faultline_workload::tally::Tally;
+use std::collections::BTreeMap;
+
+/// Bounds of the step in which the copy runs. The step grows with the time that the copy has run.
+const STEP_MIN: SimDuration = SimDuration::from_ms(20);
+const STEP_MAX: SimDuration = SimDuration::from_ms(1_000);
+/// A loss has to last this long in a healthy cluster, because a view can be in a message.
+const CONFIRM_HEALTHY: SimDuration = SimDuration::from_ms(3_000);
+/// Any result has to last this long in a cluster that does not recover, such as a log that cannot elect a leader.
+const CONFIRM_UNHEALTHY: SimDuration = SimDuration::from_ms(60_000);
+/// After this time without a result the question is undecided.
+const SETTLING_MAX: SimDuration = SimDuration::from_ms(120_000);
+
+/// Acknowledged views that nothing holds.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) struct LostViews {
+    pub all: u64,
+    /// Those of them that are overdue.
+    pub overdue: u64,
+}
+
+/// Counts the lost views in a copy of a run, and returns the time for which the copy ran. The count is `None` if the holders stayed
+/// unknown. Views of windows that ended before `due` are overdue.
+pub(crate) fn lost_views(simulation: &Simulation, due: SimTime) -> (Option<LostViews>, SimDuration) {
+    let mut copy = simulation.clone();
+    copy.tap = None;
+    copy.record_sends(false);
+    let faults: Vec<FaultId> = copy.world().active_faults().iter().map(|fault| fault.id).collect();
+    for fault in faults {
+        copy.lift_fault(fault);
+    }
+    copy.stop_traffic();
+
+    let began = copy.world().now();
+    let mut elapsed = SimDuration::ZERO;
+    // The latest result with the health of the cluster, and since when both are unchanged.
+    let mut latest: Option<((LostViews, bool), SimDuration)> = None;
+    while elapsed < SETTLING_MAX {
+        elapsed = elapsed + SimDuration(elapsed.0 / 2).clamp(STEP_MIN, STEP_MAX);
+        copy.run_until(began + elapsed);
+        let Some(lost) = unheld_views(&copy, due) else { continue };
+        let is_healthy = is_healthy(copy.view());
+        let since = latest.filter(|(found, _)| *found == (lost, is_healthy)).map_or(elapsed, |(_, at)| at);
+        latest = Some(((lost, is_healthy), since));
+        let confirmation = match (is_healthy, lost.all) {
+            (true, 0) => SimDuration::ZERO,
+            (true, _) => CONFIRM_HEALTHY,
+            (false, _) => CONFIRM_UNHEALTHY,
+        };
+        if elapsed >= since + confirmation {
+            return (Some(lost), elapsed);
+        }
+    }
+    (None, elapsed)
+}
+
+/// The acknowledged views that nothing holds now. `None` if that depends on a holder whose state is unknown.
+fn unheld_views(simulation: &Simulation, due: SimTime) -> Option<LostViews> {
+    let view = simulation.view();
+    let service = view.blueprint.service.as_ref()?;
+    let acknowledged = &simulation.recorder().service.as_ref()?.views;
+    let mut is_known = service.nodes.collectors.iter().all(|node| match view.world.process(*node) {
+        Role::Collector(collector) => collector.held_views() == 0,
+        _ => true,
+    });
+    let mut in_workers: BTreeMap<KeyId, UnstoredRow> = BTreeMap::new();
+    let mut in_log: BTreeMap<(KeyId, u32), u64> = BTreeMap::new();
+    for partition in 0..service.log.partitions {
+        let Some(Progress { next, rows, .. }) = progress_of_owner(view, partition) else {
+            is_known = false;
+            continue;
+        };
+        in_workers.extend(rows.into_iter().map(|row| (row.key, row)));
+        for logged in logged_from(view, partition, next).filter(|logged| !logged.is_malformed) {
+            *in_log.entry((logged.video, service.tables.sizes.window_of(logged.at))).or_default() += 1;
+        }
+    }
+
+    let stored = counting_rows(view);
+    let unheld = |trusts_doubtful: bool| {
+        let value = |key: KeyId| match in_workers.get(&key) {
+            Some(row) if trusts_doubtful || !row.is_in_doubt => row.applied_to(Tally(stored(key).0)).0,
+            _ => stored(key).0,
+        };
+        let counted = views_in(view, service, value);
+        let (all, overdue) = acknowledged.shortfall(due, |video, window| {
+            counted(video, window) + in_log.get(&(video, window)).copied().unwrap_or(0)
+        });
+        LostViews { all, overdue }
+    };
+    let at_most = unheld(false);
+    (at_most.all == 0 || is_known && unheld(true) == at_most).then_some(at_most)
+}
+
+/// `None` unless exactly one worker has the partition, and has loaded its checkpoint.
+fn progress_of_owner(view: ClusterView<'_>, partition: u16) -> Option<Progress> {
+    let workers = view.world.node_ids().filter_map(|node| view.world.process(node).as_worker());
+    let mut owners = workers.filter(|worker| worker.partitions().any(|(owned, ..)| owned == partition));
+    let owner = owners.next()?;
+    if owners.next().is_some() { None } else { owner.progress(partition) }
+}
+
+fn brokers(view: ClusterView<'_>) -> impl Iterator<Item = &Broker> {
+    view.world.node_ids().filter_map(move |node| view.world.process(node).as_broker())
+}
+
+/// The views of a partition from an offset on, as its leader has them. Without a leader, the most advanced replica counts.
+fn logged_from(view: ClusterView<'_>, partition: u16, offset: u64) -> impl Iterator<Item = View> {
+    let broker = brokers(view).max_by_key(|broker| {
+        (broker.role(partition) == BrokerRole::Leader, broker.term(partition), broker.end_offset(partition))
+    });
+    let entries = broker.into_iter().flat_map(move |broker| {
+        let committed = broker.committed_from(partition, offset.min(broker.committed_offset(partition)));
+        committed.chain(broker.uncommitted_entries(partition))
+    });
+    entries.flat_map(move |entry| {
+        let counted = offset.saturating_sub(entry.stored.base) as usize;
+        entry.stored.batch.events.iter().skip(counted).map(|event| View::logged(&event))
+    })
+}
+
+/// Whether all nodes run, no request is open, and each partition and each shard has one leader that serves.
+fn is_healthy(view: ClusterView<'_>) -> bool {
+    let is_ready = |node: NodeId| {
+        view.could_answer(node)
+            && view.world.process(node).as_client().is_none_or(|client| !client.is_waiting())
+    };
+    let has_leader = |partition: u16| {
+        let mut leaders = brokers(view).filter(|broker| broker.role(partition) == BrokerRole::Leader);
+        leaders
+            .next()
+            .is_some_and(|leader| leader.committed_offset(partition) == leader.end_offset(partition))
+            && leaders.next().is_none()
+    };
+    let serves = |leader: Option<NodeId>| {
+        let server = leader.and_then(|node| view.world.process(node).as_mysql());
+        server.is_some_and(|server| server.is_primary() && !server.is_recovering() && !server.is_restoring())
+    };
+    view.world.node_ids().all(is_ready)
+        && view.blueprint.service.iter().flat_map(|service| 0..service.log.partitions).all(has_leader)
+        && view.blueprint.database.into_iter().flat_map(|part| view.leaders(part)).all(serves)
+}

@@ -1,0 +1,138 @@
+//! What became of the views of a counting service: the one figure that the page, the story, the report and the verdicts show.
+//!
+//! Stored and acknowledged views are compared once a second. Telling lost views from waiting ones takes a copy of the run
+//! (`measuring/view_losses.rs`), so that is done only when more views have become overdue, at the end of the run, and on request.
+
+use super::ClusterRun;
+use crate::measuring::view_counts::{self, ViewFinding, ViewOutcome};
+use crate::measuring::view_losses::lost_views;
+use crate::measuring::watcher::Notable;
+use faultline_check::views::Compared;
+use faultline_engine::{SimDuration, SimTime};
+
+/// Interval between two comparisons.
+const COMPARE_EVERY: SimDuration = SimDuration::from_ms(1_000);
+
+/// The periodic audit of views.
+#[derive(Clone, Default)]
+pub(super) struct ViewAudit {
+    /// Leaves lost and waiting views out of the periodic audit.
+    pub is_only_on_request: bool,
+    compared_at: SimTime,
+    /// The comparison that the latest numbers of lost and waiting views explain.
+    explained: Compared,
+    /// No copy is made before this time, so that copies run for at most about twice as long as the run itself.
+    next_copy_at: SimTime,
+    /// The trace hash for which the latest outcome is exact. It is set at the end of the run.
+    exact_for: Option<u64>,
+    /// Each change of the outcome.
+    history: Vec<(SimTime, ViewOutcome)>,
+}
+
+impl ViewAudit {
+    /// The outcome of the latest audit. It is all zero without a counting service.
+    pub fn latest(&self) -> ViewOutcome {
+        self.history.last().map(|(_, outcome)| *outcome).unwrap_or_default()
+    }
+}
+
+impl ClusterRun {
+    /// What has become of the acknowledged views until now. `None` without a counting service.
+    ///
+    /// Before the end of the run this simulates a copy of it. [`audited_views`](Self::audited_views) is free.
+    pub fn view_outcome(&self) -> Option<ViewOutcome> {
+        if self.view_audit.exact_for == Some(self.trace_hash()) {
+            return Some(self.view_audit.latest());
+        }
+        self.compared_views().map(|compared| self.explain_views(compared).0)
+    }
+
+    /// What the periodic audit knew at a time. It notices a loss once the view is overdue, or at the end of the run.
+    /// `None` without a counting service.
+    pub fn audited_views(&self, at: SimTime) -> Option<ViewOutcome> {
+        self.blueprint().service.as_ref()?;
+        let history = &self.view_audit.history;
+        let known = &history[..history.partition_point(|(time, _)| *time <= at)];
+        Some(known.last().map(|(_, outcome)| *outcome).unwrap_or_default())
+    }
+
+    /// Divides the uncounted views into lost and waiting ones, and returns the time for which a copy had to run.
+    fn explain_views(&self, compared: Compared) -> (ViewOutcome, SimDuration) {
+        let (lost, took) = lost_views(&self.simulation, view_counts::due(self.view()));
+        let overdue = view_counts::overdue_or_dead(self.view(), self.recorder());
+        let waiting = lost.map_or(0, |lost| overdue.saturating_sub(lost.overdue));
+        let outcome = ViewOutcome {
+            lost: lost.map_or(0, |lost| lost.all),
+            waiting,
+            obstacle: (waiting > 0).then(|| self.diagnosis().obstacle_to_views()),
+            counted_twice: compared.excess,
+            is_undecided: lost.is_none(),
+        };
+        (outcome, took)
+    }
+
+    /// Audits the views if the run has just reached its end.
+    pub(super) fn audit_views_at_end(&mut self) {
+        if self.world().now() == self.end {
+            self.audit_views();
+        }
+    }
+
+    /// Audits the views if that is due, and reports what has changed.
+    pub(super) fn audit_views(&mut self) {
+        let (now, audit) = (self.world().now(), &self.view_audit);
+        let is_end = now == self.end && audit.exact_for != Some(self.trace_hash());
+        if !is_end && now.since(audit.compared_at) < COMPARE_EVERY {
+            return;
+        }
+        let Some(compared) = self.compared_views() else { return };
+        let (before, explained) = (audit.latest(), audit.explained);
+        // Overdue views that are counted after all were waiting. Any other change needs a new look at the holders.
+        let arrived = explained.overdue.checked_sub(compared.overdue);
+        let arrived = arrived.filter(|arrived| *arrived <= before.waiting && compared.dead == explained.dead);
+        let mut outcome = ViewOutcome { counted_twice: compared.excess, ..before };
+        let needs_copy = (arrived.is_none() || before.is_undecided) && now >= audit.next_copy_at;
+        if !audit.is_only_on_request && (is_end || needs_copy) {
+            let took;
+            (outcome, took) = self.explain_views(compared);
+            self.view_audit.explained = compared;
+            self.view_audit.next_copy_at = now + SimDuration(took.0 / 2);
+            self.view_audit.exact_for = is_end.then(|| self.trace_hash());
+        } else if let Some(arrived) = arrived {
+            outcome.waiting -= arrived;
+            outcome.obstacle = outcome.obstacle.filter(|_| outcome.waiting > 0);
+            self.view_audit.explained = compared;
+        }
+        self.view_audit.compared_at = now;
+        if outcome != before {
+            self.view_audit.history.push((now, outcome));
+        }
+
+        let watcher = &mut self.simulation.watcher;
+        if let Some(service) = &mut watcher.recorder.service {
+            service.compared = compared;
+        }
+        for finding in findings(before, outcome) {
+            watcher.tell(now, Notable::Views(finding));
+        }
+    }
+}
+
+/// The figures that differ between two outcomes.
+fn findings(before: ViewOutcome, now: ViewOutcome) -> impl Iterator<Item = ViewFinding> {
+    let all = |outcome: ViewOutcome| {
+        [
+            ViewFinding::CountedTwice(outcome.counted_twice),
+            ViewFinding::Lost(outcome.lost),
+            ViewFinding::Waiting(outcome.waiting, outcome.obstacle),
+        ]
+    };
+    // An undecided outcome has no numbers of lost and waiting views.
+    let known = if now.is_undecided { 1 } else { 3 };
+    all(before)
+        .into_iter()
+        .zip(all(now))
+        .take(known)
+        .filter(|(before, now)| before != now)
+        .map(|(_, now)| now)
+}

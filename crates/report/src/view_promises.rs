@@ -1,0 +1,49 @@
+//! The two promises about the views of a counting service.
+//!
+//! | a view that is | `no-acknowledged-write-lost` | `every-view-counted-once` |
+//! |---|---|---|
+//! | lost | broken | broken |
+//! | overdue and waiting, or counted twice | kept | broken |
+//! | on its way, and not overdue | kept | kept |
+
+use crate::coverage::Unjudged;
+use faultline_cluster::run::ClusterRun;
+use faultline_measure::written::whole;
+use faultline_texts::text;
+
+/// The number of views that break a promise, and that number as a clause. The error says why the promise is undecided.
+pub(crate) type Exceptions = Result<(u64, String), &'static str>;
+
+/// Why the number of lost views is unknown, if it is.
+pub(crate) fn unjudged_views(run: &ClusterRun) -> Option<Unjudged> {
+    run.view_outcome()?.is_undecided.then(|| Unjudged::because(text!("promise.unjudged.views")))
+}
+
+pub(crate) fn lost_views(run: &ClusterRun) -> Exceptions {
+    let outcome = run.view_outcome().unwrap_or_default();
+    if outcome.is_undecided {
+        return Err(text!("promise.unjudged.views"));
+    }
+    let lost = text!("promise.found.lost", count = whole(outcome.lost));
+    Ok(match outcome.waiting {
+        0 => (outcome.lost, lost),
+        waiting => (outcome.lost, text!("promise.found.lost-and-waiting", lost, count = whole(waiting))),
+    })
+}
+
+pub(crate) fn miscounted_views(run: &ClusterRun) -> Exceptions {
+    let outcome = run.view_outcome().unwrap_or_default();
+    let compared = run.compared_views().unwrap_or_default();
+    // Overdue views and dead letters break the promise even if their holders are unknown.
+    let uncounted = (outcome.lost + outcome.waiting).max(compared.overdue + compared.dead);
+    let all = uncounted + outcome.counted_twice;
+    let count = whole(all);
+    let said = match (uncounted, outcome.counted_twice) {
+        (0, 0) if outcome.is_undecided => return Err(text!("promise.unjudged.views")),
+        (1.., 0) if uncounted == outcome.waiting => text!("promise.found.waiting", count),
+        (_, 0) => text!("promise.found.missing", count),
+        (0, _) => text!("promise.found.twice", count),
+        _ => text!("promise.found.miscounted", count),
+    };
+    Ok((all, said))
+}

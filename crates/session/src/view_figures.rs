@@ -1,0 +1,116 @@
+//! What the page shows and says about views that a counting service has lost, has not counted in time, or has counted twice.
+
+use super::frame::Severity;
+use super::narrator::name;
+use super::story::Topic;
+use faultline_cluster::counted::{Obstacle, ViewFinding, ViewOutcome};
+use faultline_cluster::run::ClusterRun;
+use faultline_measure::written::whole;
+use faultline_service::settings::Delivery;
+use faultline_texts::text;
+use serde::{Deserialize, Serialize};
+
+/// A [`ViewOutcome`] with its words.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ViewFigures {
+    pub lost: u64,
+    /// Overdue, and still held by the log or a worker.
+    pub waiting: u64,
+    pub counted_twice: u64,
+    /// Whether it is unknown how many views are lost.
+    pub is_undecided: bool,
+    /// The sentence that says what the waiting views wait for. Empty if none wait.
+    pub waits_for: String,
+    /// What to try against the worst finding. Empty without one.
+    pub advice: String,
+}
+
+impl ViewFigures {
+    /// As of the latest audit, or exact if the run is over. `None` without a counting service.
+    pub(crate) fn of(run: &ClusterRun, is_over: bool) -> Option<ViewFigures> {
+        let outcome = if is_over { run.view_outcome() } else { run.audited_views(run.world().now()) }?;
+        Some(ViewFigures {
+            lost: outcome.lost,
+            waiting: outcome.waiting,
+            counted_twice: outcome.counted_twice,
+            is_undecided: outcome.is_undecided,
+            waits_for: outcome.obstacle.map(|obstacle| waits_for(run, obstacle)).unwrap_or_default(),
+            advice: advice(run, outcome).unwrap_or_default(),
+        })
+    }
+
+    /// The worst finding other than a loss in a few words, and all findings in sentences. `None` without such a finding.
+    pub(crate) fn wrong(&self) -> Option<(String, String, &'static str)> {
+        let words = match (self.counted_twice, self.waiting) {
+            (0, 0) if self.is_undecided => text!("question.undecided-views").to_string(),
+            (0, 0) => return None,
+            (0, waiting) => text!("question.waiting", count = whole(waiting)),
+            (twice, _) => text!("question.twice", count = whole(twice)),
+        };
+        Some((words, self.sentences(), ""))
+    }
+
+    /// A sentence for each finding, the worst first.
+    pub(crate) fn sentences(&self) -> String {
+        let sentences = [
+            (self.lost > 0).then(|| text!("ending.lost-views", views = whole(self.lost))),
+            (self.counted_twice > 0).then(|| text!("ending.views-twice", views = whole(self.counted_twice))),
+            (self.waiting > 0)
+                .then(|| text!("ending.views-waiting", views = whole(self.waiting), why = self.waits_for)),
+            self.is_undecided.then(|| text!("ending.views-undecided").to_string()),
+        ];
+        sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
+    }
+}
+
+/// The line of the story for a finding. A figure that is back at zero gets a line of its own.
+pub(crate) fn tell(run: &ClusterRun, finding: ViewFinding) -> Option<(Option<Topic>, Severity, String)> {
+    let good = |text: &str| (None, Severity::Good, text.to_string());
+    Some(match finding {
+        ViewFinding::CountedTwice(0) => good(text!("said.views.none_twice")),
+        ViewFinding::Lost(0) => good(text!("said.views.none_lost")),
+        ViewFinding::Waiting(_, None) => good(text!("said.views.none_waiting")),
+        ViewFinding::CountedTwice(views) => {
+            (Some(Topic::ViewsTwice), Severity::Violation, text!("said.views.twice", views = whole(views)))
+        }
+        ViewFinding::Lost(views) => {
+            (Some(Topic::ViewsLost), Severity::Violation, text!("said.views.lost", views = whole(views)))
+        }
+        ViewFinding::Waiting(views, Some(obstacle)) => {
+            let text = text!("said.views.waiting", views = whole(views), why = waits_for(run, obstacle));
+            (Some(Topic::ViewsWaiting), Severity::Warning, text)
+        }
+        _ => return None,
+    })
+}
+
+fn waits_for(run: &ClusterRun, obstacle: Obstacle) -> String {
+    match obstacle {
+        Obstacle::Node(node) => text!("said.views.wait_for_node", node = name(run, node)),
+        Obstacle::MalformedView(node) => text!("said.views.wait_for_malformed", node = name(run, node)),
+        Obstacle::Database => text!("said.views.wait_for_database").to_string(),
+        _ => text!("said.views.wait_for_workers").to_string(),
+    }
+}
+
+fn advice(run: &ClusterRun, outcome: ViewOutcome) -> Option<String> {
+    let delivery = run.blueprint().service.as_ref()?.processing.delivery;
+    let has_late_views = run.recorder().service.as_ref()?.counts.dead_letters_late > 0;
+    let advice = match outcome.obstacle {
+        _ if outcome.lost > 0 && has_late_views => text!("ending.next.late-views"),
+        _ if outcome.lost > 0 && delivery == Delivery::AtMostOnce => text!("ending.next.lost-views"),
+        _ if outcome.lost > 0 => text!("ending.next.lost-view-copies"),
+        _ if outcome.counted_twice > 0 && delivery == Delivery::AtLeastOnce => {
+            text!("ending.next.views-repeated")
+        }
+        _ if outcome.counted_twice > 0 => text!("ending.next.views-sent-twice"),
+        Some(Obstacle::Node(node)) => return Some(text!("ending.next.views-wait", node = name(run, node))),
+        Some(Obstacle::MalformedView(_)) => text!("ending.next.views-malformed"),
+        Some(Obstacle::Database) => text!("ending.next.views-database"),
+        Some(_) => text!("ending.next.backlog"),
+        None if outcome.is_undecided => text!("ending.next.views-undecided"),
+        None => return None,
+    };
+    Some(advice.to_string())
+}
