@@ -43,7 +43,7 @@ fn each_module_of_cluster_uses_only_those_before_it() {
         let folder = root().join("crates/cluster/src").join(module);
         let files = sources(&folder);
         assert!(files.len() > 1, "{module} has no files");
-        for (path, code) in files.iter().filter(|(path, _)| !path.starts_with(folder.join("audits"))) {
+        for (path, code) in &files {
             let leaves_by_super = if *path == folder.join("mod.rs") { "super::" } else { "super::super::" };
             assert!(!code.contains(leaves_by_super), "{path:?} has to name other modules by `crate::`");
             for rest in code.split("crate::").skip(1) {
@@ -51,6 +51,53 @@ fn each_module_of_cluster_uses_only_those_before_it() {
                     rest.split(|letter: char| !letter.is_alphanumeric() && letter != '_').next().unwrap();
                 assert!(order[..=place].contains(&used), "{path:?} uses `crate::{used}`");
             }
+        }
+    }
+}
+
+#[test]
+fn code_above_node_asks_parts_to_describe_themselves() {
+    let node = root().join("crates/node/src");
+    let declared = |file: &str| fs::read_to_string(node.join(file)).expect(file);
+    let (role, message) = (declared("role.rs"), declared("message.rs"));
+    let variants = |code: &str, name: &str| -> Vec<String> {
+        let body =
+            code.split(&format!("pub enum {name} {{")).nth(1).expect(name).split("\n}").next().unwrap();
+        let with_data = body
+            .lines()
+            .filter_map(|line| line.trim().split_once('('))
+            .filter(|(variant, _)| !variant.starts_with("//"));
+        with_data.map(|(variant, _)| format!("{name}::{variant}(")).collect()
+    };
+    let downcasts =
+        role.split("pub fn as_").skip(1).map(|rest| format!("as_{}", rest.split('(').next().unwrap()));
+    let forbidden: Vec<String> = [
+        variants(&role, "Role"),
+        variants(&message, "Message"),
+        variants(&message, "Image"),
+        downcasts.collect(),
+    ]
+    .concat();
+    for known in ["Role::MySql(", "Message::Ring(", "Image::Log(", "as_mysql"] {
+        assert!(forbidden.iter().any(|word| word == known), "{known} is missing from {forbidden:?}");
+    }
+    // Building a world has to name roles. The single files are exceptions that remain to be converted; add none.
+    let exempt = [
+        "cluster/src/building",
+        "cluster/src/diagnosing/waiting_views.rs",
+        "cluster/src/measuring/view_losses.rs",
+        "search/src/lineage.rs",
+    ];
+    for name in ["cluster", "session", "report", "by_hand", "sweep", "search", "on_call"] {
+        for (path, code) in sources(&root().join("crates").join(name).join("src")) {
+            let is_word = |(at, word): (usize, &str)| {
+                let is_name = |letter: char| letter.is_alphanumeric() || letter == '_';
+                !code[..at].ends_with(is_name)
+                    && (word.ends_with('(') || !code[at + word.len()..].starts_with(is_name))
+            };
+            let found = forbidden.iter().find(|word| code.match_indices(word.as_str()).any(is_word));
+            let is_exempt = exempt.iter().any(|folder| path.starts_with(root().join("crates").join(folder)));
+            assert!(found.is_none() || is_exempt, "{path:?} uses {found:?}: ask `Describe` or `Holder`");
         }
     }
 }

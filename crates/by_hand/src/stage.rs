@@ -54,8 +54,7 @@ impl Stage {
         let node = |id: &NodeId| {
             let (seat, hue) = (seats[id.index()], subject.clients.iter().position(|client| client == id));
             let label = subject.runner.cast().clients.iter().find(|(_, client)| client == id);
-            let endpoints =
-                subject.run.world().process(*id).as_client().map_or(&[][..], |client| client.endpoints());
+            let endpoints = subject.run.node(*id).client().map_or(&[][..], |client| client.endpoints);
             Node {
                 name: label.map_or_else(|| names[id.index()].clone(), |(label, _)| label.to_string()),
                 title: subject.name(*id).to_string(),

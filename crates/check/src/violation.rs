@@ -6,7 +6,7 @@
 //! **To let a checker show its evidence.** Its kind in `Broken` (this file) with the operations that contradict each other,
 //! pushed as `Notable::Violated` by `crates/cluster/src/measuring/watcher.rs`; its sentence in
 //! `crates/report/src/space_time/of_run.rs`. `faultline explain` and the page's timeline then show it, and `faultline
-//! shrink` looks for smaller runs of it. What a message is about is said in `crates/cluster/src/measuring/tap.rs`. Test:
+//! shrink` looks for smaller runs of it. What a message is about is said in its protocol's `describe` module. Test:
 //! `crates/report/tests/suite/space_time.rs`.
 
 use faultline_engine::SimTime;

@@ -5,7 +5,9 @@ use crate::broker::Broker;
 use crate::entries::{Entries, Offsets};
 use crate::message::LogMessage;
 use crate::record::LogDisk;
-use faultline_workload::holding::{Carrier, Custody, Held, Holder, Medium, Reader, Visit};
+use faultline_workload::holding::{
+    Carrier, Custody, Held, Holder, Inspection, Keeping, Medium, Reader, Value, Visit,
+};
 use faultline_workload::operation::Request;
 use std::ops::Range;
 
@@ -55,6 +57,17 @@ impl Holder for Broker {
             }
         }
     }
+
+    fn show(&self, at: &mut Inspection) -> bool {
+        let key = at.key;
+        for partition in 0..self.settings().partitions {
+            for (offset, event) in waiting_events(self, partition).filter(|(_, event)| event.key == key) {
+                let keeping = Keeping::Logged { is_committed: offset < self.committed_offset(partition) };
+                Value::of_request(&event, at.is_tally).into_iter().for_each(|value| at.push(value, keeping));
+            }
+        }
+        false
+    }
 }
 
 impl Carrier for LogMessage {
@@ -75,4 +88,19 @@ impl Carrier for LogMessage {
             _ => {}
         }
     }
+}
+
+/// Maximum number of entries of a partition that [`waiting_events`] searches.
+const LOG_ENTRIES_MAX: usize = 2_048;
+
+/// The events of a partition after the committed offset that a broker knows, each with its offset.
+pub(crate) fn waiting_events(broker: &Broker, partition: u16) -> impl Iterator<Item = (u64, Request)> + '_ {
+    let done = broker.done_offset(partition);
+    let entries = broker.replica(partition).map(|replica| replica.entries());
+    let entries =
+        entries.into_iter().flat_map(move |entries| entries.range(entries.number_of(done), entries.end()));
+    let events = entries
+        .take(LOG_ENTRIES_MAX)
+        .flat_map(|entry| (entry.stored.base..).zip(entry.stored.batch.events.iter()));
+    events.filter(move |(offset, _)| *offset >= done)
 }

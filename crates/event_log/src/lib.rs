@@ -30,6 +30,7 @@
 pub mod batch;
 pub mod broker;
 pub mod controller;
+mod describe;
 pub mod entries;
 pub mod events;
 pub mod group;

@@ -25,7 +25,7 @@ use super::settings::{CacheSettings, Callee};
 use super::write_behind::WriteBehind;
 use faultline_call::row_cache::RowCache;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime, Stream};
-use faultline_workload::holding::{Custody, Held, Holder, Medium, Visit};
+use faultline_workload::holding::{Custody, Held, Holder, Inspection, Keeping, Medium, Visit};
 use faultline_workload::operation::{Cell, KeyId, Request, Response};
 use faultline_workload::route::Topology;
 use std::rc::Rc;
@@ -169,5 +169,14 @@ impl Holder for CacheNode {
 
     fn pending(&self, medium: Medium<()>, visit: Visit) {
         self.behind().into_iter().for_each(|behind| behind.pending(medium, visit));
+    }
+
+    fn show(&self, at: &mut Inspection) -> bool {
+        match (self.behind().and_then(|behind| behind.get(at.key)), self.rows().peek(at.key, at.now)) {
+            (Some(cell), _) => at.content(&cell.content, Keeping::Unwritten),
+            (None, Some(cell)) => at.cached(&cell.content),
+            (None, None) => {}
+        }
+        true
     }
 }

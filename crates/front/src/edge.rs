@@ -22,7 +22,7 @@ use faultline_call::row_cache::{Room, RowCache};
 use faultline_engine::SimTime;
 use faultline_engine::table::Table;
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, Ticket};
-use faultline_workload::holding::{Custody, Held, Holder, Medium, Visit, visit_writes};
+use faultline_workload::holding::{Custody, Held, Holder, Inspection, Medium, Visit, visit_writes};
 use faultline_workload::operation::{
     Cause, Cell, KeyId, OperationId, OperationKind, Outcome, Request, Response, Selected, ServedBy,
 };
@@ -60,29 +60,7 @@ struct Passed {
     ticket: Ticket,
 }
 
-/// What an edge has done since it started.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct EdgeCounts {
-    /// Reads that it answered from its copy, that waited for another one, and that it passed on.
-    pub hits: u64,
-    pub joined: u64,
-    pub misses: u64,
-    /// All requests, and the payload of all answers.
-    pub requests: u64,
-    pub bytes: u64,
-}
-
-impl EdgeCounts {
-    pub fn plus(self, other: EdgeCounts) -> EdgeCounts {
-        EdgeCounts {
-            hits: self.hits + other.hits,
-            joined: self.joined + other.joined,
-            misses: self.misses + other.misses,
-            requests: self.requests + other.requests,
-            bytes: self.bytes + other.bytes,
-        }
-    }
-}
+pub use faultline_describe::status::EdgeCounts;
 
 #[derive(Clone)]
 pub struct Edge {
@@ -344,5 +322,12 @@ impl Holder for Edge {
 
     fn pending(&self, _medium: Medium<()>, visit: Visit) {
         visit_writes(self.passed.iter().map(|(_, passed)| &passed.request), Custody::InTransit, visit);
+    }
+
+    fn show(&self, at: &mut Inspection) -> bool {
+        if let Some(cell) = self.rows().peek(at.key, at.now) {
+            at.cached(&cell.content);
+        }
+        true
     }
 }

@@ -26,6 +26,12 @@ pub struct Journal {
 }
 
 impl Journal {
+    /// The journal on a disk, or an empty one if nothing was written yet.
+    pub(crate) fn on(disk: &dyn std::any::Any) -> &Journal {
+        static EMPTY: Journal = Journal::EMPTY;
+        disk.downcast_ref().unwrap_or(&EMPTY)
+    }
+
     pub const EMPTY: Journal = Journal {
         messages: BTreeMap::new(),
         dead_letters: 0,

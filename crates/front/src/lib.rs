@@ -13,6 +13,7 @@ pub mod balancer;
 pub mod cache;
 pub mod consumer;
 mod courses;
+mod describe;
 pub mod edge;
 pub mod feed;
 pub mod gate;

@@ -21,7 +21,7 @@ use crate::settings::CacheNodes;
 use faultline_engine::custody::Report;
 use faultline_engine::{Context, Distribution, NodeId, SimDuration, SimTime, Stream};
 use faultline_event_log::settings::Sync;
-use faultline_workload::holding::{Custody, Held, Holder, Medium, Visit};
+use faultline_workload::holding::{Custody, Held, Holder, Inspection, Keeping, Medium, Visit};
 use faultline_workload::operation::{
     Cause, Cell, KeyId, Number, OperationKind, Request, Response, ServedBy, Versioned,
 };
@@ -275,6 +275,16 @@ impl Holder for MemoryStore {
 
     fn shard(&self) -> Option<u16> {
         self.pair.map(|(first, _)| first.0)
+    }
+
+    fn show(&self, at: &mut Inspection) -> bool {
+        if !self.is_for(at.node, at.key) {
+            return false;
+        }
+        let durable = Journal::on(at.disk).rows.get(&at.key).map(|cell| cell.content).unwrap_or_default();
+        let shown = if at.is_up { MemoryStore::row(self, at.key, at.now).content } else { durable };
+        at.content(&shown, if durable == shown { Keeping::Durable } else { Keeping::InMemory });
+        true
     }
 }
 

@@ -21,7 +21,7 @@ use crate::message::{FrontEvent, FrontHost, FrontTimer, FrontToken};
 use faultline_engine::custody::{Release, Report};
 use faultline_engine::{Context, Distribution, NodeId, SimDuration, SimTime, Stream, Ticket};
 use faultline_workload::data::{Carried, Kinds};
-use faultline_workload::holding::{Custody, Holder, Medium, Visit, visit_writes};
+use faultline_workload::holding::{Custody, Holder, Inspection, Keeping, Medium, Value, Visit, visit_writes};
 use faultline_workload::operation::{Cause, KeyId, Request, Response, ServedBy, Versioned};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
@@ -254,5 +254,21 @@ impl Holder for Queue {
             }
             Medium::Disk(journal) => visit_writes(journal.messages.values(), Custody::Buffered, visit),
         }
+    }
+
+    fn show(&self, at: &mut Inspection) -> bool {
+        let messages: Vec<&Request> = match at.is_up {
+            true => self.messages().map(|(_, event)| event).collect(),
+            false => Journal::on(at.disk).messages.values().collect(),
+        };
+        let key = at.key;
+        for value in messages
+            .into_iter()
+            .filter(|event| event.key == key)
+            .filter_map(|event| Value::of_request(event, false))
+        {
+            at.push(value, Keeping::Logged { is_committed: true });
+        }
+        false
     }
 }

@@ -19,7 +19,7 @@ use crate::settings::CacheNodes;
 use faultline_engine::custody::Report;
 use faultline_engine::table::Table;
 use faultline_engine::{Context, Distribution, NodeId, SimDuration, SimTime, Stream};
-use faultline_workload::holding::{Custody, Held, Holder, Medium, Visit, visit_writes};
+use faultline_workload::holding::{Custody, Held, Holder, Inspection, Keeping, Medium, Visit, visit_writes};
 use faultline_workload::operation::{Cause, Cell, KeyId, OperationId, Request, Response, ServedBy};
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
@@ -209,5 +209,17 @@ impl Holder for IndexNode {
             }
             Medium::Disk(journal) => visit_writes(journal.messages.values(), Custody::Buffered, visit),
         }
+    }
+
+    fn show(&self, at: &mut Inspection) -> bool {
+        let (key, is_up) = (at.key, at.is_up);
+        if self.shard_of(key) != at.node {
+            return false;
+        }
+        let rows = if is_up { &self.rows } else { &Journal::on(at.disk).rows };
+        rows.get(&key).into_iter().for_each(|cell| at.content(&cell.content, Keeping::Durable));
+        let waiting = self.unrefreshed().filter(|write| is_up && write.key == key);
+        waiting.for_each(|write| at.content(&write.written_blindly(1), Keeping::Unapplied));
+        true
     }
 }

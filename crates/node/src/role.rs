@@ -5,7 +5,6 @@
 mod connection;
 mod dispatch;
 mod holding;
-mod waiting;
 
 use super::message::{Control, Image, Message, Output, Timer, Token};
 use dispatch::deliver;
@@ -75,6 +74,11 @@ pub enum Role {
 }
 
 impl Role {
+    /// For each user's request that waits at this node, the node that it waits for. Workers keep no user waiting.
+    pub fn awaited(&self, own: NodeId) -> Vec<NodeId> {
+        crate::describe::node(self).awaited(own)
+    }
+
     pub fn as_broker(&self) -> Option<&Broker> {
         match self {
             Role::Broker(broker) => Some(broker),

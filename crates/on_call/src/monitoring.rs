@@ -9,8 +9,8 @@
 //! - A complaint stands for what the checkers found at that moment. Real users notice later, or never.
 
 use super::signal::{Dashboard, Metric, READING_MS};
-use faultline_cluster::role::Role;
 use faultline_cluster::run::ClusterRun;
+use faultline_describe::status::Belief;
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_measure::recorder::Counts;
 use faultline_scenario::fault::Selector;
@@ -184,12 +184,7 @@ fn read_machine(
         (Metric::ClockError, body.wall_clock_error_ns(run.world().now()).unsigned_abs() as f64 / 1e6),
     ];
     readings.extend(readings_of_role(run, node, &mut counters.retries));
-    if let Some(server) =
-        run.world().process(node).as_mysql().filter(|_| run.recorder().transactions.is_some())
-    {
-        readings.push((Metric::LockWaits, server.blocked_statements().count() as f64));
-        readings.push((Metric::Prepared, server.prepared().len() as f64));
-    }
+
     let answers = !body.is_down() && !body.is_paused();
     for (metric, reading) in readings {
         dashboard.read(metric, (answers && !reading.is_nan()).then_some(reading));
@@ -211,60 +206,57 @@ fn answers_ping(run: &ClusterRun, from: NodeId, to: NodeId) -> bool {
 
 /// The same metrics at every reading of a node.
 fn readings_of_role(run: &ClusterRun, node: NodeId, retries: &mut u64) -> Vec<(Metric, f64)> {
-    match run.world().process(node) {
-        Role::MySql(server) => vec![
-            (Metric::Transactions, server.executed().sequence as f64),
-            // Without its primary, a replica cannot know how far it is behind.
-            (Metric::Lag, run.lag_of(node).unwrap_or(if server.is_primary() { 0.0 } else { f64::NAN })),
-            (Metric::GivenUp, server.errant() as f64),
-        ],
-        Role::Ring(ring) => {
-            vec![(Metric::UnderWay, ring.in_flight() as f64), (Metric::Hints, ring.hints().len() as f64)]
+    let described = run.node(node);
+    let mut readings = Vec::new();
+    if let Some(server) = described.server() {
+        // Without its primary, a replica cannot know how far it is behind.
+        let lag = run.lag_of(node).unwrap_or(if server.is_primary { 0.0 } else { f64::NAN });
+        readings.extend([
+            (Metric::Transactions, server.executed as f64),
+            (Metric::Lag, lag),
+            (Metric::GivenUp, server.errant as f64),
+        ]);
+        if run.recorder().transactions.is_some() {
+            readings.push((Metric::LockWaits, described.blocked_statements().len() as f64));
+            readings.push((Metric::Prepared, server.prepared as f64));
         }
-        Role::Service(service) => vec![
-            (Metric::UnderWay, service.in_flight() as f64),
-            (Metric::Retries, grown(retries, service.retries()) * READINGS_PER_S),
-        ],
-        Role::Cache(cache) => vec![
-            (Metric::Rows, cache.rows().len() as f64),
-            (Metric::Unwritten, cache.behind().map_or(0, |behind| behind.len()) as f64),
-        ],
-        Role::Consumer(worker) => vec![
-            (Metric::Partitions, worker.partitions().count() as f64),
-            (Metric::Waiting, worker.behind() as f64),
-        ],
-        Role::Worker(worker) => vec![(Metric::Partitions, worker.partitions().count() as f64)],
-        Role::LoadBalancer(balancer) => vec![(Metric::UnderWay, balancer.in_flight() as f64)],
-        Role::QueryProxy(proxy) => vec![(Metric::UnderWay, proxy.in_flight() as f64)],
-        Role::ShardProxy(proxy) => vec![(Metric::UnderWay, proxy.in_flight() as f64)],
-        _ => Vec::new(),
     }
+    let gauges = described.gauges();
+    let count = |count: Option<usize>| count.map(|count| count as f64);
+    let gauges = [
+        (Metric::UnderWay, count(gauges.in_flight)),
+        (Metric::Hints, count(gauges.hints)),
+        (Metric::Retries, gauges.call_retries.map(|now| grown(retries, now) * READINGS_PER_S)),
+        (Metric::Rows, count(gauges.cached_rows)),
+        (Metric::Unwritten, count(gauges.unwritten_rows)),
+        (Metric::Partitions, count(gauges.assigned_partitions)),
+        (Metric::Waiting, gauges.consumer_lag.map(|events| events as f64)),
+    ];
+    readings.extend(gauges.into_iter().filter_map(|(metric, reading)| Some((metric, reading?))));
+    readings
 }
 
 /// What a process believes, as it would write it to its log.
 fn note_of_role(run: &ClusterRun, node: NodeId) -> Option<String> {
-    match run.world().process(node) {
-        Role::MySql(server) if let Some(raft) = server.raft() => {
-            Some(faultline_session::sql_words::raft_state(raft))
-        }
-        Role::MySql(server) if server.is_primary() => {
-            Some(text!("on_call.log.primary", is_alone = server.is_degraded()))
-        }
-        Role::MySql(server) => Some(text!("on_call.log.replica", takes_copy = server.is_restoring())),
-        Role::Ring(ring) => {
-            let dead = ring.gossip().believed_dead().map(|peer| ring.settings().nodes[usize::from(peer)]);
-            listed(run, dead).map(|machines| text!("on_call.log.dead", machines))
-        }
-        Role::Config(config) if config.leads(run.world().body(node).clock(run.world().now())) => {
-            let silent = config.health().iter().filter(|health| health.missed > 0).map(|health| health.node);
+    if let Some(server) = run.node(node).server() {
+        return Some(match server.raft {
+            Some(raft) => faultline_session::sql_words::raft_words(raft),
+            None if server.is_primary => text!("on_call.log.primary", is_alone = server.is_degraded),
+            None => text!("on_call.log.replica", takes_copy = server.is_restoring),
+        });
+    }
+    match run.node(node).belief(run.time_at(node))? {
+        Belief::Dead(dead) => listed(run, dead).map(|machines| text!("on_call.log.dead", machines)),
+        Belief::MissedChecks(servers) => {
+            let silent = servers.into_iter().filter(|(_, missed)| *missed > 0.0).map(|(server, _)| server);
             listed(run, silent).map(|machines| text!("on_call.log.unhealthy", machines))
         }
-        Role::LoadBalancer(balancer) => listed(run, balancer.out(run.world().now()))
-            .map(|machines| text!("on_call.log.left_out", machines)),
-        Role::ShardProxy(proxy) => {
-            listed(run, [proxy.entry().primary]).map(|machine| text!("on_call.log.writes_to", machine))
+        Belief::Backends { left_out, .. } => {
+            listed(run, left_out).map(|machines| text!("on_call.log.left_out", machines))
         }
-        _ => None,
+        Belief::Primary(primary) => {
+            listed(run, [primary]).map(|machine| text!("on_call.log.writes_to", machine))
+        }
     }
 }
 

@@ -1,6 +1,5 @@
 //! Derived copies, and the figures that only some kinds of part have.
 
-use faultline_cluster::role::Role;
 use faultline_cluster::run::ClusterRun;
 use faultline_scenario::kind::Kind;
 use serde::Serialize;
@@ -125,23 +124,14 @@ pub(super) fn parts(run: &ClusterRun) -> BTreeMap<String, PartReport> {
             hit_share: edges
                 .map(|edges| edges.hits as f64 / (edges.hits + edges.joined + edges.misses).max(1) as f64),
             dead_letters: nodes().find_map(|node| {
-                Some(
-                    world
-                        .process(node)
-                        .as_queue()?
-                        .dead_letters()
-                        .max(world.body(node).disk().image().journal().dead_letters),
-                )
+                Some(run.node(node).gauges().dead_letters?.max(run.disk_of(node).dead_letters))
             }),
             rate_limit: limit.map(|ledger| RateLimitReport {
                 limit: ledger.limit,
                 passed_max: ledger.most,
                 excess: ledger.excess(),
             }),
-            processes: nodes().find_map(|node| match world.process(node) {
-                Role::Autoscaler(autoscaler) => Some(autoscaler.running() as u32),
-                _ => None,
-            }),
+            processes: nodes().find_map(|node| Some(run.node(node).gauges().processes? as u32)),
         }
     };
     (0..design.parts.len()).map(|place| (design.parts[place].key.clone(), part(place))).collect()

@@ -1,7 +1,6 @@
 //! What a report says of a counting service.
 
 use super::run_report::{Latency, latency};
-use faultline_cluster::role::Role;
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::SimTime;
 use serde::Serialize;
@@ -89,10 +88,9 @@ impl ServiceReport {
         let asked_for = counts.pages - counts.pages_remembered;
         let per_page = |queries: u64| (asked_for > 0).then(|| queries as f64 / asked_for as f64);
         let stored = run.stored_of_service();
-        let object_store_bytes = world.node_ids().map(|node| match world.process(node) {
-            Role::ObjectStore(store) => store.stored_bytes(),
-            _ => 0,
-        });
+        let object_stores =
+            world.node_ids().map(|node| run.node(node)).filter(|node| node.archive().is_some());
+        let object_store_bytes = object_stores.map(|store| store.billed_bytes());
         let database_mb = stored.database_bytes as f64 / 1e6;
         let object_store_mb = object_store_bytes.sum::<u64>() as f64 / 1e6;
         let hours = now.0 as f64 / NANOS_PER_HOUR;

@@ -1,7 +1,7 @@
 //! What a report says of a ring's log-structured stores.
 
 use faultline_cluster::run::ClusterRun;
-use faultline_ring::storage::{StorageCounts, Store};
+use faultline_describe::status::{StorageCounts, StorageStatus};
 use serde::Serialize;
 
 /// All stores of a ring, each since its node's last start.
@@ -31,9 +31,8 @@ pub struct StorageReport {
 impl StorageReport {
     /// None where there are no stores.
     pub fn of(run: &ClusterRun) -> Option<StorageReport> {
-        let world = run.world();
-        let nodes = world.node_ids().filter_map(|node| world.process(node).as_ring());
-        let stores: Vec<&Store> = nodes.filter_map(|node| node.store_on_disk()).collect();
+        let stores: Vec<StorageStatus> =
+            run.world().node_ids().filter_map(|node| run.node(node).storage()).collect();
         if stores.is_empty() {
             return None;
         }
@@ -42,7 +41,7 @@ impl StorageReport {
         let (flushed, compacted) = (sum(|counts| counts.flushed_bytes), sum(|counts| counts.compacted_bytes));
         let (hits, misses) = (sum(|counts| counts.cache_hits), sum(|counts| counts.cache_misses));
         Some(StorageReport {
-            tables_max: stores.iter().map(|store| store.tables().len() as u64).max().unwrap_or(0),
+            tables_max: stores.iter().map(|store| store.tables as u64).max().unwrap_or(0),
             flushes: sum(|counts| counts.flushes),
             flushed_mb: flushed as f64 / 1e6,
             compactions: sum(|counts| counts.compactions),
@@ -50,7 +49,7 @@ impl StorageReport {
             write_amplification: share(flushed + compacted, flushed),
             tables_per_read: share(sum(|counts| counts.tables_read), sum(|counts| counts.reads)),
             cache_hits_share: share(hits, hits + misses),
-            pending_compactions: stores.iter().map(|store| u64::from(store.pending_compactions())).sum(),
+            pending_compactions: stores.iter().map(|store| u64::from(store.pending_compactions)).sum(),
             tombstones_dropped: sum(|counts| counts.tombstones_dropped),
             writes_stalled: sum(|counts| counts.writes_stalled),
             writes_dropped: sum(|counts| counts.writes_dropped),

@@ -14,6 +14,7 @@
 //! `crates/report/tests/suite/service.rs`.
 
 pub mod collector;
+mod describe;
 mod endpoints;
 pub mod hot_videos;
 pub mod message;

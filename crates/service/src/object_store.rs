@@ -21,7 +21,7 @@ use super::worker::checkpoint::Checkpoint;
 use faultline_engine::custody::Report;
 use faultline_engine::{Context, NodeId, PagedVec, PendingTable, SimDuration, Stream};
 use faultline_workload::generator::Traffic;
-use faultline_workload::holding::{Custody, Held, Holder, Medium, Visit};
+use faultline_workload::holding::{Custody, Held, Holder, Inspection, Keeping, Medium, Visit};
 use faultline_workload::operation::{Cell, KeyId, Number, Request, Response, ServedBy, Versioned};
 use faultline_workload::tally::Tally;
 use std::rc::Rc;
@@ -329,5 +329,13 @@ impl Holder for ObjectStore {
         if content.version > 0 {
             visit(Held::new(key, content, Custody::Table));
         }
+    }
+
+    fn show(&self, at: &mut Inspection) -> bool {
+        let is_store = !at.stored_as.is_empty() && !at.is_tally;
+        if is_store {
+            at.content(&ObjectStore::row(self, at.key).content, Keeping::Durable);
+        }
+        is_store
     }
 }

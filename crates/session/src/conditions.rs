@@ -5,9 +5,9 @@
 
 use super::answers::{RATE_SPAN, last_second, percent};
 use super::frame::{Condition, PartFrame, WireFrame};
-use faultline_cluster::role::Role;
 use faultline_cluster::root_cause::{RootCause, Trouble};
 use faultline_cluster::run::ClusterRun;
+use faultline_describe::status::Usage;
 use faultline_engine::NodeId;
 use faultline_measure::load::FULL;
 use faultline_measure::written::whole;
@@ -53,7 +53,7 @@ impl<'a> Conditions<'a> {
         let own = self.cause.filter(|cause| cause.node == node).map(|cause| cause.trouble);
         let is_slowed = body.slow_factor() > 1.0 || body.disk_slow_factor() > 1.0;
         match (run.outage_of(node), own) {
-            _ if run.world().process(node).as_client().is_some() => Condition::Calm,
+            _ if run.node(node).profile().is_client => Condition::Calm,
             (Some(Trouble::Starting), _) => Condition::Recovering,
             (Some(Trouble::Paused), _) => Condition::Stalled,
             (Some(_), _) => Condition::Down,
@@ -244,31 +244,24 @@ impl<'a> Conditions<'a> {
 
     /// What a provider gets, and how many processes an autoscaler runs; none for other parts.
     fn work(&self, part: usize) -> Option<String> {
-        self.nodes_of(part).find_map(|node| match self.run.world().process(node) {
-            Role::ThirdParty(_) => Some(text!("part.calls", rate = rounded(self.arriving(part)))),
-            role @ Role::Autoscaler(_) => Some(super::front_words::state_words(role, self.run.world().now())),
-            _ => None,
+        self.nodes_of(part).find_map(|node| match self.run.node(node).usage(self.run.world().now()) {
+            Usage::Calls(_) => Some(text!("part.calls", rate = rounded(self.arriving(part)))),
+            Usage::Machines(_) => super::activity_words::of_node(self.run, node),
+            Usage::Nothing | Usage::Edge(_) | Usage::Objects { .. } => None,
         })
     }
 
     /// Workers that wait for others run out of threads while their cores are idle; none where the cores are busier.
     fn threads(&self, part: usize, load: f32) -> Option<String> {
-        let workers =
-            self.nodes_of(part).filter(|node| self.run.world().process(*node).as_consumer().is_some());
+        let workers = self.nodes_of(part).filter(|node| self.run.node(*node).gauges().events_done.is_some());
         let share = workers.map(|node| self.run.pool_share(node)).reduce(f32::max)?;
         (share > load.max(0.05)).then(|| text!("part.threads", percent = (share * 20.0).round() * 5.0))
     }
 
     /// How much of what it was asked a cache has answered since its start; none for other parts.
     fn hits(&self, part: usize) -> Option<String> {
-        let (hits, misses) =
-            self.nodes_of(part).fold((0, 0), |(hits, misses), node| match self.run.world().process(node) {
-                Role::Cache(cache) => (hits + cache.rows().hits, misses + cache.rows().misses),
-                Role::Edge(edge) => {
-                    (hits + edge.counts.hits, misses + edge.counts.joined + edge.counts.misses)
-                }
-                _ => (hits, misses),
-            });
+        let lookups = self.nodes_of(part).filter_map(|node| self.run.node(node).gauges().lookups);
+        let (hits, misses) = lookups.fold((0, 0), |sum, (hits, misses)| (sum.0 + hits, sum.1 + misses));
         (hits + misses > 0).then(|| {
             text!("said.state.answers", share = (100 * hits + (hits + misses) / 2) / (hits + misses))
         })

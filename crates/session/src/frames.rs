@@ -1,5 +1,6 @@
 //! Builds what the page draws of one moment.
 
+use super::activity_words;
 use super::answers::{last_second, lately, share, slower};
 use super::conditions::Conditions;
 use super::copy_figures::CopyFigures;
@@ -18,6 +19,9 @@ use faultline_cluster::counted::{PartitionNow, ViewOutcome};
 use faultline_cluster::message::{CLASS_REQUEST, CLASS_RESPONSE};
 use faultline_cluster::role::Role;
 use faultline_cluster::run::{Bucket, ClusterRun};
+use faultline_describe::Describe;
+use faultline_describe::activity::Activity;
+use faultline_describe::status::{Belief, Time};
 use faultline_engine::node::Body;
 use faultline_engine::random::mix;
 use faultline_engine::world::InFlight;
@@ -25,15 +29,10 @@ use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_event_log::message::{CLASS_FETCHED, CLASS_GROUP, CLASS_LOG_REPLICATION, CLASS_PRODUCED};
 use faultline_front::message::{CLASS_CHECK, CLASS_LOOKED_UP};
 use faultline_ring::message::{CLASS_GOSSIP, CLASS_READ_RESPONSE, CLASS_REPAIR, CLASS_WRITE_ACKNOWLEDGEMENT};
-use faultline_ring::place::Move;
-use faultline_ring::ring_node::RingNode;
 use faultline_scenario::fault::FaultSpec;
 use faultline_service::message::CLASS_OBJECT_REPLY;
-use faultline_sql::config_service::ConfigService;
 use faultline_sql::message::{CLASS_CONTROL, CLASS_REPLICATION, CLASS_REPLY};
-use faultline_sql::mysql::{MySql, Standing};
 use faultline_sql::query_proxy::QueryProxy;
-use faultline_sql::shard_proxy::ShardProxy;
 use faultline_texts::text;
 
 /// Stopped messages are shown for this long.
@@ -222,13 +221,9 @@ fn partition_frame(partition: &PartitionNow) -> PartitionFrame {
 fn node_frame(run: &ClusterRun, node: NodeId, conditions: &Conditions) -> NodeFrame {
     let world = run.world();
     let body = world.body(node);
-    let process = world.process(node);
-    let is_client = process.as_client().is_some();
-    let machine = body.machine();
-    // What matters of a worker are the rows that wait to be written.
-    let rows = process.as_worker().map(|worker| (worker.waiting_rows(), worker.room_for_rows()));
-    let (queue, queue_limit) = match rows {
-        Some(((memory, disk), room)) => ((memory + disk) as u32, room as u32),
+    let (described, machine) = (run.node(node), body.machine());
+    let (queue, queue_limit) = match described.gauges().own_queue {
+        Some((length, limit)) => (length as u32, limit as u32),
         None => (machine.queue_len() as u32, machine.queue_limit),
     };
     NodeFrame {
@@ -236,50 +231,37 @@ fn node_frame(run: &ClusterRun, node: NodeId, conditions: &Conditions) -> NodeFr
         is_cause: conditions.is_cause(node),
         up: !body.is_down(),
         switched_off: body.is_switched_off(),
-        recovers: server(run, node).is_some_and(|server| server.is_recovering() || server.is_restoring()),
+        recovers: !body.is_down()
+            && described.server().is_some_and(|server| server.is_recovering || server.is_restoring),
         paused: body.is_paused(),
         slow: body.slow_factor() > 1.0 || body.disk_slow_factor() > 1.0,
         clock_offset_ns: body.wall_clock_error_ns(world.now()),
         queue,
         queue_limit,
-        load: if is_client { 0.0 } else { run.loads()[node.index()] },
-        state: state_words(run, node),
-        primary: takes_writes(run, node)
-            || config(run, node).is_some_and(|config| config.leads(body.clock(world.now()))),
+        load: if described.profile().is_client { 0.0 } else { run.loads()[node.index()] },
+        state: down_words(body)
+            .map(String::from)
+            .or_else(|| activity_words::of_node(run, node))
+            .unwrap_or_default(),
+        primary: leads(run, node),
         conflict: is_in_conflict(run, node),
         arc: arc(run, node),
-        believes_dead: process.as_ring().map_or_else(Vec::new, |ring| {
-            let dead = ring.gossip().believed_dead().take(DOUBTED_SHOWN_MAX);
-            dead.map(|peer| ring.settings().nodes[usize::from(peer)].0).collect()
-        }),
+        believes_dead: match described.belief(run.time_at(node)) {
+            Some(Belief::Dead(dead)) => dead.iter().take(DOUBTED_SHOWN_MAX).map(|peer| peer.0).collect(),
+            _ => Vec::new(),
+        },
     }
 }
 
-/// The MySQL server of a node that is up.
-fn server(run: &ClusterRun, node: NodeId) -> Option<&MySql> {
-    run.world().process(node).as_mysql().filter(|_| !run.world().body(node).is_down())
-}
-
-/// The configuration service's node, if it is up.
-fn config(run: &ClusterRun, node: NodeId) -> Option<&ConfigService> {
-    run.world().process(node).as_config().filter(|_| !run.world().body(node).is_down())
-}
-
-/// Whether it believes that it is primary and may write: a lease that ran out fences it.
-fn takes_writes(run: &ClusterRun, node: NodeId) -> bool {
-    server(run, node).is_some_and(|server| {
-        server.is_primary() && server.holds_lease(run.world().body(node).clock(run.world().now()))
-    })
+/// Whether a node is up and acts as a leader.
+fn leads(run: &ClusterRun, node: NodeId) -> bool {
+    !run.world().body(node).is_down() && run.node(node).leads(run.time_at(node).clock)
 }
 
 /// Whether it is one of several primaries of its shard. Of two Raft leaders, only one can commit.
 fn is_in_conflict(run: &ClusterRun, node: NodeId) -> bool {
-    let Some(server) = run.world().process(node).as_mysql().filter(|server| server.raft().is_none()) else {
-        return false;
-    };
-    let others =
-        || server.settings().first_map.shards[server.shard()].nodes.iter().filter(|other| **other != node);
-    takes_writes(run, node) && others().any(|other| takes_writes(run, *other))
+    let Some(server) = run.node(node).server().filter(|server| server.raft.is_none()) else { return false };
+    leads(run, node) && server.servers.iter().any(|other| *other != node && leads(run, *other))
 }
 
 /// Why no process listens at a node; none if one does.
@@ -292,146 +274,42 @@ pub(super) fn down_words(body: &Body<Role>) -> Option<&'static str> {
     })
 }
 
-/// What a node is now, in a few words; nothing where it is what it always is.
-fn state_words(run: &ClusterRun, node: NodeId) -> String {
-    let body = run.world().body(node);
-    if let Some(words) = down_words(body) {
-        return words.to_string();
-    }
-    match run.world().process(node) {
-        Role::MySql(server) => mysql_words(run, node, server),
-        Role::Ring(ring) => {
-            let dead = ring.gossip().believed_dead().count();
-            match standing(ring) {
-                Some((state, Some(done))) => {
-                    text!("said.state.done", state, done = format_args!("{:.0}", done * 100.0))
-                }
-                Some((words, None)) => words.to_string(),
-                None if dead == 0 => String::new(),
-                None => text!("said.state.believes_dead", nodes = dead),
-            }
-        }
-        Role::Config(config) => {
-            let version = config.map().version;
-            match (config.is_alone(), config.leads(body.clock(run.world().now())), config.follows()) {
-                (true, ..) => text!("said.state.map", version),
-                (_, true, _) => text!("said.state.leads_with_map", version),
-                (_, _, true) => text!("said.state.follows").to_string(),
-                _ => text!("said.state.seeks_majority").to_string(),
-            }
-        }
-        Role::QueryProxy(proxy) => query_proxy_words(proxy),
-        Role::ShardProxy(proxy) => shard_proxy_words(proxy),
-        Role::BackupStore(_) | Role::Client(_) => String::new(),
-        role @ (Role::LoadBalancer(_)
-        | Role::Service(_)
-        | Role::Cache(_)
-        | Role::Consumer(_)
-        | Role::Queue(_)
-        | Role::MemoryStore(_)
-        | Role::Autoscaler(_)) => super::front_words::state_words(role, run.world().now()),
-        _ => super::service_words::state_words(run, node),
-    }
-}
-
-/// How a node stands to its ring, if it is not simply a part of it, and how far it is with what it takes.
-pub(super) fn standing(ring: &RingNode) -> Option<(&'static str, Option<f64>)> {
-    let words = match ring.place(ring.index()).under_way() {
-        Some(Move::Leave) => text!("said.state.leaves"),
-        Some(_) => text!("said.state.joins"),
-        None if !ring.view().is_member(ring.index()) => text!("said.state.spare"),
-        None if ring.streamed().is_some() => text!("said.state.takes"),
-        None => return None,
-    };
-    Some((words, ring.streamed()))
-}
-
-fn mysql_words(run: &ClusterRun, node: NodeId, server: &MySql) -> String {
-    match server.standing() {
-        _ if server.is_recovering() => text!("said.state.recovers").to_string(),
-        _ if let Some(raft) = server.raft() => super::sql_words::raft_state(raft),
-        Standing::Primary if !server.holds_lease(run.world().body(node).clock(run.world().now())) => {
-            text!("said.state.no_lease").to_string()
-        }
-        Standing::Primary if server.is_held() => text!("said.state.held").to_string(),
-        Standing::Primary if server.stands_by() => text!("said.state.stands_by").to_string(),
-        Standing::Primary if server.is_degraded() => text!("said.state.degraded").to_string(),
-        Standing::Primary => text!("said.state.primary", epoch = server.epoch()),
-        _ if server.is_diverged() => text!("said.state.diverged").to_string(),
-        _ if server.is_restoring() => text!("said.state.takes_copy").to_string(),
-        Standing::Replica { source: None } => text!("said.state.waits").to_string(),
-        Standing::Replica { .. } => match run.lag_of(node) {
-            Some(lag) if lag >= 1_000.0 => {
-                text!("said.state.behind", time = format_args!("{:.1} s", lag / 1_000.0))
-            }
-            Some(lag) if lag >= 1.0 => text!("said.state.behind", time = format_args!("{lag:.0} ms")),
-            Some(_) => text!("said.state.replica").to_string(),
-            None => text!("said.state.no_primary").to_string(),
-        },
-    }
-}
-
-fn query_proxy_words(proxy: &QueryProxy) -> String {
-    let kept = proxy.buffered();
-    let keeps = (kept > 0).then(|| text!("said.state.keeps_back", kept));
-    let breaker = broken_shards(proxy).map(|shards| text!("said.state.breaker_open", shards));
-    let words: Vec<String> = keeps.into_iter().chain(breaker).collect();
-    words.join(", ")
-}
-
 /// The shards that a query proxy does not ask now, in words.
 pub fn broken_shards(proxy: &QueryProxy) -> Option<String> {
-    let mut broken = proxy.broken_shards();
-    let first = broken.next()?;
-    let others = broken.count();
-    Some(match proxy.map().label(first) {
-        Some(range) if others == 0 => range,
-        _ => text!("said.state.shards", shards = others + 1),
-    })
+    let Activity::Routing { broken, .. } = proxy.activity(Time::default())? else { return None };
+    broken.map(activity_words::broken_shards)
 }
 
-fn shard_proxy_words(proxy: &ShardProxy) -> String {
-    match proxy.waiting() {
-        0 => String::new(),
-        waiting => text!("said.state.connections", used = proxy.connections_in_use(), waiting),
-    }
-}
-
-/// The arc round a node: health checks that the leader of the configuration service missed, the highest suspicion that a
-/// neighbour that still trusts it has of it, or how soon a worker puts its partitions aside.
+/// The arc round a node: the health checks that it has missed, the highest suspicion of a neighbour that still trusts it, or the
+/// time since its last checkpoint.
 fn arc(run: &ClusterRun, node: NodeId) -> Option<(f32, ArcKind)> {
-    let world = run.world();
-    match world.process(node) {
-        Role::MySql(_) => {
-            let configs = world.node_ids().filter_map(|other| config(run, other));
-            let leaders = configs.filter(|config| config.leads(world.now()));
-            let mut missed = leaders.filter_map(|config| {
-                let health = config.health().iter().find(|health| health.node == node)?;
-                Some(health.missed as f32 / config.threshold() as f32)
-            });
-            missed.next().filter(|share| *share > 0.0).map(|share| (share.min(1.0), ArcKind::HealthCheck))
-        }
-        Role::Ring(ring) => {
-            let settings = ring.settings();
-            let now = world.now();
-            let neighbours = &settings.membership.neighbours[usize::from(ring.index())];
-            let suspicion = neighbours
-                .iter()
-                .filter_map(|neighbour| {
-                    let other = settings.nodes[usize::from(*neighbour)];
-                    let up = !world.body(other).is_down();
-                    world.process(other).as_ring().filter(|_| up)
-                })
-                .filter_map(|other| other.gossip().belief(ring.index(), now))
-                .map(|belief| belief.suspicion)
-                .fold(0.0, f64::max);
-            let share = suspicion as f32;
-            // Below a quarter it is the ordinary wait for the next rumour.
-            (share > 0.25).then_some((share, ArcKind::Suspicion))
-        }
-        Role::Worker(worker) => Some((worker.checkpoint_share(world.now())? as f32, ArcKind::Checkpoint)),
-        _ => None,
+    let (world, described) = (run.world(), run.node(node));
+    let (now, is_up) = (world.now(), |node: &NodeId| !world.body(*node).is_down());
+    if described.server().is_some() {
+        let controllers = world
+            .node_ids()
+            .filter(is_up)
+            .map(|other| run.node(other))
+            .filter(|other| other.profile().is_controller);
+        let mut missed = controllers.filter_map(|controller| {
+            let Belief::MissedChecks(servers) = controller.belief(Time { now, clock: now })? else {
+                return None;
+            };
+            servers.into_iter().find(|(server, _)| *server == node).map(|(_, share)| share)
+        });
+        return missed
+            .next()
+            .filter(|share| *share > 0.0)
+            .map(|share| (share.min(1.0), ArcKind::HealthCheck));
     }
+    if let Some((member, watchers)) = described.watchers() {
+        let suspicions =
+            watchers.into_iter().filter(is_up).filter_map(|watcher| run.node(watcher).suspicion(member, now));
+        let share = suspicions.fold(0.0, f64::max) as f32;
+        // Below a quarter it is the ordinary wait for the next rumour.
+        return (share > 0.25).then_some((share, ArcKind::Suspicion));
+    }
+    Some((described.checkpoint_share(now)? as f32, ArcKind::Checkpoint))
 }
 
 /// A sample of the messages under way, and how many there are. Which ones are in

@@ -10,6 +10,7 @@
 //! [`replay`] recorded traffic; [`lanes`] spreads a run over several workers.
 
 pub mod active;
+mod activity_words;
 pub mod answers;
 pub mod behaviour;
 pub mod bill;
@@ -22,6 +23,7 @@ pub mod driver;
 pub mod ending;
 #[doc(hidden)]
 pub mod extras;
+mod fact_words;
 pub mod frame;
 pub mod frames;
 mod front_words;

@@ -227,15 +227,14 @@ impl Narrator {
                 (Severity::Warning, text!("said.unattended", node = name(run, *node)))
             }
             Notable::NoLeader { node } => {
-                let server = run.world().process(*node).as_mysql()?;
-                let (shard, servers) =
-                    (shard_name(run, &self.ranges, server.shard() as u8), server.servers().len());
-                let voters = server.raft().map_or(servers, |raft| raft.voters().count());
+                let server = run.node(*node).server()?;
+                let shard = shard_name(run, &self.ranges, server.shard as u8);
+                let voters = server.raft.map_or(server.servers.len(), |raft| raft.voters.count());
                 let stands = |node: &&NodeId| {
-                    let raft = run.world().process(**node).as_mysql().and_then(|server| server.raft());
+                    let raft = run.node(**node).server().and_then(|server| server.raft);
                     !run.world().body(**node).is_down() && raft.is_some_and(|raft| raft.is_candidate())
                 };
-                let said = match server.servers().iter().filter(stands).count() {
+                let said = match server.servers.iter().filter(stands).count() {
                     candidates if candidates > voters / 2 => text!("said.split_vote", shard, candidates),
                     _ => text!("said.no_leader", shard, majority = voters / 2 + 1, voters),
                 };

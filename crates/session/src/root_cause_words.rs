@@ -64,12 +64,11 @@ pub fn advice(run: &ClusterRun, cause: &RootCause) -> String {
     };
     let has_checks = |caller: &Content| matches!(caller, Content::LoadBalancer(balancer) if balancer.health_check.is_some());
     // Only a primary that waits for it can lead from one server to another.
-    let holds_up_commits =
-        cause.through.last().is_some_and(|last| run.world().process(*last).as_mysql().is_some());
-    let is_raft = |node| run.world().process(node).as_mysql().is_some_and(|server| server.raft().is_some());
+    let holds_up_commits = cause.through.last().is_some_and(|last| run.node(*last).server().is_some());
+    let is_raft = |node| run.node(node).server().is_some_and(|server| server.raft.is_some());
     let parts_raft =
         matches!(cause.trouble, Trouble::CutOff { from } if is_raft(from) && is_raft(cause.node));
-    let is_promoted = run.world().process(cause.node).as_mysql().is_some_and(|server| server.is_primary());
+    let is_promoted = run.node(cause.node).server().is_some_and(|server| server.is_primary);
     match (cause.trouble, seat.post, content) {
         _ if let Some(stuck) = run.stuck_locks() => match stuck {
             StuckLocks::Idle(_) => text!("ending.next.idle-locks").to_string(),

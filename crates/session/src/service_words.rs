@@ -1,141 +1,12 @@
-//! What the parts of a counting service are and do, in words: for the picture, the inspector and the narrator.
+//! The events of event logs and of the counting service, in words.
 
 use super::frame::Severity;
 use super::narrator::name;
-use faultline_cluster::role::Role;
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::NodeId;
-use faultline_event_log::broker::{Broker, BrokerRole};
 use faultline_event_log::message::LogEvent;
 use faultline_service::message::ServiceEvent;
-use faultline_service::worker::Worker;
-use faultline_service::worker::scaling::Standing;
 use faultline_texts::text;
-
-/// In a few words.
-pub fn state_words(run: &ClusterRun, node: NodeId) -> String {
-    match run.world().process(node) {
-        Role::Broker(broker) => {
-            let leads = led(broker).count();
-            if leads == 0 {
-                text!("said.state.follows").to_string()
-            } else {
-                text!("said.state.leads_partitions", partitions = numbers(led(broker)))
-            }
-        }
-        Role::Worker(worker) => worker_words(worker),
-        Role::Collector(collector) => match collector.held_views() {
-            0 => String::new(),
-            views => text!("said.state.views_wait", views),
-        },
-        Role::Reader(reader) => match reader.rows_to_rename() {
-            0 => String::new(),
-            rows => text!("said.state.renames", rows),
-        },
-        _ => String::new(),
-    }
-}
-
-fn worker_words(worker: &Worker) -> String {
-    match worker.standing() {
-        Standing::StandsBy => return text!("said.state.stands_by").to_string(),
-        Standing::Leaves => return text!("said.state.gives_partitions_up").to_string(),
-        Standing::Runs => {}
-    }
-    if !worker.is_working() {
-        return text!("said.state.idle").to_string();
-    }
-    let (memory, disk) = worker.waiting_rows();
-    match () {
-        () if worker.holds_back() => text!("said.state.holds_back", rows = memory + disk),
-        () if disk > 0 => text!("said.state.rows_on_disk", rows = disk),
-        () if worker.is_in_trouble() => text!("said.state.no_database", rows = memory),
-        () if worker.partitions().next().is_none() => text!("said.state.no_partition").to_string(),
-        () => match worker.open_rows() {
-            0 => String::new(),
-            counts => text!("said.state.counts_in_memory", counts),
-        },
-    }
-}
-
-fn led(broker: &Broker) -> impl Iterator<Item = u16> + '_ {
-    let partitions = broker.settings().partitions;
-    (0..partitions).filter(|partition| broker.role(*partition) == BrokerRole::Leader)
-}
-
-/// The first few numbers.
-fn numbers(numbers: impl Iterator<Item = u16>) -> String {
-    const SHOWN_MAX: usize = 6;
-    let mut text = String::new();
-    for (place, number) in numbers.enumerate() {
-        if place == SHOWN_MAX {
-            text += " …";
-            break;
-        }
-        text = text + if place == 0 { "" } else { ", " } + &number.to_string();
-    }
-    text
-}
-
-/// What a part is and knows, term by term.
-pub fn facts(run: &ClusterRun, node: NodeId, fact: &mut impl FnMut(&str, String)) {
-    match run.world().process(node) {
-        Role::Broker(broker) => {
-            let partitions = broker.settings().partitions;
-            for partition in 0..=partitions {
-                let leads = match broker.role(partition) {
-                    BrokerRole::Leader => true,
-                    BrokerRole::Follower => false,
-                    BrokerRole::None => continue,
-                };
-                let replica = text!(
-                    "inspector.partition.replica",
-                    leads,
-                    term = broker.term(partition),
-                    first = broker.first_offset(partition),
-                    end = broker.end_offset(partition),
-                    committed = broker.committed_offset(partition),
-                );
-                let in_sync = broker.replica(partition).and_then(|own| own.in_sync());
-                let replica = in_sync
-                    .map(|copies| text!("inspector.in_sync", told = replica, copies))
-                    .unwrap_or(replica);
-                if partition == partitions {
-                    fact(text!("inspector.dead_letters"), replica);
-                } else {
-                    fact(&text!("inspector.partition", partition), replica);
-                }
-            }
-        }
-        Role::Worker(worker) => {
-            for (partition, next, end) in worker.partitions() {
-                let behind = end.saturating_sub(next);
-                fact(
-                    &text!("inspector.partition", partition),
-                    text!("inspector.partition.read", next, behind),
-                );
-            }
-            let (memory, disk) = worker.waiting_rows();
-            fact(text!("inspector.counted"), text!("inspector.counted.views", views = worker.counted()));
-            fact(text!("inspector.rows_in_memory"), worker.open_rows().to_string());
-            fact(text!("inspector.rows_to_write"), text!("inspector.rows_to_write.where", memory, disk));
-            fact(
-                text!("inspector.since_checkpoint"),
-                text!("inspector.since_checkpoint.views", views = worker.since_checkpoint()),
-            );
-        }
-        Role::Collector(collector) => fact(text!("inspector.views_held"), collector.held_views().to_string()),
-        Role::Reader(reader) => {
-            let (hits, misses) = reader.hits_and_misses();
-            let share = hits as f64 / (hits + misses).max(1) as f64 * 100.0;
-            fact(text!("inspector.cache"), text!("inspector.cache.hits", share = format!("{share:.0}")));
-        }
-        Role::ObjectStore(store) => {
-            fact(text!("inspector.views_stored"), format!("{:.1} MB", store.stored_bytes() as f64 / 1e6));
-        }
-        _ => {}
-    }
-}
 
 /// The sentence for an event; none if it is not worth one.
 pub fn tell(run: &ClusterRun, event: &ServiceEvent) -> Option<(Severity, String)> {
@@ -144,7 +15,7 @@ pub fn tell(run: &ClusterRun, event: &ServiceEvent) -> Option<(Severity, String)
     let of = |node: NodeId| name(run, node);
     Some(match *event {
         E::Log(LogEvent::Leads { node, partition, term })
-            if term > 1 && partition > run.world().process(node).as_broker()?.settings().partitions =>
+            if term > 1 && partition > run.node(node).gauges().log_partitions? =>
         {
             (Plain, text!("said.controller", node = of(node)))
         }

@@ -3,6 +3,7 @@
 use super::frame::Severity;
 use super::narrator::{name, range_name, shard_name};
 use faultline_cluster::run::ClusterRun;
+use faultline_describe::status::RaftStatus;
 use faultline_raft::{Election, Raft, Role};
 use faultline_sql::event::SqlEvent;
 use faultline_sql::shard_map::KeyRange;
@@ -172,12 +173,18 @@ pub(super) fn tell(
 
 /// What a server of a Raft shard is now, in a few words.
 pub fn raft_state(raft: &Raft<Tables>) -> String {
-    let term = raft.term();
-    match raft.role() {
+    raft_words(RaftStatus::of(raft))
+}
+
+/// The same from its description.
+#[doc(hidden)]
+pub fn raft_words(raft: RaftStatus) -> String {
+    let term = raft.term;
+    match raft.role {
         Role::Leader => text!("said.state.raft.leader", term),
         Role::Candidate { election: Election::PreVote, .. } => text!("said.state.raft.seeks", term),
         Role::Candidate { .. } => text!("said.state.raft.candidate", term),
-        Role::Follower if !raft.voters().contains(raft.id()) => text!("said.state.raft.learner", term),
+        Role::Follower if !raft.is_voter => text!("said.state.raft.learner", term),
         Role::Follower => text!("said.state.raft.follower", term),
     }
 }

@@ -8,6 +8,7 @@ use super::story::{Story, Told};
 use faultline_check::violation::Violation;
 use faultline_cluster::run::ClusterRun;
 use faultline_cluster::watcher::Notable;
+use faultline_describe::status::Belief;
 use faultline_engine::SimTime;
 use faultline_engine::fault::ACTIVE_FAULTS_MAX;
 use faultline_scenario::fault::{FaultSpec, Selector};
@@ -156,9 +157,8 @@ impl State {
     fn forget_beliefs(&mut self, nodes: &Selector) {
         for (cluster, narrator) in self.clusters.iter().zip(&mut self.narrators) {
             for node in cluster.blueprint().directory.machines(nodes).iter() {
-                if let Some(ring) = cluster.world().process(node).as_ring() {
-                    let dead = ring.gossip().believed_dead();
-                    narrator.forget_beliefs_of(dead.map(|peer| ring.settings().nodes[peer as usize]));
+                if let Some(Belief::Dead(dead)) = cluster.node(node).belief(cluster.time_at(node)) {
+                    narrator.forget_beliefs_of(dead.into_iter());
                 }
             }
         }

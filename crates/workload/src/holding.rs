@@ -3,6 +3,10 @@
 //! Observers ask it, and protocols never do. Roles also [report](faultline_engine::custody) when their answer changes, so that
 //! an observer knows when to ask.
 
+mod inspection;
+
+pub use inspection::{Holding, Inspection, Keeping, Value, Version};
+
 use crate::operation::{KeyId, Operand, OperationKind, Request, Versioned};
 use faultline_engine::NodeId;
 use faultline_engine::custody::{Effect, Write};
@@ -132,6 +136,17 @@ pub trait Holder {
     /// The histories that it can replay or be rewound in.
     fn spans(&self, _medium: Medium<Self::Disk>) -> Vec<Span> {
         Vec::new()
+    }
+
+    /// What a read of this replica alone would return, in a store without primaries.
+    fn visible(&self, _key: KeyId) -> Option<Versioned> {
+        None
+    }
+
+    /// Lists every value that it has of one row, for people to see. Returns whether the row belongs at this node, so that its
+    /// absence is worth showing.
+    fn show(&self, _at: &mut Inspection) -> bool {
+        false
     }
 
     /// The shard that it is a server of, in a store with primaries.

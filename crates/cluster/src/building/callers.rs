@@ -29,7 +29,7 @@ use faultline_service::settings::ServiceSettings;
 use faultline_service::worker::Worker;
 use std::rc::Rc;
 
-/// A part that passes requests on, does them, remembers rows or keeps them for others.
+/// The settings of a part that is neither a database nor a ring.
 pub(super) fn set_up(plan: &Plan, part: usize, stores: &[Option<Setup>]) -> Option<Setup> {
     match &plan.design.parts[part].content {
         Content::LoadBalancer(balancer) => {
@@ -53,7 +53,7 @@ pub(super) fn set_up(plan: &Plan, part: usize, stores: &[Option<Setup>]) -> Opti
     }
 }
 
-/// What a node of such a part runs.
+/// The role of a node in such a part.
 pub(super) fn role(plan: &Plan, (node, seat): (NodeId, Seat), setup: &Setup) -> Role {
     let name = plan.design.node_name(seat);
     let region = || plan.scenario.region_of(plan.design, seat);

@@ -1,4 +1,4 @@
-//! From workers, and from the wires that leave a database, to what a consumer is set up with.
+//! Computes the settings of consumers: workers, and the connectors of databases.
 
 use super::front_settings::{callee, ms, publishing};
 use super::routes::takers;
@@ -29,7 +29,7 @@ pub(super) fn consumer_settings(
     settings(plan, part, source, workers, stores)
 }
 
-/// It waits and tries again as workers do where nothing is said.
+/// A connector uses the default timeouts and retries of workers.
 pub(super) fn connector_settings(plan: &Plan, database: usize, stores: &[Option<Setup>]) -> ConsumerSettings {
     let servers = |shard: u32| {
         plan.nodes(database, |post| matches!(post, Post::Mysql { shard: own, .. } if own == shard))
@@ -53,7 +53,7 @@ fn settings(
     let timeout = ms(workers.write_timeout_ms);
     let store = |wire: &&Wire| {
         let mut store = callee(plan, wire, stores);
-        // Workers pass over what the wire to their source is not for. The only group of a log that takes writes cannot.
+        // Workers skip the kinds of data that their wire does not carry. The only group of a log that accepts writes must not.
         for source in read.iter().filter(|_| !design.is_writer(part)) {
             store.written = store.written.without(plan.kinds_where(|data| !design.carries(source, data)));
         }

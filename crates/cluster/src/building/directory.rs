@@ -1,13 +1,15 @@
 //! Resolves the names and selectors of a scenario to node ids, and a [`FaultSpec`] to a fault of the engine.
 
+use super::faults::faults_of;
 use crate::message::Control;
+use faultline_describe::faults::Fault;
 use faultline_engine::fault::GROUP_NONE;
 use faultline_engine::{FaultKind, NodeId, NodeSet, SimDuration};
 use faultline_ring::place::RingAdmin;
 use faultline_scenario::design::{Content, Design};
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_scenario::names::{
-    BROKER, CLIENT, CONFIG, MYSQL, Post, READER, RING_NODE, Seat, WORKER, ring_node_number,
+    BROKER, CONFIG, MYSQL, Post, READER, RING_NODE, Seat, WORKER, ring_node_number,
 };
 use faultline_scenario::schema::{RegionSection, Scenario};
 use faultline_service::reader::ReaderControl;
@@ -20,9 +22,9 @@ use faultline_workload::client_event::ClientControl;
 #[derive(Clone)]
 pub struct Directory {
     pub seats: Vec<Seat>,
-    /// Of each node.
+    /// The name of each node.
     pub names: Vec<String>,
-    /// Of each part of the design.
+    /// The key of each part of the design.
     parts: Vec<String>,
     /// Whether callers stamp the writes of a ring, so that the clocks of clients can matter.
     clients_have_clocks: bool,
@@ -56,7 +58,7 @@ impl Directory {
         }
     }
 
-    /// The node of a name.
+    /// Finds a node by its name.
     pub fn find(&self, name: &str) -> Option<NodeId> {
         self.names.iter().position(|own| own == name).map(|at| NodeId(at as u16))
     }
@@ -89,11 +91,8 @@ impl Directory {
 
     /// The named nodes that can answer with errors.
     fn answering(&self, selector: &Selector) -> NodeSet {
-        let nodes = self.select(selector);
-        let answering = nodes
-            .iter()
-            .filter(|node| matches!(self.seats[node.index()].post, Post::Service(_) | Post::ThirdParty));
-        NodeSet::new(self.seats.len(), answering)
+        let named = self.select(selector);
+        self.nodes_where(|node, seat| named.contains(node) && faults_of(seat.post).contains(&Fault::Errors))
     }
 
     /// Whether a node is a server of a Raft shard.
@@ -117,7 +116,10 @@ impl Directory {
     fn candidates(&self, selector: &Selector) -> NodeSet {
         let named = self.select(selector);
         self.nodes_where(|node, seat| {
-            named.contains(node) && (self.is_raft_server(node) || [CONFIG, BROKER].contains(&seat.role()))
+            let faults = faults_of(seat.post);
+            let has_shard_timer =
+                faults.contains(&Fault::ShardElectionTimeout) && self.raft_parts.contains(&seat.part);
+            named.contains(node) && (has_shard_timer || faults.contains(&Fault::ElectionTimeout))
         })
     }
 
@@ -138,11 +140,10 @@ impl Directory {
     }
 
     fn clients(&self) -> NodeSet {
-        let clients = self.seats.iter().enumerate().filter(|(_, seat)| seat.role() == CLIENT);
-        NodeSet::new(self.seats.len(), clients.map(|(at, _)| NodeId(at as u16)))
+        self.nodes_where(|_, seat| faults_of(seat.post).contains(&Fault::Traffic))
     }
 
-    /// What an operator asks of the configuration service, and how that is taken back.
+    /// An operator's command to the configuration service, and the command that cancels it.
     fn admin(&self, begin: Admin, lift: Admin) -> FaultKind<Control> {
         let configs = self.seats.iter().enumerate().filter(|(_, seat)| seat.role() == CONFIG);
         FaultKind::Control {
@@ -152,14 +153,14 @@ impl Directory {
         }
     }
 
-    /// What all nodes of some roles are told, and when it is lifted.
+    /// A fault that sends one control to all nodes of some roles when it begins, and another when it is lifted.
     fn told(&self, roles: &[&str], begin: Control, lift: Control) -> FaultKind<Control> {
         let told = self.seats.iter().enumerate().filter(|(_, seat)| roles.contains(&seat.role()));
         let nodes = NodeSet::new(self.seats.len(), told.map(|(at, _)| NodeId(at as u16)));
         FaultKind::Control { nodes, begin, lift }
     }
 
-    /// What an operator asks of a node of a ring.
+    /// An operator's command to a node of a ring.
     fn ring_admin(&self, name: &str, begin: RingAdmin) -> FaultKind<Control> {
         let named = self.find(name).filter(|node| self.seats[node.index()].role() == RING_NODE);
         FaultKind::Control {
@@ -169,7 +170,7 @@ impl Directory {
         }
     }
 
-    /// A person makes a server primary, and tells everybody.
+    /// A manual promotion, of which every node is notified.
     fn arranged(&self, name: &str) -> FaultKind<Control> {
         let all = self.seats.len();
         let nothing = FaultKind::Control {
@@ -188,7 +189,7 @@ impl Directory {
                 lift: Control::Nothing,
             };
         }
-        // A configuration service alone promotes.
+        // Where there is a configuration service, only that promotes.
         if self.seats.iter().any(|seat| seat.part == own.part && seat.role() == CONFIG) {
             return nothing;
         }
@@ -205,7 +206,7 @@ impl Directory {
         }
     }
 
-    /// What a fault is on this cluster. A restart is a kill that is lifted at once.
+    /// Translates a fault for this cluster. A restart is a kill that is lifted at once.
     pub fn resolve(&self, fault: &FaultSpec) -> FaultKind<Control> {
         match fault {
             FaultSpec::Crash { nodes, disk_lost } => {

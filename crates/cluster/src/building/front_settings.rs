@@ -1,4 +1,4 @@
-//! From load balancers, services and caches of a design to what their nodes are set up with.
+//! Computes the settings of load balancers, services and caches.
 
 use super::blueprint::stands_by;
 use super::routes::{shards, takers, way_to};
@@ -26,7 +26,7 @@ use faultline_scenario::schema::{
 use faultline_workload::data::Carried;
 use std::rc::Rc;
 
-/// Requests that a load balancer has under way at most (nginx's `worker_connections`, half of them to backends).
+/// Maximum number of requests in flight at a load balancer (nginx's `worker_connections`, half of them to backends).
 const BALANCER_IN_FLIGHT_MAX: usize = 16_384;
 /// Connections of a cache that writes behind to each server of a database, and how long it waits for an answer: those of a
 /// service where nothing is said (HikariCP's pool).
@@ -184,7 +184,7 @@ pub(super) fn app_settings(
         queue_max: service.queue_max as usize,
         pool: Pool {
             connections: service.pool_size,
-            // Whoever has a place among the requests may wait.
+            // Every admitted request may wait.
             queue: service.in_flight_max,
             timeout: ms(service.pool_timeout_ms),
             shed_after: None,

@@ -8,6 +8,7 @@ pub mod blueprint;
 mod callers;
 mod consumer_settings;
 pub mod directory;
+mod faults;
 mod front_settings;
 pub mod ledger_plan;
 mod part_settings;

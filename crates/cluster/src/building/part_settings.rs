@@ -1,4 +1,4 @@
-//! From CDNs, queues, search indexes, providers, memory stores and autoscaling to what their nodes are set up with.
+//! Computes the settings of CDNs, queues, search indexes, providers, memory stores and autoscalers.
 
 use super::front_settings::ms;
 use super::routes::{callers, shards, takers, to_any, to_nearest};

@@ -1,4 +1,4 @@
-//! From a ring's part of a scenario to what its nodes are set up with.
+//! Computes the settings of a ring.
 
 use super::routes::callers;
 use super::world::Plan;
@@ -23,15 +23,15 @@ use faultline_scenario::schema::{
 use faultline_workload::keys::KeySpace;
 use std::rc::Rc;
 
-/// Whose draws the overlay of every ring is, whatever the ring is called: equal rings side by side know each other alike.
-/// These are the draws that rings without a name of their own have had since the first behaviour.
+/// Names the random stream of every ring's overlay, so that equal rings with different names get equal overlays.
+/// It is the stream that unnamed rings have used since behaviour 1.
 const OVERLAY: &str = "Gossip ring";
 
 /// Bytes of a node's state apart from its tokens: status, zone, version, schema, addresses. Illustrative.
 const STATE_BYTES: u32 = 300;
 const TOKEN_BYTES: u32 = 8;
 
-/// Of one part of a valid design.
+/// The settings of one part of a valid design.
 pub(super) fn ring_settings(plan: &Plan, part: usize, ring: &RingSection, keys: KeySpace) -> RingSettings {
     let Plan { scenario, design, seats, seed, .. } = *plan;
     let members: Vec<(usize, String, u8)> = plan
@@ -42,7 +42,7 @@ pub(super) fn ring_settings(plan: &Plan, part: usize, ring: &RingSection, keys: 
             (node.index(), design.node_name(seat), scenario.zone_of(design, seat))
         })
         .collect();
-    // Viewers of a counting service are told, too, though they ask it by way of others.
+    // Viewers of a counting service are notified too, although they do not call the ring directly.
     let clients = match design.service() {
         Some(_) => plan.all(|post| matches!(post, Post::Client(_))),
         None => callers(plan, part),
@@ -65,7 +65,7 @@ pub(super) fn ring_settings(plan: &Plan, part: usize, ring: &RingSection, keys: 
     let rows_per_partition =
         if design.service().is_some() { 1 } else { ring.rows_per_partition.unwrap_or(1) };
     let membership = Rc::new(membership_settings(ring, seed));
-    // The versions of counts are no times.
+    // The versions of counts are not timestamps.
     let has_time_stamps = design.service().is_none()
         && !matches!(ring.versions, VersionsMode::GCounter | VersionsMode::PnCounter);
     RingSettings {
@@ -143,7 +143,7 @@ fn partitioning(ring: &RingSection) -> Partitioning {
     }
 }
 
-/// A level by name goes before a number.
+/// A named consistency level takes precedence over a number.
 fn level(name: Option<LevelName>, count: u32) -> ConsistencyLevel {
     match name {
         None => ConsistencyLevel::Count(count as u8),
@@ -196,7 +196,7 @@ fn detection(section: &FailureDetectionSection) -> FailureDetection {
     }
 }
 
-/// What is gossiped of a node once for each of its starts.
+/// The size of the state that is gossiped once for each start of a node.
 fn state_bytes(ring: &RingSection) -> u32 {
     let tokens = match ring.partitioning {
         PartitioningMode::EqualShares => ring.partitions / ring.nodes,
@@ -209,7 +209,7 @@ fn bytes(megabytes: f64) -> u64 {
     (megabytes * 1e6) as u64
 }
 
-/// Of a valid scenario.
+/// The scenario has to be valid.
 fn storage_settings(storage: &StorageSection) -> StorageSettings {
     StorageSettings {
         memtable_bytes: bytes(storage.memtable_mb),

@@ -17,7 +17,7 @@ use faultline_workload::probe::ProbeSettings;
 use faultline_workload::route::{Topology, Way};
 use std::rc::Rc;
 
-/// What clients of one part ask, and how.
+/// The endpoints and the routing of one part's clients.
 pub(super) fn client_settings(
     plan: &Plan,
     part: usize,
@@ -33,7 +33,7 @@ pub(super) fn client_settings(
     let has_choice = plan.design.called_by(part).count() > 1 || plan.design.kind_of(called) == Kind::Cdn;
     let way = match has_choice || !plan.design.regions.is_empty() && !plan.design.is_store(called) {
         true => to_nearest(plan, part),
-        // Their addresses are for browsers: a name leads to all of them.
+        // Browsers find them by DNS: one name resolves to all of them.
         false => Way {
             tries_one_first: plan.design.kind_of(called) == Kind::LoadBalancer,
             ..way_to(plan, called, stores)
@@ -58,7 +58,7 @@ fn updates(ring: &RingSection) -> Updates {
     }
 }
 
-/// The way of users or of a CDN to all the parts that they are wired to.
+/// The route from users or a CDN to all parts that they are wired to.
 pub(super) fn to_nearest(plan: &Plan, router: usize) -> Way {
     let Plan { scenario, design, seats, .. } = *plan;
     let endpoints: Vec<NodeId> = design.called_by(router).flat_map(|wire| takers(plan, wire.to)).collect();
@@ -94,7 +94,7 @@ pub(super) fn takers(plan: &Plan, part: usize) -> Vec<NodeId> {
     plan.nodes(part, |post| post != Post::Autoscaler)
 }
 
-/// The nodes of a cache or an index among which keys are divided. Of a cache with replicas, those are the first primaries.
+/// The shards of a cache or an index. For a replicated cache, these are the initial primaries.
 pub(super) fn shards(plan: &Plan, part: usize) -> CacheNodes {
     let has_replicas = matches!(&plan.design.parts[part].content, Content::Cache(cache) if cache.replica && plan.design.is_store(part));
     CacheNodes::new(
@@ -103,7 +103,7 @@ pub(super) fn shards(plan: &Plan, part: usize) -> CacheNodes {
     )
 }
 
-/// The way to a part, as whoever calls it knows it.
+/// The route to a part, as its callers know it.
 pub(super) fn way_to(plan: &Plan, called: usize, stores: &[Option<Setup>]) -> Way {
     match (&plan.design.parts[called].content, &stores[called]) {
         (Content::Ring(ring), Some(Setup::Ring(settings))) => to_ring(ring, settings),
@@ -115,7 +115,7 @@ pub(super) fn way_to(plan: &Plan, called: usize, stores: &[Option<Setup>]) -> Wa
     }
 }
 
-/// Any of some nodes is asked for everything.
+/// A route on which any of the nodes can serve any request.
 pub(super) fn to_any(endpoints: Vec<NodeId>) -> Way {
     Way { topology: Rc::new(Topology::any_of(endpoints.len())), endpoints, ..Way::default() }
 }
@@ -132,7 +132,7 @@ fn to_ring(ring: &RingSection, settings: &RingSettings) -> Way {
     }
 }
 
-/// To its query proxies or, where there are none, to whoever has a key.
+/// The route to a database: its query proxies, or without them the shard that owns the key.
 fn to_database(plan: &Plan, called: usize, sql: &SqlSection, settings: &SqlSettings) -> Way {
     if sql.query_proxies > 0 {
         let proxies = plan.nodes(called, |post| matches!(post, Post::QueryProxy(_)));
@@ -142,7 +142,7 @@ fn to_database(plan: &Plan, called: usize, sql: &SqlSection, settings: &SqlSetti
     Way { endpoints: driver::endpoints(settings), topology: Rc::new(topology), ..Way::default() }
 }
 
-/// Viewers: views go to collectors, questions to readers or to any edge of a CDN before them.
+/// The route of viewers: views go to collectors, and queries to readers or to a CDN in front of them.
 fn viewers(plan: &Plan, part: usize, service: &ServiceSettings) -> Rc<ClientSettings> {
     let writers = service.nodes.collectors.len() as u16;
     let cdn = plan.design.called_by(part).find(|wire| plan.design.kind_of(wire.to) == Kind::Cdn);
@@ -176,7 +176,7 @@ fn settings(plan: &Plan, way: Way, sends_session: bool, updates: Updates) -> Rc<
     })
 }
 
-/// Nodes that call a part of a design themselves, and are told when it changes.
+/// The nodes that call a part directly, and are notified when its topology changes.
 pub(super) fn callers(plan: &Plan, called: usize) -> Vec<NodeId> {
     let asks = |post| {
         matches!(

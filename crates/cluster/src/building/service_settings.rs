@@ -1,4 +1,4 @@
-//! From the service's part of a scenario to what its parts are set up with.
+//! Computes the settings of the counting service and of event logs.
 
 use super::world::Plan;
 use faultline_engine::{NodeId, SimDuration};
@@ -14,7 +14,7 @@ use faultline_service::settings::{
 use faultline_service::tables::Tables;
 use std::rc::Rc;
 
-/// Of a valid design.
+/// The design has to be valid.
 pub(super) fn service_settings(plan: &Plan, service: &ServiceSection) -> ServiceSettings {
     let ms = SimDuration::from_ms_f64;
     let nodes = |wanted: fn(Post) -> bool| -> Vec<NodeId> { plan.all(wanted) };
@@ -97,14 +97,14 @@ pub(super) fn service_settings(plan: &Plan, service: &ServiceSection) -> Service
     }
 }
 
-/// The same of a log on its own.
+/// The same for a log that belongs to no counting service.
 pub(super) fn log_of(plan: &Plan, part: usize, section: &LogSection) -> Log {
     let further_groups =
         plan.design.readers(part).skip(1).map(|workers| plan.nodes(workers, |_| true)).collect();
     Log { further_groups, ..log_with(section, plan.nodes(part, |post| matches!(post, Post::Broker(_)))) }
 }
 
-/// What an event log with these brokers is set up with.
+/// The settings of an event log with these brokers.
 fn log_with(log: &LogSection, brokers: Vec<NodeId>) -> Log {
     let ms = SimDuration::from_ms_f64;
     Log {

@@ -1,4 +1,4 @@
-//! From a sharded SQL cluster's part of a scenario to what its parts are set up with.
+//! Computes the settings of a sharded SQL cluster.
 
 use super::front_settings::{breaker, retries};
 use super::routes::callers;
@@ -19,10 +19,10 @@ use faultline_sql::shard_map::{KeyRange, ShardEntry, ShardMap, Sharding, name_po
 use faultline_workload::keys::KeySpace;
 use std::rc::Rc;
 
-/// Queries that a query proxy has under way at most.
+/// Maximum number of queries in flight at a query proxy.
 const QUERY_PROXY_IN_FLIGHT_MAX: usize = 16_384;
 
-/// Of one part of a valid design.
+/// The settings of one part of a valid design.
 pub(super) fn sql_settings(plan: &Plan, part: usize, sql: &SqlSection, keys: KeySpace) -> SqlSettings {
     let ms = SimDuration::from_ms_f64;
     let nodes = |wanted: fn(Post) -> bool| -> Vec<NodeId> { plan.nodes(part, wanted) };
@@ -195,7 +195,7 @@ fn log_sync(policy: LogSyncPolicy) -> LogSync {
     }
 }
 
-/// The map as an operator sets it up.
+/// The initial shard map.
 fn first_map(sql: &SqlSection, plan: &Plan, part: usize) -> ShardMap {
     let (sharding, ranges) = match sql.hash_shards {
         Some(count) => (Sharding::ByHash, hash_ranges(count)),
@@ -222,14 +222,14 @@ fn first_map(sql: &SqlSection, plan: &Plan, part: usize) -> ShardMap {
     ShardMap::new(1, sharding, entries.collect())
 }
 
-/// All places in equal parts.
+/// Divides the hash space into equal ranges.
 fn hash_ranges(count: u32) -> Vec<KeyRange> {
     let start = |part: u32| ((u64::from(part) << 32) / u64::from(count)) as u32;
     let end = |part: u32| if part + 1 == count { u32::MAX } else { start(part + 1) - 1 };
     (0..count).map(|part| KeyRange { from: start(part), to: end(part) }).collect()
 }
 
-/// Whatever stands before A belongs to the first range, whatever after Z to the last.
+/// Keys that sort before A belong to the first range, and keys after Z to the last.
 fn name_range(range: &ShardRange) -> KeyRange {
     let from = if range.from == "A" { 0 } else { name_point(&range.from, 0) };
     let to = if range.to == "Z" { u32::MAX } else { name_point(&range.to, u8::MAX) };

@@ -1,6 +1,6 @@
-//! Builds a world from a design: settings of every part, then a process and a machine for every node.
+//! Builds a world from a design: first the settings of every part, then a process and a machine for every node.
 //!
-//! Whom a part calls follows from its wires ([`routes`](super::routes)).
+//! The endpoints of each part follow from its wires ([`routes`](super::routes)).
 
 use super::blueprint::{machine_of, start_ms_of};
 use super::callers;
@@ -52,7 +52,7 @@ use faultline_workload::shape::Shape;
 use faultline_workload::zipf::Zipf;
 use std::rc::Rc;
 
-/// The rows that workers make of others where no kind of data is named for them. A new one takes the place of an old one.
+/// Number of keys for rows that workers derive without a named kind of data. New rows overwrite old ones.
 const DERIVED_ROWS: u32 = 1_024;
 
 /// The traffic that all clusters of a run share.
@@ -141,7 +141,7 @@ fn with_shard_key(keys: KeySpace, workload: &WorkloadSection, kinds: &Kinds) -> 
     keys.with_shard_key(|key| by_kind[kinds.of(key)].then(|| sizes.sample(&mut stream) - 1))
 }
 
-/// The traffic of one client: that of all, but with the rate and the mix of its group.
+/// The traffic of one client: the shared traffic, with the rate and the mix of the client's group.
 fn traffic_of(plan: &Plan, client: u32) -> Rc<Traffic> {
     let workload = &plan.scenario.workload;
     let group = workload.clients_of_groups().find(|(.., clients)| clients.contains(&client));
@@ -175,7 +175,7 @@ pub struct Built {
     pub neighbours: Vec<Vec<u16>>,
     /// By part: the first map of a database.
     pub maps: Vec<Option<Rc<ShardMap>>>,
-    /// The service in front of it.
+    /// The settings of the counting service, if the design has one.
     pub service: Option<Rc<ServiceSettings>>,
 }
 
@@ -185,13 +185,13 @@ pub(super) struct Plan<'a> {
     pub design: &'a Design,
     pub seats: &'a [Seat],
     pub traffic: &'a Rc<Traffic>,
-    /// Of which of the design's kinds of data each row is.
+    /// The kind of data of each row.
     pub data: Kinds,
     pub seed: u64,
 }
 
 impl Plan<'_> {
-    /// Nodes of one part that have some post in it.
+    /// The nodes of one part whose post matches `wanted`.
     pub fn nodes(&self, part: usize, wanted: impl Fn(Post) -> bool) -> Vec<NodeId> {
         let of_part = |seat: &Seat| usize::from(seat.part) == part && wanted(seat.post);
         let found = self.seats.iter().enumerate().filter(|(_, seat)| of_part(seat));
@@ -203,19 +203,19 @@ impl Plan<'_> {
         self.kinds_where(|data| self.design.carries(wire, data))
     }
 
-    /// The kinds of data that something is true of.
+    /// The kinds of data whose name matches `is_meant`.
     pub fn kinds_where(&self, is_meant: impl Fn(&str) -> bool) -> Carried {
         let kinds = self.design.kinds(&self.scenario.workload).enumerate();
         Carried::of(kinds.filter(|(_, name)| is_meant(name)).map(|(kind, _)| kind))
     }
 
-    /// Nodes with some post in any part.
+    /// The nodes of all parts whose post matches `wanted`.
     pub fn all(&self, wanted: impl Fn(Post) -> bool) -> Vec<NodeId> {
         (0..self.design.parts.len()).flat_map(|part| self.nodes(part, &wanted)).collect()
     }
 }
 
-/// What a part is set up with. The parts of a counting service share one.
+/// The settings of a part. All parts of a counting service share one value.
 #[derive(Clone)]
 pub(super) enum Setup {
     Database(Rc<SqlSettings>),
@@ -235,7 +235,7 @@ pub(super) enum Setup {
     ThirdParty(Rc<ThirdPartySettings>),
 }
 
-/// Of which of a design's kinds of data each row is.
+/// The kind of data of each row.
 pub(crate) fn data_of(scenario: &Scenario, design: &Design, traffic: &Traffic) -> Kinds {
     match design.has_own_kinds() {
         true => Kinds::new(&vec![1.0; design.kinds(&scenario.workload).count()]),
@@ -284,7 +284,7 @@ pub fn build(scenario: &Scenario, design: &Design, traffic: &Rc<Traffic>, seed: 
     }
 }
 
-/// Sets every part up: stores first, then whoever calls them.
+/// Computes the settings of every part: stores first, then their callers.
 fn set_up(plan: &Plan) -> Vec<Setup> {
     let counting = plan.design.service().map(|service| Rc::new(service_settings(plan, service)));
     let store = |(part, content): (usize, &Content)| match content {
@@ -324,12 +324,12 @@ fn set_up(plan: &Plan) -> Vec<Setup> {
     setups.map(|setup| setup.expect("every part has settings")).collect()
 }
 
-/// What a node runs.
+/// The role of a node.
 fn role(plan: &Plan, (node, seat): (NodeId, Seat), setups: &[Setup]) -> Role {
     let (region, setup) = (|| plan.scenario.region_of(plan.design, seat), &setups[usize::from(seat.part)]);
     match (seat.post, setup) {
         (Post::Client(number), Setup::Users(settings)) => {
-            // Every design of a run is asked for the same things, whatever its users are called.
+            // Every design of a run gets the same requests, whatever its users are named.
             let name = seat.post.name();
             let region = match () {
                 () if settings.way.nearest.is_some() => plan.scenario.zone_of(plan.design, seat),
@@ -391,7 +391,7 @@ fn node_spec(scenario: &Scenario, design: &Design, seat: Seat, clock_offset_ns: 
     }
 }
 
-/// What clients and managed stores have: cores without limit, the queue and the disk of their store's machines.
+/// The machine of a client or a managed store: unlimited cores, with the queue and the disk of the store's machines.
 fn free_machine(design: &Design) -> (MachineSection, DiskSection) {
     let (machine, disk) = match (design.ring(), design.sql()) {
         (Some(ring), _) => (ring.machine.clone(), ring.disk.clone()),
@@ -401,7 +401,7 @@ fn free_machine(design: &Design) -> (MachineSection, DiskSection) {
     (MachineSection { cores: CORES_UNLIMITED, ..machine }, disk)
 }
 
-/// How wrong the clocks of a part are. A ring says it of its own nodes, and of callers that stamp its writes.
+/// The clock error of a part. A ring configures it for its own nodes, and for callers that timestamp its writes.
 fn clocks(design: &Design, part: usize) -> Option<&Distribution> {
     if let Content::Ring(ring) = &design.parts[part].content {
         return Some(&ring.clock_offset);
@@ -412,7 +412,7 @@ fn clocks(design: &Design, part: usize) -> Option<&Distribution> {
     })
 }
 
-/// A draw before or after true time, each as likely.
+/// Draws a clock offset that is ahead of or behind true time with equal probability.
 fn clock_offset_ns(offset: &Distribution, seed: u64, name: &str) -> i64 {
     let mut stream = Stream::named(seed, Purpose::Clock, name);
     let size = offset.sample(&mut stream).0 as i64;

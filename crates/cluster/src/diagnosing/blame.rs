@@ -6,11 +6,10 @@
 use super::root_cause::Diagnosis;
 use crate::building::view::ClusterView;
 use crate::measuring::trouble::{RootCause, Trouble};
-use crate::role::Role;
 use faultline_engine::{SimDuration, SimTime};
 use faultline_measure::recorder::Counts;
 
-/// Causes that are kept of one run; later ones go unnamed.
+/// Maximum number of causes that are kept for one run.
 const CAUSES_MAX: usize = 64;
 /// Retries per request from which there is a retry storm.
 const STORM_RETRIES: f64 = 0.5;
@@ -31,7 +30,7 @@ pub(crate) struct Blame {
     /// In the order in which they were first seen.
     all: Vec<Blamed>,
     latest: usize,
-    /// When failures were last put down to the latest one.
+    /// When failures were last attributed to the latest cause.
     failed_at: Option<SimTime>,
     retries: u64,
     pub is_retry_storm: bool,
@@ -74,12 +73,8 @@ impl Blame {
         counts: &Counts,
         patience: SimDuration,
     ) -> Option<usize> {
-        let retries = view.world.node_ids().map(|node| match view.world.process(node) {
-            Role::QueryProxy(proxy) => proxy.retries(),
-            Role::Service(service) => service.retries(),
-            _ => 0,
-        });
-        let retries: u64 = retries.sum();
+        let gauges = view.nodes().map(|(_, node)| node.gauges());
+        let retries: u64 = gauges.filter_map(|gauges| gauges.call_retries.or(gauges.query_retries)).sum();
         let more = retries.saturating_sub(std::mem::replace(&mut self.retries, retries));
         self.is_retry_storm = more > 0 && more as f64 >= STORM_RETRIES * counts.invoked as f64;
         let is_any_down = || view.world.node_ids().any(|node| view.world.body(node).is_down());

@@ -1,11 +1,12 @@
 //! Explains waits for locks that no single server can explain, from the wait-for graph of all shards.
 
 use crate::building::view::ClusterView;
+use faultline_describe::status::LockWait;
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_workload::transaction::TransactionId;
 use std::collections::BTreeMap;
 
-/// A transaction that has sent nothing for so long is taken for left behind.
+/// A transaction that has sent nothing for this long counts as abandoned.
 const IDLE_MIN: SimDuration = SimDuration::from_ms(200);
 
 /// Why transactions wait for locks that will not be given back soon.
@@ -18,15 +19,13 @@ pub enum StuckLocks {
 }
 
 pub(crate) fn stuck_locks(view: ClusterView<'_>) -> Option<StuckLocks> {
-    let up = view.world.node_ids().filter(|node| !view.world.body(*node).is_down());
-    let servers = up.filter_map(|node| Some((node, view.world.process(node).as_mysql()?)));
     let idle_since = SimTime(view.world.now().0.saturating_sub(IDLE_MIN.0));
     let mut waits: BTreeMap<TransactionId, (TransactionId, NodeId)> = BTreeMap::new();
     let mut idle = Vec::new();
-    for (node, server) in servers {
-        for (waiter, holder) in server.wait_for_edges() {
+    for (node, server) in view.running_nodes() {
+        for LockWait { waiter, holder, is_holder_idle } in server.lock_waits(idle_since) {
             waits.insert(waiter, (holder, node));
-            idle.extend(server.is_idle_since(holder, idle_since).then_some((holder, node)));
+            idle.extend(is_holder_idle.then_some((holder, node)));
         }
     }
     let closes_cycle = |(first, edge): (&TransactionId, &(TransactionId, NodeId))| {
@@ -36,6 +35,6 @@ pub(crate) fn stuck_locks(view: ClusterView<'_>) -> Option<StuckLocks> {
     if waits.iter().any(closes_cycle) {
         return Some(StuckLocks::DeadlockAcrossShards);
     }
-    // One that waits on another shard is not idle.
+    // A holder that waits on another shard is not idle.
     idle.into_iter().find(|(holder, _)| !waits.contains_key(holder)).map(|(_, node)| StuckLocks::Idle(node))
 }

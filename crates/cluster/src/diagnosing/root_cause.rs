@@ -6,22 +6,18 @@
 
 use crate::building::view::ClusterView;
 use crate::measuring::trouble::{RootCause, Trouble};
-use crate::role::Role;
+use faultline_describe::status::{Belief, Need, Obstacle, Profile};
 use faultline_engine::{NodeId, SimDuration};
 use faultline_measure::load::FULL;
 use faultline_scenario::kind::Kind;
-use faultline_scenario::names::Post;
-use faultline_sql::settings::ReadRouting;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Share of its pool from which a service or a load balancer starts to reject requests.
-pub(super) const CROWDED: f32 = 0.95;
 /// Queue length that a short burst does not explain.
 const QUEUE_MIN: usize = 5;
-/// A node that is full within this time after its restart is put down to the restart.
+/// Saturation within this time after a node's restart is attributed to the restart.
 const CATCHING_UP: SimDuration = SimDuration::from_ms(3_000);
-/// A store that is full within this time after the restart of a cache is put down to that cache.
+/// Saturation of a store within this time after a cache's restart is attributed to the cache.
 const WARMING_UP: SimDuration = SimDuration::from_ms(60_000);
 
 /// One search for the root cause, in the current state of a cluster.
@@ -36,12 +32,7 @@ pub(crate) struct Diagnosis<'a> {
 impl Diagnosis<'_> {
     /// Why requests wait or fail now; none if no node is in trouble.
     pub fn root_cause(&self) -> Option<RootCause> {
-        let users: Vec<NodeId> = self
-            .view
-            .world
-            .node_ids()
-            .filter(|node| self.view.world.process(*node).as_client().is_some())
-            .collect();
+        let users: Vec<NodeId> = self.view.clients().collect();
         let awaited = self.follow_waiting(&users, &mut BTreeSet::new());
         match awaited {
             Some(cause) if !cause.trouble.is_of_load() => Some(cause),
@@ -50,8 +41,7 @@ impl Diagnosis<'_> {
                 // The other nodes of a part do the work of one that is away, and a store does that of its cache.
                 let shares_work = |node: NodeId| {
                     overloads.is_none_or(|full| {
-                        self.view.part_of(full) == self.view.part_of(node)
-                            || matches!(self.view.post_of(node), Post::Cache(_))
+                        self.view.part_of(full) == self.view.part_of(node) || self.profile(node).is_cache
                     })
                 };
                 let missing = self.missing_node(&shares_work);
@@ -70,7 +60,7 @@ impl Diagnosis<'_> {
     pub fn follow_waiting(&self, callers: &[NodeId], seen: &mut BTreeSet<NodeId>) -> Option<RootCause> {
         let mut awaited: BTreeMap<(NodeId, NodeId), usize> = BTreeMap::new();
         for caller in callers {
-            for node in self.view.world.process(*caller).awaited(*caller) {
+            for node in self.view.node(*caller).awaited(*caller) {
                 *awaited.entry((*caller, node)).or_default() += 1;
             }
         }
@@ -118,10 +108,12 @@ impl Diagnosis<'_> {
             let seat = self.view.blueprint.directory.seats[node.index()];
             (seat.part, seat.role(), seat.post.numbers().0)
         };
-        let has_stand_in = |(node, _): &&(NodeId, Trouble)| match self.view.post_of(*node) {
-            Post::Mysql { .. } => !self.is_primary_by_map(*node),
-            Post::Cache(_) => !self.view.blueprint.design.is_store(self.view.part_of(*node)),
-            _ => self.view.world.node_ids().any(|other| {
+        let has_stand_in = |(node, _): &&(NodeId, Trouble)| match () {
+            () if self.view.server(*node).is_some() => !self.is_primary_by_map(*node),
+            () if self.profile(*node).is_cache => {
+                !self.view.blueprint.design.is_store(self.view.part_of(*node))
+            }
+            () => self.view.world.node_ids().any(|other| {
                 group(other) == group(*node) && missing.iter().all(|(missing, _)| *missing != other)
             }),
         };
@@ -131,9 +123,9 @@ impl Diagnosis<'_> {
     /// Whether both are servers of one Raft shard, and only the first reaches a majority of its voters: a cut between them is
     /// then the trouble of the second.
     fn does_without(&self, node: NodeId, peer: NodeId) -> bool {
-        let Some(server) = self.view.world.process(node).as_mysql() else { return false };
-        let Some(voters) = server.raft().map(|raft| raft.voters()) else { return false };
-        let servers = server.servers();
+        let Some(server) = self.view.server(node) else { return false };
+        let Some(voters) = server.raft.map(|raft| raft.voters) else { return false };
+        let servers = server.servers;
         let has_majority = |own: NodeId| {
             let is_in_reach =
                 |other: NodeId| self.outage_of(other).or(self.link_trouble(own, other)).is_none();
@@ -142,14 +134,14 @@ impl Diagnosis<'_> {
         servers.contains(&peer) && has_majority(node) && !has_majority(peer)
     }
 
-    /// A cache that has lately lost its rows, if what is full is a store behind the same service.
+    /// A recently restarted cache, if the saturated node is a store behind the same service.
     fn cold_cache(&self, full: &RootCause) -> Option<(NodeId, Trouble)> {
         let design = &self.view.blueprint.design;
-        let is_store = matches!(self.view.post_of(full.node), Post::Mysql { .. } | Post::RingNode(_));
+        let is_store = self.profile(full.node).is_database;
         let is_cold = |node: &NodeId| {
             let restarted_at = self.view.world.body(*node).restarted_at();
             let mut callers = design.callers_of(self.view.part_of(*node));
-            matches!(self.view.post_of(*node), Post::Cache(_))
+            self.profile(*node).is_cache
                 && !design.is_store(self.view.part_of(*node))
                 && restarted_at.is_some_and(|at| self.view.world.now().since(at) <= WARMING_UP)
                 && callers.any(|caller| {
@@ -160,14 +152,16 @@ impl Diagnosis<'_> {
         self.view.world.node_ids().filter(|_| is_of_reads).find(is_cold).map(|cache| (cache, Trouble::Cold))
     }
 
-    /// A load balancer that leaves out all its backends, and one of them without need. While a node behind the backends is
-    /// missing, they have failed for a reason.
+    /// A load balancer that has ejected all its backends, including a healthy one. While a node behind the backends is
+    /// missing, the ejections are justified.
     fn balancer_without_backend(&self, missing: Option<(NodeId, Trouble)>) -> Option<(NodeId, Trouble)> {
-        let now = self.view.world.now();
-        self.view.world.node_ids().find_map(|node| {
-            let Role::LoadBalancer(balancer) = self.view.world.process(node) else { return None };
-            let is_backend = |missing: NodeId| balancer.out(now).any(|backend| backend == missing);
-            if !balancer.leaves_all_out(now) || missing.is_some_and(|(missing, _)| !is_backend(missing)) {
+        self.view.nodes().find_map(|(node, balancer)| {
+            let Belief::Backends { left_out, are_all_left_out, .. } =
+                balancer.belief(self.view.time(node))?
+            else {
+                return None;
+            };
+            if !are_all_left_out || missing.is_some_and(|(missing, _)| !left_out.contains(&missing)) {
                 return None;
             }
             let is_well = |backend: &NodeId| {
@@ -176,15 +170,14 @@ impl Diagnosis<'_> {
                     .or(self.core_trouble(*backend))
                     .is_none()
             };
-            balancer.out(now).find(is_well).map(|backend| (node, Trouble::LeavesOut { backend }))
+            left_out.into_iter().find(is_well).map(|backend| (node, Trouble::LeavesOut { backend }))
         })
     }
 
     /// Why a node cannot answer, whoever asks it.
     pub fn outage_of(&self, node: NodeId) -> Option<Trouble> {
         let body = self.view.world.body(node);
-        let is_recovering =
-            self.view.world.process(node).as_mysql().is_some_and(|server| server.is_recovering());
+        let is_recovering = self.view.server(node).is_some_and(|server| server.is_recovering);
         Some(match () {
             () if body.is_machine_dead() => Trouble::Dead,
             () if body.is_down() && !body.is_starting() => Trouble::Killed,
@@ -196,15 +189,7 @@ impl Diagnosis<'_> {
 
     /// Why a node that runs answers at once that it cannot help.
     pub fn refusals_of(&self, node: NodeId) -> Option<Trouble> {
-        match self.view.world.process(node) {
-            Role::Service(service) if service.errors > 0.0 => Some(Trouble::Errors),
-            Role::Service(service) if service.is_shedding() => Some(Trouble::NoRoom),
-            Role::ThirdParty(provider) if provider.throttles(self.view.world.now()) => Some(Trouble::NoRoom),
-            Role::ThirdParty(provider) if provider.error_share() > 0.0 => Some(Trouble::Errors),
-            Role::MySql(server) if server.is_going_back() => Some(Trouble::Restoring),
-            Role::Queue(queue) if queue.is_full() => Some(Trouble::NoRoom),
-            _ => None,
-        }
+        self.view.node(node).refusal(self.view.now()).map(trouble_of)
     }
 
     /// Whether a cut parts a node from one that it works with.
@@ -246,58 +231,53 @@ impl Diagnosis<'_> {
 
     /// Why requests queue at a node whose callees are healthy.
     fn queue_trouble(&self, node: NodeId) -> Option<Trouble> {
-        match self.view.world.process(node) {
-            _ if self.view.world.body(node).disk_slow_factor() > 1.0 => Some(Trouble::Slow),
-            Role::MySql(server) if server.lock_waiters() > 0 && server.is_blocked_by_schema_change() => {
-                Some(Trouble::TableLock)
-            }
-            Role::MySql(server) if server.lock_waiters() >= QUEUE_MIN => Some(Trouble::HotRow),
-            Role::MySql(server) if server.connections().open() >= server.settings().connections.max => {
-                Some(Trouble::NoRoom)
-            }
-            Role::Service(service) if service.pool_share() >= CROWDED => Some(Trouble::NoRoom),
-            Role::LoadBalancer(balancer) if balancer.pool_share() >= CROWDED => Some(Trouble::NoRoom),
-            _ => None,
+        if self.view.world.body(node).disk_slow_factor() > 1.0 {
+            return Some(Trouble::Slow);
         }
+        self.view.node(node).bottleneck().map(trouble_of)
     }
 
     /// Whether a user's request can depend on a node.
     fn is_on_request_path(&self, node: NodeId) -> bool {
-        match self.view.world.process(node) {
-            Role::MySql(server) => {
-                let settings = server.settings();
-                self.is_primary_by_map(node)
-                    || server.is_going_back()
-                    || settings.reads != ReadRouting::Primary
-                    || settings.confirmations() > 0
-            }
-            Role::Queue(_) | Role::Index(_) | Role::ThirdParty(_) => {
+        match self.profile(node).need {
+            Need::Always => true,
+            Need::Never => false,
+            Need::AsPrimary => self.is_primary_by_map(node),
+            Need::IfServiceCalls => {
                 let design = &self.view.blueprint.design;
                 design
                     .callers_of(self.view.part_of(node))
                     .any(|caller| design.kind_of(caller) == Kind::Service)
             }
-            Role::Client(_)
-            | Role::Autoscaler(_)
-            | Role::Worker(_)
-            | Role::Consumer(_)
-            | Role::Config(_)
-            | Role::BackupStore(_) => false,
-            _ => true,
         }
     }
 
     /// Whether the current shard map names a node as primary.
     fn is_primary_by_map(&self, node: NodeId) -> bool {
         self.view
-            .shard_map(self.view.part_of(node))
+            .part(self.view.part_of(node))
+            .shard_map()
             .is_some_and(|map| map.shards.iter().any(|shard| shard.primary == node))
+    }
+
+    fn profile(&self, node: NodeId) -> Profile {
+        self.view.node(node).profile()
     }
 
     fn talks_to(&self, peer: NodeId, node: NodeId) -> bool {
         let (own, other) = (self.view.part_of(node), self.view.part_of(peer));
-        let has_members =
-            matches!(self.view.post_of(node), Post::Mysql { .. } | Post::RingNode(_) | Post::Broker(_));
-        own == other && has_members || self.view.blueprint.design.callers_of(own).any(|part| part == other)
+
+        own == other && self.profile(node).has_peers
+            || self.view.blueprint.design.callers_of(own).any(|part| part == other)
+    }
+}
+
+fn trouble_of(obstacle: Obstacle) -> Trouble {
+    match obstacle {
+        Obstacle::Errors => Trouble::Errors,
+        Obstacle::Restoring => Trouble::Restoring,
+        Obstacle::TableLock => Trouble::TableLock,
+        Obstacle::HotRow => Trouble::HotRow,
+        Obstacle::Shedding | Obstacle::ConnectionLimit | Obstacle::PoolExhausted => Trouble::NoRoom,
     }
 }

@@ -1,8 +1,8 @@
 //! Reports nodes that stay saturated: their cores are always busy, or their pool is exhausted.
 
-use super::root_cause::{CROWDED, Diagnosis};
+use super::root_cause::Diagnosis;
 use crate::measuring::watcher::{Notable, Watcher};
-use crate::role::Role;
+use faultline_describe::status::Obstacle;
 use faultline_engine::SimDuration;
 use std::collections::BTreeSet;
 
@@ -28,11 +28,7 @@ impl Saturation {
         self.0.resize_with(loads.len(), Hysteresis::default);
         for (node, state) in view.world.node_ids().zip(&mut self.0) {
             let load = loads[node.index()];
-            let is_crowded = match view.world.process(node) {
-                Role::Service(service) => service.pool_share() >= CROWDED,
-                Role::LoadBalancer(balancer) => balancer.pool_share() >= CROWDED,
-                _ => false,
-            };
+            let is_crowded = view.node(node).bottleneck() == Some(Obstacle::PoolExhausted);
             let contradicts = match state.is_full {
                 true => load < FREE && !is_crowded,
                 false => load >= FULL || is_crowded,

@@ -3,11 +3,9 @@
 
 use crate::building::view::ClusterView;
 use crate::measuring::watcher::{Notable, Watcher};
-use crate::role::Role;
+use faultline_describe::status::{Belief, ServerStatus};
 use faultline_engine::{NodeId, SimDuration};
-use faultline_scenario::design::Content;
 use faultline_scenario::schema::ReplicationMode;
-use faultline_sql::mysql::MySql;
 
 /// A condition is reported once it has lasted this long.
 const AFTER: SimDuration = SimDuration::from_ms(1_000);
@@ -29,14 +27,13 @@ impl Unattended {
         let blueprint = view.blueprint;
         let mut all = std::mem::take(&mut self.shards).into_iter();
         let mut now = Vec::new();
-        for (part, content) in blueprint.design.parts.iter().map(|part| &part.content).enumerate() {
-            let Content::Database(database) = content else { continue };
+        for (part, database) in blueprint.design.databases() {
             if database.has_raft() {
                 let patience =
                     SimDuration::from_ms_f64(ELECTIONS_AWAITED * database.raft.election_timeout_ms);
-                for server in view.leaders(part).into_iter().flatten() {
+                for server in view.part(part).leaders().into_iter().flatten() {
                     let before = all.next().unwrap_or_default();
-                    let leads = view.world.process(server).as_mysql().is_some_and(MySql::is_primary);
+                    let leads = view.is_primary(server);
                     let since = if leads { SimDuration::ZERO } else { before + bucket };
                     if before < patience && since >= patience {
                         watcher.tell(view.world.now(), Notable::NoLeader { node: server });
@@ -50,21 +47,20 @@ impl Unattended {
             if database.config_nodes > 0 && !waits_for_copies {
                 continue;
             }
-            for (shard, server) in view.leaders(part).into_iter().enumerate() {
+            for (shard, server) in view.part(part).leaders().into_iter().enumerate() {
                 let before = all.next().unwrap_or_default();
                 let is_down = |server: NodeId| view.world.body(server).is_down();
-                let is_primary =
-                    |server| view.world.process(server).as_mysql().is_some_and(MySql::is_primary);
-                let has_one = server.is_some_and(|server| is_primary(server) && !is_down(server));
+
+                let has_one = server.is_some_and(|server| view.is_primary(server) && !is_down(server));
 
                 let servers = blueprint.maps[part].iter().flat_map(|map| &map.shards[shard].nodes);
                 let (down, copies): (Vec<NodeId>, Vec<NodeId>) =
                     servers.copied().partition(|node| is_down(*node));
-                let waits = |server: &MySql| server.uncommitted() > 0 && !server.is_degraded();
+                let waits = |server: ServerStatus| server.committing > 0 && !server.is_degraded;
                 let is_alone = has_one
                     && waits_for_copies
                     && copies.len() == 1
-                    && view.world.process(copies[0]).as_mysql().is_some_and(waits);
+                    && view.server(copies[0]).is_some_and(waits);
                 let since = if is_alone || !has_one && database.config_nodes == 0 {
                     before + bucket
                 } else {
@@ -90,9 +86,12 @@ impl Unattended {
     pub fn observe_balancers(&mut self, view: ClusterView, watcher: &mut Watcher, bucket: SimDuration) {
         let now = view.world.now();
         let mut asked_by = vec![None; view.world.node_count()];
-        for node in view.world.node_ids() {
-            let Role::LoadBalancer(balancer) = view.world.process(node) else { continue };
-            let dead = balancer.unchecked(now).filter(|asked| view.world.body(*asked).is_machine_dead());
+        let is_any_dead = view.world.node_ids().any(|node| view.world.body(node).is_machine_dead());
+        for node in view.world.node_ids().filter(|_| is_any_dead) {
+            let Some(Belief::Backends { unchecked, .. }) = view.node(node).belief(view.time(node)) else {
+                continue;
+            };
+            let dead = unchecked.into_iter().filter(|asked| view.world.body(*asked).is_machine_dead());
             dead.for_each(|dead| asked_by[dead.index()] = Some(node));
         }
         let mut all = std::mem::take(&mut self.asked);

@@ -15,12 +15,12 @@ impl Diagnosis<'_> {
         }
         let cannot_store =
             workers().any(|(_, worker)| worker.is_in_trouble() || worker.waiting_rows() != (0, 0));
-        let maps = view.blueprint.database.and_then(|part| view.shard_map(part));
+        let maps = view.blueprint.database.and_then(|part| view.part(part).shard_map());
         let is_primary =
             |node: NodeId| maps.is_some_and(|map| map.shards.iter().any(|shard| shard.primary == node));
         // The lower the rank, the surer it is that the views need the node.
         let rank = |node: NodeId| {
-            let post = view.post_of(node);
+            let post = view.blueprint.directory.seats[node.index()].post;
             let is_of_store = matches!(
                 post,
                 Post::QueryProxy(_) | Post::ShardProxy { .. } | Post::Mysql { .. } | Post::RingNode(_)

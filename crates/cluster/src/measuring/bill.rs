@@ -2,13 +2,12 @@
 
 use super::meter::Meter;
 use crate::building::view::ClusterView;
-use crate::role::Role;
+use faultline_describe::status::Usage;
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_measure::cost::{ObjectRequests, PaidUse, RoleCost, RoleUse};
 use faultline_measure::effort::Part;
 use faultline_measure::recorder::Recorder;
 use faultline_scenario::names::{CLIENT, Seat, WORKER};
-use faultline_service::object_store::ObjectStore;
 
 #[derive(Clone, Copy)]
 pub(crate) struct Bill<'a> {
@@ -25,27 +24,20 @@ impl Bill<'_> {
         blueprint.tariff.place_of(role).expect("the tariff has the role of every node")
     }
 
-    /// The stored bytes of a node whose storage is billed by volume.
-    fn stored_bytes_of(&self, node: NodeId) -> u64 {
-        match self.view.world.process(node) {
-            Role::BackupStore(store) => store.bytes(),
-            Role::ObjectStore(store) => store.stored_bytes(),
-            _ => 0,
-        }
-    }
-
     /// The requests to all object stores.
     fn object_requests(&self) -> ObjectRequests {
-        let stores =
-            self.view.world.node_ids().filter_map(|node| self.view.world.process(node).as_object_store());
-        stores.map(ObjectStore::puts_and_gets).fold(ObjectRequests::default(), |sum, (puts, gets)| {
-            ObjectRequests { puts: sum.puts + puts, gets: sum.gets + gets }
-        })
+        let mut sum = ObjectRequests::default();
+        for (_, node) in self.view.nodes() {
+            if let Usage::Objects { puts, gets } = node.usage(self.view.now()) {
+                (sum.puts, sum.gets) = (sum.puts + puts, sum.gets + gets);
+            }
+        }
+        sum
     }
 
     /// Bytes of all backups, and of all that an object store keeps.
     pub fn backup_bytes(&self) -> u64 {
-        self.view.world.node_ids().map(|node| self.stored_bytes_of(node)).sum()
+        self.view.world.node_ids().map(|node| self.view.node(node).billed_bytes()).sum()
     }
 
     /// What each role costs, of the whole run until now.
@@ -58,9 +50,8 @@ impl Bill<'_> {
             place.traffic.cross_zone += traffic.cross_zone;
             place.traffic.cross_region_out += traffic.cross_region_out;
             place.metered.add(&self.meter.metered(self.view, node, now));
-            place.backup_bytes += self.stored_bytes_of(node);
-            if let Some(store) = self.view.world.process(node).as_object_store() {
-                let (puts, gets) = store.puts_and_gets();
+            place.backup_bytes += self.view.node(node).billed_bytes();
+            if let Usage::Objects { puts, gets } = self.view.node(node).usage(now) {
                 place.requests.puts += puts;
                 place.requests.gets += gets;
             }

@@ -4,7 +4,7 @@ use super::bill::Bill;
 use super::log_backlog::progress_of;
 use super::utilization::Utilization;
 use crate::building::blueprint::stands_by;
-use crate::role::Role;
+use faultline_describe::status::{Work, WorkKind};
 use faultline_engine::{Heaviest, NodeId, SimDuration, SimTime};
 use faultline_measure::forecast::Forecast;
 use faultline_measure::load::{FULL, NodeLoad, Resource, Spare};
@@ -105,32 +105,28 @@ impl Capacity<'_> {
             disk_requests_per_s: of_run(disk.request_count()) * 1e9,
             core_ms: machine.busy_time().as_ms_f64(),
         };
-        match self.bill.view.world.process(node) {
-            Role::MySql(server) => {
-                load.hot_key_share = cores * part_of(&server.keys_asked);
-                load.following_share = of_run(server.applied_for.0) / f64::from(machine.cores);
+        let Work { keys, kind } = self.bill.view.node(node).work();
+        let hottest = keys.map_or(0.0, part_of);
+        match kind {
+            WorkKind::Requests => load.hot_key_share = cores * hottest,
+            WorkKind::Transactions { longest_lock, applying, appliers, refused_connections } => {
+                load.hot_key_share = cores * hottest;
+                load.following_share = of_run(applying.0) / f64::from(machine.cores);
                 load.shares.extend([
-                    (Resource::RowLock, of_run(server.longest_locked().0)),
-                    (
-                        Resource::Appliers,
-                        of_run(server.applied_for.0) / f64::from(server.settings().appliers),
-                    ),
-                    (Resource::Pool, full_if(server.connections().refused())),
+                    (Resource::RowLock, of_run(longest_lock.0)),
+                    (Resource::Appliers, of_run(applying.0) / appliers),
+                    (Resource::Pool, full_if(refused_connections)),
                 ]);
             }
-            Role::Ring(node) => load.hot_key_share = cores * part_of(&node.keys_asked),
-            Role::Worker(worker) => {
-                load.hot_key_share =
-                    of_run(worker.partitions_worked.total()) * part_of(&worker.videos_counted);
-                load.shares.push((Resource::LogPartition, of_run(worker.partitions_worked.most())));
+            WorkKind::Partitions(Some(worked)) => {
+                load.hot_key_share = of_run(worked.total()) * hottest;
+                load.shares.push((Resource::LogPartition, of_run(worked.most())));
             }
-            Role::Consumer(worker) if worker.reads_log() => {
+            WorkKind::Partitions(None) => {
                 let busiest = per_sample(pool.partitions.most());
-                load.hot_key_share =
-                    busiest.min(per_sample(pool.partitions.total()) * part_of(&worker.keys_begun));
+                load.hot_key_share = busiest.min(per_sample(pool.partitions.total()) * hottest);
                 load.shares.push((Resource::LogPartition, busiest));
             }
-            _ => {}
         }
         load.shares.iter_mut().for_each(|(_, share)| *share = share.min(1.0));
         load

@@ -7,26 +7,26 @@ use faultline_measure::effort::{Incident, Incidents};
 use faultline_service::message::ServiceEvent;
 use faultline_sql::event::SqlEvent;
 
-/// The configuration service may be without a leader for so long before somebody has to look.
+/// A configuration service that has no leader for longer than this is an incident.
 const LEADERLESS_MAX: SimDuration = SimDuration::from_ms(5_000);
 
-/// Dead letters that come so soon after others are looked through with them.
+/// Dead letters within this interval of each other are one incident.
 const TOGETHER: SimDuration = SimDuration::from_ms(60_000);
 
-/// What counts.
+/// Counts incidents, each of them once.
 #[derive(Clone, Default)]
 pub struct IncidentWatch {
     counts: Incidents,
-    /// By shard: whether nobody can be promoted, until somebody is.
+    /// For each shard, whether its failover is stuck.
     stuck: Vec<bool>,
     /// Servers with errant transactions that wait for a person.
     diverged: Table<()>,
     /// Servers that are being copied anew: the errant transactions that they have reported, and whether they repeat them.
     copying: Table<(u64, bool)>,
-    /// For so long nobody has led the configuration service.
+    /// How long the configuration service has had no leader.
     leaderless: SimDuration,
     is_gone: bool,
-    /// Of a service: when the last dead letter came, and the partitions that stood still at a view.
+    /// For a counting service: the time of the last dead letter, and the partitions that were stuck at a malformed view.
     dead_letter: Option<SimTime>,
     stuck_partitions: Table<()>,
 }
@@ -45,7 +45,7 @@ impl IncidentWatch {
         self.diverged.contains(node.0.into())
     }
 
-    /// A copy that breaks off begins again, and reports the same errant transactions: takes those out of an event, and says
+    /// Removes errant transactions from an event if an interrupted snapshot has reported them before. Returns
     /// whether anything is left of it.
     pub fn keep_news(&mut self, event: &mut SqlEvent) -> bool {
         match event {
@@ -65,7 +65,7 @@ impl IncidentWatch {
         true
     }
 
-    /// Takes in what a part of a SQL cluster reports.
+    /// Processes an event of a SQL cluster.
     pub fn hear(&mut self, event: &SqlEvent) {
         match *event {
             SqlEvent::NobodyToPromote { shard }
@@ -91,7 +91,7 @@ impl IncidentWatch {
         }
     }
 
-    /// And what a part of a counting service does.
+    /// Processes an event of a counting service.
     pub fn hear_service(&mut self, event: &ServiceEvent, now: SimTime) {
         match *event {
             ServiceEvent::DeadLetter { .. } => {
@@ -100,7 +100,7 @@ impl IncidentWatch {
                     self.count(Incident::DeadLetters);
                 }
             }
-            // Whoever has it next stands at the same view.
+            // The next owner of the partition gets stuck at the same view.
             ServiceEvent::Stuck { partition, .. } if !self.stuck_partitions.contains(partition.into()) => {
                 self.stuck_partitions.entry(partition.into(), || ());
                 self.count(Incident::PartitionStuck);
@@ -117,7 +117,7 @@ impl IncidentWatch {
         &mut self.stuck[shard]
     }
 
-    /// Somebody led the configuration service at the end of a stretch of time, or nobody did.
+    /// Records whether the configuration service had a leader at the end of an interval.
     pub fn led(&mut self, somebody: bool, stretch: SimDuration) {
         if somebody {
             (self.leaderless, self.is_gone) = (SimDuration::ZERO, false);

@@ -1,10 +1,7 @@
 //! Consumer lag: how many events wait in each event log and queue.
 
 use crate::building::view::ClusterView;
-use faultline_engine::{NodeId, SimTime};
-use faultline_event_log::broker::Broker;
-use faultline_front::consumer::Consumer;
-use faultline_scenario::design::Content;
+use faultline_engine::SimTime;
 use faultline_scenario::kind::Kind;
 
 /// The progress of an event log or a queue, summed over its partitions.
@@ -41,8 +38,7 @@ pub(crate) fn backlogs(view: ClusterView<'_>, now: SimTime) -> Vec<usize> {
 /// The parts that are event logs, except a counting service's.
 pub(crate) fn logs(view: ClusterView<'_>) -> impl Iterator<Item = usize> + '_ {
     let design = &view.blueprint.design;
-    let is_log = |part: &usize| matches!(design.parts[*part].content, Content::EventLog(_));
-    (0..design.parts.len()).filter(move |part| design.service().is_none() && is_log(part))
+    design.parts_of(Kind::EventLog).filter(move |_| design.service().is_none())
 }
 
 /// The progress of each event log and queue, with its part. The slowest consumer group counts.
@@ -59,55 +55,32 @@ pub(crate) fn logs_now(view: ClusterView<'_>) -> Vec<(usize, LogNow)> {
 
 /// The progress of a part of workers in its log or queue. `None` for other parts.
 pub(crate) fn progress_of(view: ClusterView<'_>, workers: usize) -> Option<LogNow> {
-    let (design, world) = (&view.blueprint.design, view.world);
+    let design = &view.blueprint.design;
     let source = design.source_of(workers)?;
-    if design.kind_of(source) == Kind::Queue {
-        let node = view.nodes_of(source).next()?;
-        let queue = world.process(node).as_queue().filter(|_| !world.body(node).is_down());
-        let waiting = queue.map_or_else(
-            || world.body(node).disk().image().journal().messages.len(),
-            |queue| queue.messages().len(),
-        );
+    let first = view.nodes_of(source).next()?;
+    let gauges = view.node(first).gauges();
+    if let Some(messages) = gauges.messages {
+        let waiting = if view.is_up(first) { messages } else { view.disk(first).messages };
         let readers = design.readers(source).flat_map(|part| view.nodes_of(part));
-        let done = readers.filter_map(|node| world.process(node).as_consumer()).map(Consumer::done).sum();
+        let done = readers.filter_map(|node| view.node(node).gauges().events_done).sum();
         return Some(LogNow { written: done + waiting as u64, done });
     }
-    let known =
-        partitions_of(view, source).into_iter().filter_map(|(partition, broker)| Some((partition, broker?)));
-    Some(known.fold(LogNow::default(), |sum, (partition, broker)| {
-        let written = broker.committed_offset(partition);
-        LogNow {
-            written: sum.written + written,
-            done: sum.done + done_of(view, workers, partition, broker).min(written),
-        }
-    }))
-}
-
-pub(crate) fn brokers_up(view: ClusterView<'_>, log: usize) -> impl Iterator<Item = &Broker> {
-    let up = view.nodes_of(log).filter(move |node: &NodeId| !view.world.body(*node).is_down());
-    up.filter_map(move |node| view.world.process(node).as_broker())
-}
-
-/// The partitions of a log, each with the running broker that has the highest high watermark.
-pub(crate) fn partitions_of(view: ClusterView<'_>, log: usize) -> Vec<(u16, Option<&Broker>)> {
-    let partitions = match &view.blueprint.design.parts[log].content {
-        Content::EventLog(log) => log.partitions as u16,
-        _ => 0,
-    };
-    let of = |partition: u16| {
-        let knows = brokers_up(view, log).filter(|broker| broker.replica(partition).is_some());
-        (partition, knows.max_by_key(|broker| broker.committed_offset(partition)))
-    };
-    (0..partitions).map(of).collect()
-}
-
-/// The consumed offset of a partition: the owning worker's, or the broker's committed offset if there is no owner.
-pub(crate) fn done_of(view: ClusterView<'_>, workers: usize, partition: u16, broker: &Broker) -> u64 {
-    let group = view.nodes_of(workers).next().map_or(0, |node| broker.settings().group_of(node));
-    let up = view.nodes_of(workers).filter(|node| !view.world.body(*node).is_down());
-    let own = up.filter_map(|node| {
-        let mut partitions = view.world.process(node).as_consumer()?.partitions();
-        partitions.find(|(own, ..)| *own == partition).map(|(_, next, _)| next)
-    });
-    own.max().unwrap_or_else(|| broker.done_by(group, partition))
+    let running =
+        |part: usize| view.nodes_of(part).filter(|node| view.is_up(*node)).map(|node| view.node(node));
+    let brokers: Vec<_> = running(source).collect();
+    // The workers of a counting service report their progress as views.
+    let consumers = running(workers).filter(|worker| worker.gauges().events_done.is_some());
+    let offsets: Vec<(u16, u64)> = consumers.flat_map(|worker| worker.offsets()).collect();
+    let member = view.nodes_of(workers).next().unwrap_or(first);
+    let mut progress = LogNow::default();
+    for partition in 0..gauges.log_partitions.unwrap_or(0) {
+        let replicas =
+            brokers.iter().filter_map(|broker| Some((broker.partition(partition)?.high_watermark, broker)));
+        let Some((written, broker)) = replicas.max_by_key(|(written, _)| *written) else { continue };
+        // The owning worker is ahead of the offset that it has committed.
+        let owned = offsets.iter().filter(|(own, _)| *own == partition).map(|(_, next)| *next).max();
+        progress.written += written;
+        progress.done += owned.or_else(|| broker.group_offset(member, partition)).unwrap_or(0).min(written);
+    }
+    Some(progress)
 }

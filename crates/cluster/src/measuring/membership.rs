@@ -55,29 +55,18 @@ impl Membership {
 /// does not separate nodes that still list each other as peers.
 pub(crate) fn overlay(view: ClusterView) -> (u16, Vec<Option<u16>>) {
     let is_of_ring = |node: NodeId| Some(view.part_of(node)) == view.blueprint.ring_part;
-    let member = |node: NodeId| {
-        let ring = view.world.process(node).as_ring().filter(|_| is_of_ring(node))?;
-        ring.gossip().has_started().then_some(ring)
-    };
-    let there: Vec<bool> = view.world.node_ids().map(|node| member(node).is_some()).collect();
-    let nodes = view.world.node_ids().filter_map(|node| Some((node, member(node)?)));
-    let links = nodes.flat_map(|(node, ring)| {
-        let known = ring.gossip().overlay().now();
-        known.map(move |peer| (node.0, ring.settings().nodes[usize::from(peer)].0))
-    });
+    let peers: Vec<Option<Vec<NodeId>>> =
+        view.nodes().map(|(id, node)| node.overlay_peers().filter(|_| is_of_ring(id))).collect();
+    let there: Vec<bool> = peers.iter().map(Option::is_some).collect();
+    let links =
+        (0..).zip(&peers).flat_map(|(node, peers)| peers.iter().flatten().map(move |peer| (node, peer.0)));
     parts(&there, links)
 }
 
 /// Feeds the incident "the configuration service has no leader".
 fn observe_config_leader(view: ClusterView, watcher: &mut Watcher, bucket: SimDuration) {
-    let mut configs =
-        view.world.node_ids().filter_map(|node| Some((node, view.world.process(node).as_config()?)));
-    let mut there = false;
-    let leads = configs.any(|(node, config)| {
-        there = true;
-        !view.world.body(node).is_down() && config.leads(view.world.body(node).clock(view.world.now()))
-    });
-    if there {
-        watcher.incidents.led(leads, bucket);
+    let mut members = view.nodes().filter(|(_, node)| node.profile().is_controller).peekable();
+    if members.peek().is_some() {
+        watcher.incidents.led(members.any(|(id, node)| view.is_up(id) && node.leads(view.clock(id))), bucket);
     }
 }

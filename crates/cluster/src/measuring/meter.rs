@@ -1,9 +1,8 @@
 //! Meters the usage-based charges of CDNs, providers and autoscaled machines.
 
 use crate::building::view::ClusterView;
-use crate::role::Role;
+use faultline_describe::status::{EdgeCounts, Usage};
 use faultline_engine::{NodeId, SimTime};
-use faultline_front::edge::EdgeCounts;
 use faultline_measure::cost::{CostKinds, machine_usd_per_hour};
 use faultline_scenario::design::Content;
 use std::collections::BTreeMap;
@@ -20,8 +19,8 @@ impl Meter {
 
     pub fn observe(&mut self, view: ClusterView) {
         for node in view.world.node_ids() {
-            if let Role::Edge(edge) = view.world.process(node) {
-                let reading = self.reading(node, edge.counts);
+            if let Usage::Edge(counts) = view.node(node).usage(view.now()) {
+                let reading = self.reading(node, counts);
                 self.0.insert(node, reading);
             }
         }
@@ -29,16 +28,16 @@ impl Meter {
 
     /// What a node has done since the run began, if it is an edge.
     pub fn edge_counts(&self, view: ClusterView, node: NodeId) -> Option<EdgeCounts> {
-        let Role::Edge(edge) = view.world.process(node) else { return None };
-        let [earlier, now] = self.reading(node, edge.counts);
+        let Usage::Edge(counts) = view.node(node).usage(view.now()) else { return None };
+        let [earlier, now] = self.reading(node, counts);
         Some(earlier.plus(now))
     }
 
     /// USD since the start.
     pub fn metered(&self, view: ClusterView, node: NodeId, now: SimTime) -> CostKinds {
         let (prices, nothing) = (&view.blueprint.prices, CostKinds::default());
-        match (view.world.process(node), &view.blueprint.design.parts[view.part_of(node)].content) {
-            (Role::Edge(_), _) => {
+        match (view.node(node).usage(now), &view.blueprint.design.parts[view.part_of(node)].content) {
+            (Usage::Edge(_), _) => {
                 let (EdgeCounts { bytes, requests, .. }, (gigabyte, million)) =
                     (self.edge_counts(view, node).unwrap_or_default(), prices.cdn_usd());
                 CostKinds {
@@ -46,18 +45,19 @@ impl Meter {
                     ..nothing
                 }
             }
-            (Role::ThirdParty(provider), Content::ThirdParty(section)) => {
+            (Usage::Calls(calls), Content::ThirdParty(section)) => {
                 let fee = prices.provider_call_usd.unwrap_or(section.usd_per_call);
-                CostKinds { compute: provider.effects() as f64 * fee, ..nothing }
+                CostKinds { compute: calls as f64 * fee, ..nothing }
             }
-            (Role::Autoscaler(autoscaler), Content::Service(service)) => {
-                let hours = autoscaler.further_time(now).as_ms_f64() / 3.6e6;
+            (Usage::Machines(time), Content::Service(service)) => {
+                let hours = time.as_ms_f64() / 3.6e6;
                 CostKinds {
                     compute: hours * machine_usd_per_hour(prices, &service.machine).total(),
                     ..nothing
                 }
             }
-            _ => nothing,
+            // The tariff prices the requests to object stores.
+            (Usage::Nothing | Usage::Objects { .. } | Usage::Calls(_) | Usage::Machines(_), _) => nothing,
         }
     }
 }

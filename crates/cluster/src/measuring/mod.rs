@@ -15,7 +15,6 @@ pub mod message_labels;
 pub mod meter;
 pub mod recorder_setup;
 pub mod replication;
-pub mod rows;
 pub mod simulation;
 pub mod summary;
 pub mod tap;

@@ -173,8 +173,7 @@ impl Simulation {
 
     /// Stops the generated requests of all clients. It is a fault, so that it also holds after a client's restart.
     pub fn stop_traffic(&mut self) -> FaultId {
-        let clients = self.world.node_ids().filter(|node| self.world.process(*node).as_client().is_some());
-        let nodes = NodeSet::new(self.world.node_count(), clients);
+        let nodes = NodeSet::new(self.world.node_count(), self.view().clients());
         let begin = Control::Client(ClientControl::LoadFactorBegins(0.0));
         let kind = FaultKind::Control { nodes, begin, lift: Control::Nothing };
         self.apply(None, |world, mut outputs| world.begin_fault(kind, &mut outputs))

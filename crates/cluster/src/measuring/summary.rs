@@ -2,18 +2,13 @@
 
 use super::bill::Bill;
 use crate::building::view::ClusterView;
-use crate::role::Role;
 use faultline_engine::SimTime;
 use faultline_measure::summary::Summary;
 use faultline_workload::operation::Cause;
 
 /// The retries of all query proxies. A crash resets a proxy's count.
 fn retries(view: ClusterView<'_>) -> u64 {
-    let proxies = view.world.node_ids().map(|node| match view.world.process(node) {
-        Role::QueryProxy(proxy) => proxy.retries(),
-        _ => 0,
-    });
-    proxies.sum()
+    view.nodes().filter_map(|(_, node)| node.gauges().query_retries).sum()
 }
 
 /// All figures since the start.
@@ -65,6 +60,5 @@ pub(crate) fn summary(
 
 /// Operations that were invoked and have not completed.
 pub(crate) fn open_operations(view: ClusterView) -> u64 {
-    let clients = view.world.node_ids().filter_map(|node| view.world.process(node).as_client());
-    clients.map(|client| client.in_flight() as u64).sum()
+    view.clients().filter_map(|client| view.node(client).gauges().in_flight).sum::<usize>() as u64
 }

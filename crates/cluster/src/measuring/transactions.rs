@@ -7,8 +7,7 @@ use super::log_backlog::writes_waiting;
 use super::simulation::Simulation;
 use super::watcher::{Notable, Watcher};
 use crate::building::view::ClusterView;
-use crate::message::{Image, Output};
-use crate::role::Role;
+use crate::message::Output;
 use faultline_check::dependencies::Findings;
 use faultline_engine::{FaultId, NodeId, SimDuration, SimTime};
 use faultline_front::message::FrontEvent;
@@ -214,37 +213,22 @@ pub(crate) fn settle(copy: &mut Simulation) {
 
 /// Whether all nodes run, and none of them has work that could still change a row.
 fn is_quiet(view: ClusterView<'_>) -> bool {
-    let is_idle = |node: NodeId| match view.world.process(node) {
-        Role::Client(client) => !client.is_waiting(),
-        Role::Service(service) => service.in_flight() + service.queued() == 0,
-        // Replicas may be far behind, and their rows do not count.
-        Role::MySql(server) => {
-            !server.is_primary()
-                || server.prepared().is_empty() && server.pending().next().is_none() && !server.is_held()
-        }
-        Role::Ring(ring) => ring.batched_writes().next().is_none(),
-        _ => true,
-    };
     let is_up = |node: NodeId| view.could_answer(node) && !view.world.body(node).is_starting();
-    let is_led = |leader: Option<NodeId>| {
-        leader.and_then(|node| view.world.process(node).as_mysql()).is_some_and(|server| server.is_primary())
-    };
-    view.blueprint.records.parts().flat_map(|part| view.leaders(part)).all(is_led)
-        && view.world.node_ids().all(|node| is_up(node) && is_idle(node))
+    let is_led = |leader: Option<NodeId>| leader.is_some_and(|node| view.is_primary(node));
+    view.blueprint.records.parts().flat_map(|part| view.part(part).leaders()).all(is_led)
+        && view.world.node_ids().all(|node| is_up(node) && !view.node(node).has_unfinished_work())
         && writes_waiting(view).unwrap_or(0) == 0
 }
 
 /// How long the oldest transaction that is still in doubt has waited for its decision.
 pub(crate) fn longest_in_doubt(view: ClusterView<'_>, recorder: &Recorder) -> SimDuration {
-    let servers = view.world.node_ids().filter_map(|node| view.world.process(node).as_mysql());
-    let oldest = servers.flat_map(|server| server.undecided()).map(|(_, since)| since).min();
+    let oldest = view.nodes().filter_map(|(_, node)| node.in_doubt_since()).min();
     let has_any = recorder.transactions.as_ref().is_some_and(|ledger| ledger.counts.in_doubt > 0);
     oldest.filter(|_| has_any).map(|since| view.world.now().since(since)).unwrap_or_default()
 }
 
 /// The sagas in the logs of services that are down. They stay half done until those run again.
 pub(crate) fn stranded_sagas(view: ClusterView<'_>) -> u64 {
-    let down = view.world.node_ids().map(|node| view.world.body(node)).filter(|body| body.is_down());
-    down.map(|body| if let Image::Sagas(log) = body.disk().image() { log.unfinished() as u64 } else { 0 })
-        .sum()
+    let down = view.world.node_ids().filter(|node| !view.is_up(*node));
+    down.map(|node| view.disk(node).unfinished_sagas as u64).sum()
 }

@@ -1,7 +1,7 @@
 //! Samples the utilization of each node's cores and pool at the end of each bucket.
 
 use crate::building::view::ClusterView;
-use crate::role::Role;
+use faultline_describe::status::Pool;
 use faultline_engine::{Heaviest, NodeId, SimDuration};
 use std::rc::Rc;
 
@@ -42,7 +42,7 @@ impl Utilization {
             let used = busy.saturating_sub(std::mem::replace(&mut busy_ns[node.index()], busy));
             let capacity = bucket.0 as f64 * f64::from(machine.cores);
             loads[node.index()] = (used as f64 / capacity).min(1.0) as f32;
-            self.pools[node.index()].sample(view.world.process(node));
+            self.pools[node.index()].sample(view.node(node).pool());
         }
     }
 
@@ -53,25 +53,15 @@ impl Utilization {
 }
 
 impl PoolSamples {
-    fn sample(&mut self, role: &Role) {
-        self.shares += match role {
-            Role::ShardProxy(proxy) => proxy.pool_share(),
-            Role::MySql(server) => {
-                server.connections().busy() as f32 / server.settings().connections.max as f32
+    fn sample(&mut self, pool: Pool) {
+        match pool {
+            Pool::Share(share) => self.shares += share,
+            Pool::Partitions(busy) => {
+                busy.into_iter().for_each(|partition| self.partitions.add(partition.into(), 1))
             }
-            Role::Service(service) => service.pool_share(),
-            Role::LoadBalancer(balancer) => balancer.pool_share(),
             // The wait for an assignment of partitions is not spare capacity.
-            Role::Consumer(worker) if worker.threads() == 0 => return,
-            Role::Consumer(worker) if !worker.reads_log() => {
-                worker.busy_partitions().count() as f32 / worker.threads() as f32
-            }
-            Role::Consumer(worker) => {
-                worker.busy_partitions().for_each(|partition| self.partitions.add(partition.into(), 1));
-                0.0
-            }
-            _ => 0.0,
-        };
+            Pool::Unassigned => return,
+        }
         self.samples += 1;
     }
 }

@@ -1,14 +1,11 @@
 //! Observes the counting service: the views in its log, in its workers and in its store.
 
-use super::rows::left_of;
 use crate::building::view::ClusterView;
-use crate::role::Role;
 use faultline_check::views::Compared;
+use faultline_describe::status::ViewArchive;
 use faultline_engine::{NodeId, SimDuration, SimTime};
-use faultline_event_log::broker::BrokerRole;
 use faultline_measure::recorder::Recorder;
-use faultline_ring::row::Row;
-use faultline_service::object_store::ObjectStore;
+use faultline_node::part::StoredRow;
 use faultline_service::settings::{ServiceSettings, Trigger};
 use faultline_service::view::DEVICES;
 use faultline_service::worker::counting::raw_views;
@@ -108,8 +105,8 @@ pub(super) fn views_in<'a>(
     value: impl Fn(KeyId) -> u64 + 'a,
 ) -> impl Fn(KeyId, u32) -> u64 + 'a {
     let (tables, sizes) = (&service.tables, &service.tables.sizes);
-    let store = object_store(view);
-    let cold = move |key: KeyId| store.map_or(0, |store| store.cold(key).count());
+    let store = archive(view);
+    let cold = move |key: KeyId| store.map_or(0, |store| store.cold_views(key));
     move |video, window| {
         if sizes.raw_slots > 0 {
             let slot = |slot: u32| raw_views(value(tables.raw(video, window, slot)), None);
@@ -127,35 +124,17 @@ pub(super) fn views_in<'a>(
     }
 }
 
-fn object_store(view: ClusterView<'_>) -> Option<&ObjectStore> {
-    view.world.node_ids().find_map(|node| match view.world.process(node) {
-        Role::ObjectStore(store) => Some(store.as_ref()),
-        _ => None,
-    })
+fn archive(view: ClusterView<'_>) -> Option<&dyn ViewArchive> {
+    view.nodes().find_map(|(_, node)| node.archive())
 }
 
 /// Reads the value and the size of a row in the service's store: at the primary, or merged over a ring's replicas.
 pub(super) fn counting_rows(view: ClusterView<'_>) -> impl Fn(KeyId) -> (u64, u32) + '_ {
-    let members = view.blueprint.ring_part.map(|part| view.ring_members(part)).unwrap_or_default();
-    let leaders = view.blueprint.database.map(|part| view.leaders(part)).unwrap_or_default();
-    let map = view.blueprint.database.and_then(|part| view.shard_map(part));
+    let rows = view.blueprint.ring_part.or(view.blueprint.database).and_then(|part| view.part(part).rows());
     move |key| {
-        if members.is_empty() {
-            let Some(map) = map else { return (0, 0) };
-            let Some(service) = &view.blueprint.service else { return (0, 0) };
-            let shard = map.shard_of(map.sharding.point(service.tables.keys(), key));
-            let server = leaders[shard].and_then(|node| view.world.process(node).as_mysql());
-            return server.map_or((0, 0), |server| {
-                let row = server.row(key);
-                (row.content.value, row.bytes)
-            });
-        }
-        let left = left_of(view.world, &members, key);
-        let value = match &left {
-            Row::Counter(counter) => Tally::new(0, counter.value().max(0) as u64, 0).0,
-            row => row.shown().content.value,
-        };
-        (value, left.bytes())
+        let StoredRow { cell, is_counter } = rows.as_ref().and_then(|row| row(key)).unwrap_or_default();
+        let value = cell.content.value;
+        (if is_counter { Tally::new(0, (value as i64).max(0) as u64, 0).0 } else { value }, cell.bytes)
     }
 }
 
@@ -177,7 +156,7 @@ pub(crate) fn stored_of_service(view: ClusterView<'_>) -> StoredOfService {
             }
         }
     }
-    stored.by_device = stored.by_device.or_else(|| object_store(view)?.views_by_device());
+    stored.by_device = stored.by_device.or_else(|| archive(view)?.views_by_device());
     stored
 }
 
@@ -191,26 +170,23 @@ pub(crate) fn partitions(view: ClusterView<'_>) -> Vec<PartitionNow> {
     let Some(service) = &view.blueprint.service else { return Vec::new() };
     let empty = PartitionNow { leader: None, worker: None, end: 0, counted: 0, put_aside: 0 };
     let mut partitions = vec![empty; usize::from(service.log.partitions)];
-    for node in view.world.node_ids().filter(|node| !view.world.body(*node).is_down()) {
-        if let Some(broker) = view.world.process(node).as_broker() {
-            for (number, partition) in (0..).zip(&mut partitions) {
-                partition.end = partition.end.max(broker.committed_offset(number));
-                if broker.role(number) == BrokerRole::Leader {
-                    partition.leader = Some(node);
-                }
+    for (id, node) in view.running_nodes() {
+        for (number, partition) in (0..).zip(&mut partitions) {
+            let Some(replica) = node.partition(number) else { continue };
+            partition.end = partition.end.max(replica.high_watermark);
+            if replica.is_leader {
+                partition.leader = Some(id);
             }
         }
-        if let Some(worker) = view.world.process(node).as_worker() {
-            for (number, next, _) in worker.partitions() {
-                if let Some(partition) = partitions.get_mut(usize::from(number)) {
-                    (partition.worker, partition.counted) = (Some(node), partition.counted.max(next));
-                }
+        for (number, next) in node.offsets().into_iter().filter(|_| service.nodes.workers.contains(&id)) {
+            if let Some(partition) = partitions.get_mut(usize::from(number)) {
+                (partition.worker, partition.counted) = (Some(id), partition.counted.max(next));
             }
         }
     }
-    let store = object_store(view);
+    let store = archive(view);
     for (number, partition) in (0..).zip(&mut partitions) {
-        partition.put_aside = store.map_or(0, |store| store.checkpointed(number));
+        partition.put_aside = store.map_or(0, |store| store.checkpoint(number));
         if partition.worker.is_none() {
             partition.counted = partition.put_aside;
         }

@@ -160,5 +160,5 @@ fn is_healthy(view: ClusterView<'_>) -> bool {
     };
     view.world.node_ids().all(is_ready)
         && view.blueprint.service.iter().flat_map(|service| 0..service.log.partitions).all(has_leader)
-        && view.blueprint.database.into_iter().flat_map(|part| view.leaders(part)).all(serves)
+        && view.blueprint.database.into_iter().flat_map(|part| view.part(part).leaders()).all(serves)
 }

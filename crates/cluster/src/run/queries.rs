@@ -11,13 +11,14 @@ use crate::measuring::log_backlog::{self, LogNow};
 use crate::measuring::transactions::{self, Audit};
 use crate::measuring::trouble::{RootCause, Trouble};
 use crate::measuring::view_counts::{self, PartitionNow, StoredOfService};
-use crate::measuring::{membership, replication, rows, summary};
+use crate::measuring::{membership, replication, summary};
 use crate::role::Role;
 use crate::script::{self, Answer, Runner};
 use faultline_check::history::Operation;
 use faultline_check::views::Compared;
+use faultline_describe::Describe;
+use faultline_describe::status::{DiskGauges, EdgeCounts, Time};
 use faultline_engine::{FaultId, NodeId, PagedVec, SimDuration, SimTime, Touched, World};
-use faultline_front::edge::EdgeCounts;
 use faultline_ledger::loss::{Loss, LossCause};
 use faultline_measure::convergence::Convergence;
 use faultline_measure::cost::RoleCost;
@@ -26,6 +27,7 @@ use faultline_measure::forecast::Forecast;
 use faultline_measure::load::Spare;
 use faultline_measure::recorder::{Recorder, operation};
 use faultline_measure::summary::Summary;
+use faultline_node::part;
 use faultline_ring::row::Row;
 use faultline_ring::token_ring::TokenRing;
 use faultline_scenario::kind::Kind;
@@ -91,6 +93,23 @@ impl ClusterRun {
         self.world().active_faults().iter().find(|fault| fault.id == id).map(|fault| fault.touched)
     }
 
+    /// Asks a node about its state.
+    #[doc(hidden)]
+    pub fn node(&self, node: NodeId) -> &dyn Describe {
+        self.view().node(node)
+    }
+
+    /// The current time, and a node's own clock.
+    #[doc(hidden)]
+    pub fn time_at(&self, node: NodeId) -> Time {
+        self.view().time(node)
+    }
+
+    #[doc(hidden)]
+    pub fn disk_of(&self, node: NodeId) -> DiskGauges {
+        self.view().disk(node)
+    }
+
     /// The index of a node's part in the design.
     pub fn part_of(&self, node: NodeId) -> usize {
         self.view().part_of(node)
@@ -103,24 +122,23 @@ impl ClusterRun {
 
     /// The current shard map of the main database.
     pub fn map(&self) -> Option<&ShardMap> {
-        self.view().shard_map(self.blueprint().database?)
+        self.view().part(self.blueprint().database?).shard_map()
     }
 
     /// The version of the main database's shard map, or else of the main ring's membership.
     pub fn map_version(&self) -> Option<u32> {
-        let of_ring = || Some(self.view().ring_view(self.blueprint().ring_part?)?.number);
+        let of_ring = || Some(self.view().part(self.blueprint().ring_part?).ring_view()?.number);
         self.map().map(|map| map.version).or_else(of_ring)
     }
 
     /// The newest token ring that any node of the main ring knows.
     pub fn ring(&self) -> Option<&TokenRing> {
-        self.view().token_ring(self.blueprint().ring_part?)
+        Some(self.view().part(self.blueprint().ring_part?).ring_view()?.ring())
     }
 
     /// An estimate of the memory that a clone does not share with the original: mostly the gossip state of ring nodes.
     pub fn unshared_bytes(&self) -> usize {
-        let nodes = self.world().node_ids().filter_map(|node| self.world().process(node).as_ring());
-        nodes.map(|ring| ring.gossip().memory_bytes()).sum()
+        self.view().nodes().map(|(_, node)| node.unshared_bytes()).sum()
     }
 }
 
@@ -134,8 +152,7 @@ impl ClusterRun {
 
     /// The completed operations, if the history is kept, and then the open ones.
     pub fn history(&self) -> impl Iterator<Item = Operation> + '_ {
-        let clients = self.world().node_ids().filter_map(|node| self.world().process(node).as_client());
-        let open = clients.flat_map(|client| client.open_operations());
+        let open = self.view().nodes().flat_map(|(_, node)| node.open_operations());
         let open = open.filter(|open| self.blueprint().records.is_judged(open.key));
         self.recorder().history().copied().chain(open.map(|open| operation(&open, None)))
     }
@@ -171,7 +188,7 @@ impl ClusterRun {
     /// The age in ms of the oldest transaction that a replica has not executed. `None` for a primary or a node that is down, and while
     /// no primary is up.
     pub fn lag_of(&self, node: NodeId) -> Option<f64> {
-        replication::lag_of(self.view(), node)
+        part::replication_lag_ms(self.world(), node)
     }
 
     /// The number of connected components of the main ring's gossip overlay, and the component of each node that is up.
@@ -335,8 +352,7 @@ impl ClusterRun {
 
     /// A row of a ring, merged over all members. `None` if its source of truth is no ring.
     pub fn row_left(&self, key: KeyId) -> Option<Row> {
-        let members = self.view().ring_members(self.blueprint().ring_of(key)?);
-        (!members.is_empty()).then(|| rows::left_of(self.world(), &members, key))
+        self.view().part(self.blueprint().ring_of(key)?).merged_row(key)
     }
 
     /// The reported incidents, and those that only checkers find: lost writes, and wrong counts.

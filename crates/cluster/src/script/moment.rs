@@ -1,5 +1,6 @@
 //! One moment of the watched rows: what has just happened, what every node holds, and what travels.
 
+use super::Lock;
 use super::cargo::Cargo;
 use super::consensus::{Server, Timer, Turn};
 use super::holdings::Holding;
@@ -39,18 +40,6 @@ pub struct NodeState {
     pub holdings: Vec<Holding>,
     pub locks: Vec<Lock>,
     pub raft: Option<Server>,
-}
-
-/// A lock on a watched row.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Lock {
-    pub key: KeyId,
-    /// An operation of the client that has it, or waits for it.
-    pub owner: OperationId,
-    pub is_exclusive: bool,
-    /// There is no such row, and the lock keeps others from inserting it.
-    pub is_gap: bool,
-    pub is_waiting: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -4,11 +4,13 @@
 //! Heartbeats and gossip pass unseen. Without held messages the observer changes no run.
 
 use super::Focus;
-use super::cargo::{CargoReader, Purpose};
+use super::cargo::Purpose;
 use super::consensus::{self, Election, Says, Turn};
 use super::gate::{Gate, Read};
 use super::holdings::{self, Holding, Keeping};
 use super::moment::{Answer, Happening, Moment, NodeState, Passage, Standing, UnderWay};
+use super::payload::PayloadReader;
+use crate::building::view::ClusterView;
 use crate::measuring::simulation::Simulation;
 use crate::message::{Control, Message, Output};
 use crate::role::Role;
@@ -24,7 +26,7 @@ const HEARD_MAX: usize = 64;
 
 #[derive(Clone)]
 pub(super) struct Observer {
-    pub reader: CargoReader,
+    pub reader: PayloadReader,
     pub gate: Gate,
     /// Since the last moment.
     pub happenings: Vec<Happening>,
@@ -49,7 +51,7 @@ pub(super) struct Observer {
 impl Observer {
     pub fn new(focus: Focus) -> Observer {
         Observer {
-            reader: CargoReader::new(focus),
+            reader: PayloadReader::new(focus),
             gate: Gate::default(),
             happenings: Vec::new(),
             nodes: Vec::new(),
@@ -141,7 +143,7 @@ impl Observer {
     fn see_arrival(&mut self, simulation: &Simulation) {
         let world = simulation.world();
         let Some((way, message)) = world.next_arrival() else { return };
-        let Some(cargo) = self.reader.read(world, simulation.blueprint(), (way.from, way.to), message) else {
+        let Some(cargo) = self.reader.read(simulation.view(), (way.from, way.to), message) else {
             return;
         };
         let message = UnderWay { from: way.from, to: way.to, cargo, passage: Passage::Travels };
@@ -154,7 +156,7 @@ impl Observer {
                 [way.from, way.to].iter().all(|end| self.nodes[end.index()].raft.is_some());
             self.happenings.extend((!is_between_peers).then_some(Happening::Undelivered(message)));
         } else if let Purpose::Raft(says) = message.cargo.purpose {
-            self.see_refusal(world, (way.from, way.to), says);
+            self.see_refusal(simulation.view(), (way.from, way.to), says);
         } else if matches!(message.cargo.purpose, Purpose::Request(_)) {
             // Replies that came too late for the read of an operation say nothing of its write.
             self.heard.retain(|heard| (heard.to, heard.cargo.operation) != (way.to, message.cargo.operation));
@@ -167,9 +169,9 @@ impl Observer {
         }
     }
 
-    fn see_refusal(&mut self, world: &World<Role>, (from, node): (NodeId, NodeId), says: Says) {
-        let Some(turn) = consensus::refusal(world, (from, node), says, &self.reader.focus) else { return };
-        if !world.body(node).is_paused() && !self.refusals.contains(&(node, turn)) {
+    fn see_refusal(&mut self, view: ClusterView, (from, node): (NodeId, NodeId), says: Says) {
+        let Some(turn) = consensus::refusal(view, (from, node), says, &self.reader.focus) else { return };
+        if !view.world.body(node).is_paused() && !self.refusals.contains(&(node, turn)) {
             self.refusals.drain(..self.refusals.len().saturating_sub(HEARD_MAX));
             self.refusals.push((node, turn));
             self.happenings.push(Happening::Raft { node, turn });
@@ -177,7 +179,7 @@ impl Observer {
     }
 
     fn see_send(&mut self, simulation: &mut Simulation, (from, to): (NodeId, NodeId), message: &Message) {
-        let cargo = self.reader.read_sent(simulation.world(), simulation.blueprint(), (from, to), message);
+        let cargo = self.reader.read_sent(simulation.view(), (from, to), message);
         if from == to {
             return;
         }
@@ -219,7 +221,9 @@ impl Observer {
     ) -> T {
         let Observer { gate, reader, .. } = self;
         let result = simulation.edit_network(|world, blueprint| {
-            act(gate, world, &|world, ends, message| reader.read(world, blueprint, ends, message))
+            act(gate, world, &|world, ends, message| {
+                reader.read(ClusterView { world, blueprint }, ends, message)
+            })
         });
         // One call either holds messages or lets some go.
         if gate.messages().len() != simulation.held_back.len() {
@@ -273,13 +277,15 @@ impl Observer {
             () if body.is_paused() => Standing::Paused,
             () => Standing::Up,
         };
-        let server = simulation.world().process(node).as_mysql().filter(|_| !body.is_down());
-        let holdings =
-            holdings::of_node(simulation.world(), simulation.blueprint(), node, &self.reader.focus.keys);
-        let locks =
-            server.map(|server| holdings::locks_of(server, &self.reader.focus.keys)).unwrap_or_default();
-        let raft = consensus::server(simulation.world(), simulation.blueprint(), node, &self.reader.focus);
-        NodeState { standing, is_primary: server.map(|server| server.is_primary()), holdings, locks, raft }
+        let (view, focus) = (simulation.view(), &self.reader.focus);
+        let running = Some(view.node(node)).filter(|_| !body.is_down());
+        NodeState {
+            standing,
+            is_primary: running.and_then(|node| node.server()).map(|server| server.is_primary),
+            holdings: focus.keys.iter().flat_map(|key| holdings::of_node(view, node, *key)).collect(),
+            locks: running.map(|node| node.locks(&focus.keys)).unwrap_or_default(),
+            raft: consensus::server(view, node, focus),
+        }
     }
 
     /// Notes what has changed at a node.
@@ -292,8 +298,11 @@ impl Observer {
         if now.standing != before.standing {
             self.happenings.push(Happening::Became { node, standing: now.standing });
         }
-        let turn =
-            now.raft.as_ref().zip(before.raft.as_ref()).and_then(|(now, before)| now.turn_since(before));
+        let turn = now
+            .raft
+            .as_ref()
+            .zip(before.raft.as_ref())
+            .and_then(|(now, before)| consensus::turn_since(now, before));
         self.happenings.extend(turn.map(|turn| Happening::Raft { node, turn }));
         let focus = &self.reader.focus;
         let is_watched = |holding: &&Holding| {
@@ -342,7 +351,7 @@ impl Observer {
     /// Everything about the watched rows that is held, stopped or on its way.
     pub fn under_way(&self, simulation: &Simulation) -> Vec<UnderWay> {
         let read = |(from, to, message): (NodeId, NodeId, &Message), passage| {
-            let cargo = self.reader.read(simulation.world(), simulation.blueprint(), (from, to), message)?;
+            let cargo = self.reader.read(simulation.view(), (from, to), message)?;
             (from != to).then_some(UnderWay { from, to, cargo, passage })
         };
         let mut all: Vec<UnderWay> = Vec::new();
@@ -375,7 +384,7 @@ impl Observer {
         let faults = simulation.world().active_faults().iter().map(|fault| &fault.kind);
         let servers = simulation.world().node_ids().filter(|node| self.nodes[node.index()].raft.is_some());
         let timers: Vec<_> = servers
-            .filter_map(|node| consensus::timer(simulation.world(), node, &self.reader.focus))
+            .filter_map(|node| consensus::timer(simulation.view(), node, &self.reader.focus))
             .collect();
         self.election_time = timers.iter().map(|timer| timer.longest).max().unwrap_or_default();
         Moment {

@@ -17,9 +17,9 @@ use crate::building::blueprint::Blueprint;
 use crate::measuring::simulation::Simulation;
 use crate::role::Role;
 use faultline_engine::{FaultId, NodeId, SimDuration, SimTime, World};
+use faultline_node::describe;
 use faultline_scenario::Scenario;
 use faultline_scenario::script::{Action, Script};
-use faultline_workload::client::Client;
 use faultline_workload::operation::{KeyId, Number, OperationId};
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -393,10 +393,10 @@ impl Runner {
         for ended in ended {
             if self.results[ended.step].is_statement
                 && !simulation
-                    .world()
-                    .process(ended.client)
-                    .as_client()
-                    .is_some_and(Client::is_in_transaction)
+                    .view()
+                    .node(ended.client)
+                    .client()
+                    .is_some_and(|client| client.is_in_transaction)
             {
                 self.skip_rest(ended.step);
             }
@@ -435,12 +435,8 @@ impl Runner {
         if self.open.is_empty() {
             return;
         }
-        let servers = simulation.world().node_ids().filter(|node| !simulation.world().body(*node).is_down());
-        let servers = servers.filter_map(|node| simulation.world().process(node).as_mysql());
-        let waits = servers.flat_map(|server| {
-            server.blocked_statements().map(move |(id, holder)| (id, server.operation_of(holder)))
-        });
-        let waits: Vec<(OperationId, Option<OperationId>)> = waits.collect();
+        let waits: Vec<_> =
+            simulation.view().running_nodes().flat_map(|(_, node)| node.blocked_statements()).collect();
         for open in &mut self.open {
             let wait = waits.iter().find(|(id, _)| *id == open.id);
             if let Some((_, holder)) = wait.filter(|_| !open.is_locked && !open.was_blocked) {
@@ -475,7 +471,7 @@ impl Runner {
 }
 
 fn awaits(world: &World<Role>, open: &Open) -> bool {
-    world.process(open.client).as_client().is_some_and(|client| client.awaits(open.id))
+    describe::node(world.process(open.client)).awaits(open.id)
 }
 
 /// When a request ends in a copy of the world, if it does by `limit`.

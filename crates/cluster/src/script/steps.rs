@@ -60,9 +60,9 @@ impl Runner {
     fn request(&mut self, simulation: &mut Simulation, step: usize, asked: &Request) -> Option<()> {
         let client =
             self.cast.client(&asked.client).filter(|client| simulation.view().could_answer(*client))?;
-        let process = simulation.world().process(client).as_client()?;
-        let id = process.next_id();
-        self.results[step].is_statement = process.is_in_transaction() && asked.key.is_some();
+        let process = simulation.view().node(client).client()?;
+        let id = process.next_id;
+        self.results[step].is_statement = process.is_in_transaction && asked.key.is_some();
         let request = ScriptedRequest {
             asks: self.asks.get(&client).copied(),
             ..self.cast.request((asked, self.key_of(step, asked)?), id, simulation.blueprint())?

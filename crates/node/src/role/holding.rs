@@ -3,8 +3,10 @@
 use super::Role;
 use crate::message::{Image, Message};
 use faultline_engine::NodeId;
-use faultline_workload::holding::{Carrier, Custody, Holder, Medium, Reader, Span, Visit, visit_writes};
-use faultline_workload::operation::{KeyId, Put};
+use faultline_workload::holding::{
+    Carrier, Custody, Holder, Inspection, Medium, Reader, Span, Visit, visit_writes,
+};
+use faultline_workload::operation::{KeyId, Put, Versioned};
 
 /// Evaluates `$ask` with `$holder` bound to the role and `$own` to its medium. A node that is down and has nothing on its disk
 /// answers with the default.
@@ -81,6 +83,14 @@ impl Holder for Role {
 
     fn spans(&self, medium: Medium<Image>) -> Vec<Span> {
         ask!(self, medium, |holder, own| Holder::spans(holder, own))
+    }
+
+    fn visible(&self, key: KeyId) -> Option<Versioned> {
+        ask!(self, RUNNING, |holder, own| Holder::visible(only(holder, own), key))
+    }
+
+    fn show(&self, at: &mut Inspection) -> bool {
+        ask!(self, RUNNING, |holder, own| Holder::show(only(holder, own), at))
     }
 
     fn shard(&self) -> Option<u16> {

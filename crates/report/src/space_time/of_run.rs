@@ -176,7 +176,7 @@ struct Lanes {
 
 impl Lanes {
     fn of(run: &ClusterRun, shown: &[&Operation]) -> Lanes {
-        let clients = run.world().node_ids().filter(|node| run.world().process(*node).as_client().is_some());
+        let clients = run.world().node_ids().filter(|node| run.node(*node).profile().is_client);
         Lanes {
             operations: shown.iter().map(|operation| operation.id).collect(),
             clients: clients.collect(),

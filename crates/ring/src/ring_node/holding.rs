@@ -4,9 +4,13 @@ use super::RingNode;
 use crate::commit_log::RingDisk;
 use crate::message::{RingHost, RingMessage};
 use crate::row::Row;
+use crate::settings::Versions;
 use faultline_engine::custody::{Effect, Report, Write};
+use faultline_engine::process::LOCAL_EPOCH_NS;
 use faultline_engine::{Context, NodeId};
-use faultline_workload::holding::{Carrier, Custody, Held, Holder, Medium, Visit, visit_writes};
+use faultline_workload::holding::{
+    Carrier, Custody, Held, Holder, Holding, Inspection, Keeping, Medium, Value, Version, Visit, visit_writes,
+};
 use faultline_workload::operation::{Cell, KeyId, Versioned};
 use faultline_workload::steps::Steps;
 
@@ -98,6 +102,16 @@ impl Holder for RingNode {
     fn has_member(&self, node: NodeId) -> bool {
         self.member(node).is_some_and(|place| self.view.is_member(place))
     }
+
+    fn show(&self, at: &mut Inspection) -> bool {
+        let rows = at.stored_as;
+        rows.iter().for_each(|row| show_row(self, *row, at));
+        rows.first().is_some_and(|row| self.is_replica(*row))
+    }
+
+    fn visible(&self, key: KeyId) -> Option<Versioned> {
+        Some(self.cell(key).content)
+    }
 }
 
 impl Carrier for RingMessage {
@@ -117,5 +131,64 @@ impl Carrier for RingMessage {
             // Answers to reads name no row: see `RingNode::visit_answer`.
             _ => {}
         }
+    }
+}
+
+/// Lists the value of a stored row, and the proposals, batched writes and hints for it.
+fn show_row(node: &RingNode, row: KeyId, at: &mut Inspection) {
+    let (disk, is_up) = (at.disk.downcast_ref::<RingDisk>(), at.is_up);
+    let durable = disk.map(|disk| disk.row(row, &node.settings().keys)).unwrap_or_default();
+    let shown = if is_up { node.row(row) } else { durable.clone() };
+    show_state(at, node, &shown, if durable.lacks(&shown) { Keeping::InMemory } else { Keeping::Durable });
+    if let Some(accepted) = node.accepted(row).filter(|accepted| {
+        accepted.shown().content.value != shown.shown().content.value && shown.lacks(accepted)
+    }) {
+        show_state(at, node, accepted, Keeping::Proposed);
+    }
+    for write in node.batched_writes().filter(|write| write.key == row) {
+        at.content(&write.written_blindly(1), Keeping::Batched);
+    }
+    let hints = if is_up { Some(node.hints()) } else { disk.and_then(|disk| disk.hints.as_ref()) };
+    for (owner, hint) in hints.into_iter().flat_map(|hints| hints.of(row)) {
+        show_state(at, node, hint, Keeping::HintFor(node.settings().nodes[usize::from(owner)]));
+    }
+}
+
+fn show_state(at: &mut Inspection, node: &RingNode, row: &Row, keeping: Keeping) {
+    let version = match row {
+        Row::Register(cell)
+            if node.settings().versions == Versions::LastWriteWins
+                && cell.content.value != 0
+                && !at.is_tally =>
+        {
+            Version::Timestamp { ns: cell.content.version as i64 * 1_000 - LOCAL_EPOCH_NS }
+        }
+        Row::Register(_) => Version::Unstated,
+        Row::Siblings(siblings) => Version::Vector(
+            siblings
+                .seen()
+                .entries()
+                .filter_map(|(actor, seen)| Some((node.node_of(actor)?, seen.into())))
+                .collect(),
+        ),
+        Row::Counter(counter) => {
+            Version::Shares(counter.sums().map(|(actor, sum)| (node.node_of(actor), sum)).collect())
+        }
+    };
+    for value in values_of(row, at.is_tally) {
+        at.holdings.push(Holding { key: at.key, value, keeping, version: version.clone() });
+    }
+}
+
+/// The value of a register or a counter, or all siblings.
+pub(super) fn values_of(row: &Row, is_tally: bool) -> Vec<Value> {
+    match row {
+        Row::Register(cell) => Value::of(&cell.content, is_tally).into_iter().collect(),
+        Row::Siblings(siblings) => siblings
+            .versions()
+            .iter()
+            .filter_map(|version| Value::of(&version.cell.content, is_tally))
+            .collect(),
+        Row::Counter(counter) => vec![Value { number: Some(counter.number()), ..Value::default() }],
     }
 }

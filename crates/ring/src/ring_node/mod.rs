@@ -58,6 +58,7 @@
 mod anti_entropy;
 mod batch;
 mod coordinator;
+mod describe;
 mod handoff;
 mod holding;
 mod light_transaction;

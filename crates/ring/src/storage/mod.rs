@@ -73,26 +73,7 @@ impl StorageSettings {
     }
 }
 
-/// What was counted since the node's start.
-#[derive(Clone, Copy, Default, Debug, PartialEq, Eq)]
-pub struct StorageCounts {
-    pub flushes: u64,
-    pub flushed_bytes: u64,
-    pub compactions: u64,
-    /// That compactions wrote.
-    pub compacted_bytes: u64,
-    /// Reads, and the tables that they looked into.
-    pub reads: u64,
-    pub tables_read: u64,
-    /// Of these, tables that had nothing of what was asked for.
-    pub false_positives: u64,
-    pub cache_hits: u64,
-    pub cache_misses: u64,
-    pub tombstones_dropped: u64,
-    /// Writes that had to wait for a flush, and those of them that waited too long.
-    pub writes_stalled: u64,
-    pub writes_dropped: u64,
-}
+pub use faultline_describe::status::StorageCounts;
 
 /// A block that a read needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

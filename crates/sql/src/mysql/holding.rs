@@ -8,7 +8,9 @@ use crate::record::MySqlDisk;
 use crate::tables::Tables;
 use faultline_engine::Context;
 use faultline_engine::custody::{Effect, Release, Report, Write};
-use faultline_workload::holding::{Custody, Held, Holder, Medium, Reader, Span, Visit, visit_writes};
+use faultline_workload::holding::{
+    Custody, Held, Holder, Inspection, Keeping, Medium, Reader, Span, Visit, visit_writes,
+};
 use faultline_workload::operation::{KeyId, Request};
 
 impl MySql {
@@ -133,5 +135,62 @@ impl Holder for MySql {
 
     fn shard(&self) -> Option<u16> {
         Some(self.shard as u16)
+    }
+
+    fn show(&self, at: &mut Inspection) -> bool {
+        let rows = at.stored_as;
+        rows.iter().for_each(|row| show_row(self, *row, at));
+        let range = self.range().or(self.settings.first_map.shards[self.shard].range);
+        rows.first().zip(range).is_some_and(|(row, range)| range.contains(self.settings.point(*row)))
+    }
+}
+
+/// Lists the committed value of a stored row, the versions that snapshots see, and the writes that are not applied yet.
+fn show_row(server: &MySql, row: KeyId, at: &mut Inspection) {
+    let (disk, is_up) = (at.disk.downcast_ref::<MySqlDisk>(), at.is_up);
+    let durable = disk.map(|disk| disk.tables.row(row).content).unwrap_or_default();
+    let shown = if is_up { server.row(row).content } else { durable };
+    // A Raft server applies only what its log has, and a majority has that on disk.
+    at.content(
+        &shown,
+        if durable.version >= shown.version || server.raft().is_some() {
+            Keeping::Durable
+        } else {
+            Keeping::InMemory
+        },
+    );
+    let manager = server.manager().filter(|_| is_up);
+    for (id, cell) in manager.map(|manager| manager.snapshot_versions(row)).unwrap_or_default() {
+        at.content(&cell.content, Keeping::SnapshotOf(server.operation_of(id).unwrap_or_default()));
+    }
+    let prepared = match disk {
+        Some(disk) if !is_up => disk.tables.prepared(),
+        _ => server.prepared(),
+    };
+    let prepared =
+        prepared.iter().flat_map(|part| part.rows.iter().copied()).map(|row| (row, Keeping::Prepared));
+    let is_committed = |entry: &Entry| match server.raft() {
+        Some(raft) => entry.sequence() <= raft.commit_index(),
+        None => is_up && !server.is_primary(),
+    };
+    let unapplied_on_disk = match disk {
+        Some(disk) if !is_up => {
+            disk.raft.as_ref().map(|raft| raft.log.between(disk.position().sequence, u64::MAX))
+        }
+        _ => None,
+    };
+    let pending = server.pending().chain(unapplied_on_disk.into_iter().flatten()).flat_map(|entry| {
+        let keeping = if is_committed(entry) { Keeping::Unapplied } else { Keeping::Uncommitted };
+        entry.rows().map(move |row| (row, keeping))
+    });
+    let open = manager
+        .and_then(|manager| manager.uncommitted(row))
+        .map(|(_, cell)| ((row, cell), Keeping::Uncommitted));
+    let mut listed = Vec::new();
+    for ((_, cell), keeping) in prepared.chain(pending).chain(open).filter(|((key, _), _)| *key == row) {
+        if !listed.contains(&cell.content.value) {
+            listed.push(cell.content.value);
+            at.content(&cell.content, keeping);
+        }
     }
 }

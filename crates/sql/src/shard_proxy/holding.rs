@@ -2,7 +2,7 @@
 
 use super::ShardProxy;
 use faultline_engine::SimTime;
-use faultline_workload::holding::{Custody, Held, Holder, Medium, Visit, visit_writes};
+use faultline_workload::holding::{Custody, Held, Holder, Inspection, Keeping, Medium, Visit, visit_writes};
 use faultline_workload::operation::KeyId;
 
 impl Holder for ShardProxy {
@@ -21,5 +21,15 @@ impl Holder for ShardProxy {
             Custody::InTransit,
             visit,
         );
+    }
+
+    fn show(&self, at: &mut Inspection) -> bool {
+        if !at.stored_as.is_empty()
+            && !at.is_tally
+            && let Some(cell) = self.cache.peek(at.key, at.now)
+        {
+            at.content(&cell.content, Keeping::Cached);
+        }
+        false
     }
 }

@@ -1,0 +1,187 @@
+//! Passes the questions of [`Describe`] and [`DescribeMessage`] on to each role and protocol.
+
+use crate::message::{Image, Message};
+use crate::role::Role;
+use faultline_describe::message::{Ends, Label};
+use faultline_describe::payload::{Cargo, Purpose, Reading, Series};
+use faultline_describe::status::DiskGauges;
+use faultline_describe::trace::Tracer;
+use faultline_describe::{Describe, DescribeMessage};
+use faultline_engine::{NodeId, Ticket, World};
+use faultline_workload::heartbeat::Heartbeat;
+use faultline_workload::holding::Value;
+use faultline_workload::operation::{OperationId, OperationKind};
+use std::any::Any;
+
+pub fn node(role: &Role) -> &dyn Describe {
+    match role {
+        Role::Client(role) => &**role,
+        Role::QueryProxy(role) => &**role,
+        Role::Config(role) => &**role,
+        Role::ShardProxy(role) => &**role,
+        Role::MySql(role) => &**role,
+        Role::BackupStore(role) => &**role,
+        Role::Ring(role) => &**role,
+        Role::Collector(role) => &**role,
+        Role::Broker(role) => &**role,
+        Role::Worker(role) => &**role,
+        Role::Reader(role) => &**role,
+        Role::ObjectStore(role) => &**role,
+        Role::LoadBalancer(role) => &**role,
+        Role::Service(role) => &**role,
+        Role::Cache(role) => &**role,
+        Role::Consumer(role) => &**role,
+        Role::Edge(role) => &**role,
+        Role::Queue(role) => &**role,
+        Role::Index(role) => &**role,
+        Role::ThirdParty(role) => &**role,
+        Role::MemoryStore(role) => &**role,
+        Role::Autoscaler(role) => &**role,
+    }
+}
+
+/// The content of a disk, for the role that wrote it.
+pub fn disk_content(image: &Image) -> &dyn Any {
+    match image {
+        Image::Empty => &(),
+        Image::MySql(disk) => disk,
+        Image::Config(disk) => disk,
+        Image::Backup(disk) => disk,
+        Image::Ring(disk) => disk,
+        Image::Log(disk) => disk,
+        Image::Sagas(disk) => disk,
+        Image::Journal(disk) => disk,
+    }
+}
+
+pub fn disk_gauges(image: &Image) -> DiskGauges {
+    let nothing = DiskGauges::default();
+    match image {
+        Image::Sagas(log) => DiskGauges { unfinished_sagas: log.unfinished(), ..nothing },
+        Image::Journal(journal) => {
+            DiskGauges { messages: journal.messages.len(), dead_letters: journal.dead_letters, ..nothing }
+        }
+        Image::Empty
+        | Image::MySql(_)
+        | Image::Config(_)
+        | Image::Backup(_)
+        | Image::Ring(_)
+        | Image::Log(_) => nothing,
+    }
+}
+
+/// The ends of a message in a world.
+pub fn ends(world: &World<Role>, from: NodeId, to: NodeId) -> Ends<'_, Role> {
+    Ends { from, to, sender: Some(world.process(from)), receiver: Some(world.process(to)) }
+}
+
+impl DescribeMessage for Message {
+    type Node = Role;
+
+    fn label(&self) -> Option<Label> {
+        match self {
+            Message::Sql(message) => message.label(),
+            Message::Ring(message) => message.label(),
+            Message::Log(message) => message.label(),
+            Message::Front(message) => message.label(),
+            Message::Feed(message) => message.label(),
+            Message::Heartbeat(Heartbeat::Request) => Some(Label::Ping),
+            Message::Heartbeat(Heartbeat::Reply) => Some(Label::Alive),
+            Message::Refused(refused) => refused.label().map(|_| Label::Refused),
+            Message::Request(_)
+            | Message::Response(_)
+            | Message::Put(_)
+            | Message::Got(_)
+            | Message::Steps(_)
+            | Message::Stepped(_)
+            | Message::Selected(_)
+            | Message::Topology(_)
+            | Message::Service(_)
+            | Message::Reset => None,
+        }
+    }
+
+    fn operations(&self, ends: Ends<Role>, tracer: &mut Tracer) -> Vec<OperationId> {
+        match self {
+            Message::Request(request) => tracer.request(request),
+            Message::Put(put) => vec![put.request.id],
+            Message::Response(response) => tracer.response(response.id),
+            Message::Got(got) => vec![got.response.id],
+            Message::Selected(selected) => vec![selected.response.id],
+            Message::Steps(steps) => steps.0.iter().map(|step| step.id).collect(),
+            Message::Stepped(stepped) if tracer.is_ending(stepped.id()) => tracer.response(stepped.id()),
+            Message::Stepped(stepped) => stepped.0.iter().map(|answer| answer.id).collect(),
+            Message::Sql(message) => message.operations(ends.narrow(Role::as_mysql), tracer),
+            Message::Ring(message) => message.operations(ends.narrow(Role::as_ring), tracer),
+            Message::Log(message) => message.operations(ends.narrow(Role::as_broker), tracer),
+            Message::Front(message) => message.operations(ends.narrow(|_| None), tracer),
+            Message::Feed(message) => message.operations(ends.narrow(Role::as_queue), tracer),
+            Message::Refused(refused) => refused.operations(ends.reversed(), tracer),
+            Message::Topology(_) | Message::Heartbeat(_) | Message::Service(_) | Message::Reset => Vec::new(),
+        }
+    }
+
+    fn payload(&self, ends: Ends<Role>, reading: Reading) -> Option<Cargo> {
+        let from = ends.from;
+        match self {
+            Message::Request(request) => reading.request(request),
+            Message::Put(put) => reading.request(&put.request),
+            Message::Steps(batch) if batch.is_batch() => {
+                reading.batch(batch, Purpose::Request(OperationKind::Commit))
+            }
+            Message::Steps(steps) => steps
+                .0
+                .iter()
+                .filter_map(|step| reading.request(step))
+                .find(|cargo| reading.is_watched(cargo)),
+            Message::Response(response) => reading.response(from, response),
+            Message::Stepped(stepped) if reading.questions.ending(from, stepped.id()).is_some() => {
+                reading.response(from, stepped.last())
+            }
+            Message::Stepped(stepped) => {
+                stepped.0.iter().find_map(|response| reading.response(from, response))
+            }
+            Message::Got(got) => {
+                let values = got.siblings.iter().filter_map(|sibling| Value::of(sibling, false)).collect();
+                Some(Cargo { values, ..reading.response(from, &got.response)? })
+            }
+            Message::Selected(selected) => reading.rows(
+                from,
+                &selected.response,
+                selected.rows.iter().map(|row| (row.value, row.number)),
+            ),
+            Message::Sql(message) => message.payload(ends.narrow(Role::as_mysql), reading),
+            Message::Ring(message) => message.payload(ends.narrow(Role::as_ring), reading),
+            Message::Log(message) => message.payload(ends.narrow(Role::as_broker), reading),
+            Message::Front(message) => message.payload(ends.narrow(|_| None), reading),
+            Message::Feed(message) => message.payload(ends.narrow(Role::as_queue), reading),
+            Message::Refused(refused) => {
+                let refused = reading.read(&**refused, ends.reversed())?;
+                Some(Cargo { purpose: Purpose::ConnectionRefused, ..refused.without_values() })
+            }
+            Message::Topology(_) | Message::Heartbeat(_) | Message::Service(_) | Message::Reset => None,
+        }
+    }
+
+    fn ticket(&self) -> Option<(Series, Ticket)> {
+        match self {
+            Message::Sql(message) => message.ticket(),
+            Message::Ring(message) => message.ticket(),
+            Message::Log(message) => message.ticket(),
+            Message::Front(message) => message.ticket(),
+            Message::Feed(message) => message.ticket(),
+            Message::Request(_)
+            | Message::Response(_)
+            | Message::Put(_)
+            | Message::Got(_)
+            | Message::Steps(_)
+            | Message::Stepped(_)
+            | Message::Selected(_)
+            | Message::Topology(_)
+            | Message::Heartbeat(_)
+            | Message::Service(_)
+            | Message::Refused(_)
+            | Message::Reset => None,
+        }
+    }
+}

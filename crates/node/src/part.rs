@@ -1,0 +1,203 @@
+//! Questions that only all nodes of a part can answer together: which server leads, who is a member, and what a row's value is.
+
+use crate::message::Image;
+use crate::role::Role;
+use faultline_engine::process::LOCAL_EPOCH_NS;
+use faultline_engine::{NodeId, World};
+use faultline_ring::ring_node::RingNode;
+use faultline_ring::row::Row;
+use faultline_ring::view::View;
+use faultline_sql::config_service::ConfigService;
+use faultline_sql::mysql::MySql;
+use faultline_sql::shard_map::{ShardEntry, ShardMap};
+use faultline_workload::operation::{Cell, KeyId};
+
+/// The nodes of one part of a design.
+pub struct Part<'w> {
+    pub world: &'w World<Role>,
+    pub nodes: Vec<NodeId>,
+}
+
+/// The value of a row in a store as a whole.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct StoredRow {
+    pub cell: Cell,
+    /// Whether it is a replicated counter. Its `value` is then the count, and not the identity of a write.
+    pub is_counter: bool,
+}
+
+/// Reads the rows of a store. It returns `None` while a row's value depends on which node comes back or takes over.
+pub type RowReader<'w> = Box<dyn Fn(KeyId) -> Option<StoredRow> + 'w>;
+
+impl<'w> Part<'w> {
+    fn roles(&self) -> impl Iterator<Item = &'w Role> {
+        self.nodes.iter().map(|node| self.world.process(*node))
+    }
+
+    fn any_server(&self) -> Option<&'w MySql> {
+        self.roles().find_map(Role::as_mysql)
+    }
+
+    /// The newest shard map that a database's configuration service has committed, or else its initial map.
+    pub fn shard_map(&self) -> Option<&'w ShardMap> {
+        let newest =
+            self.roles().filter_map(Role::as_config).map(ConfigService::map).max_by_key(|map| map.version);
+        newest.or_else(|| Some(&*self.any_server()?.settings().first_map))
+    }
+
+    /// The authoritative server of each shard of a database: its primary if that is up, or else the most advanced replica.
+    pub fn leaders(&self) -> Vec<Option<NodeId>> {
+        let Some(map) = self.any_server().map(|server| &server.settings().first_map) else {
+            return Vec::new();
+        };
+        let standing = |node: NodeId| {
+            let server = self.world.process(node).as_mysql()?;
+            Some((!self.world.body(node).is_down(), server.is_primary(), server.epoch(), server.executed()))
+        };
+        let leader = |shard: &ShardEntry| {
+            let best = shard.nodes.iter().filter_map(|node| Some((standing(*node)?, *node)));
+            best.max_by_key(|(standing, _)| *standing).map(|(_, node)| node)
+        };
+        map.shards.iter().map(leader).collect()
+    }
+
+    /// The server that leads a row's shard in the latest epoch, or else the primary that the map names, even if that is down.
+    pub fn primary_of(&self, key: KeyId) -> Option<NodeId> {
+        let map = self.shard_map()?;
+        let shard = &map.shards[map.shard_of(self.any_server()?.settings().point(key))];
+        let epoch = |node: &NodeId| {
+            self.world
+                .process(*node)
+                .as_mysql()
+                .filter(|server| server.is_primary())
+                .map(|server| server.epoch())
+        };
+        let leading = shard.nodes.iter().filter(|node| epoch(node).is_some_and(|epoch| epoch >= shard.epoch));
+        Some(leading.max_by_key(|node| epoch(node)).copied().unwrap_or(shard.primary))
+    }
+
+    /// The newest membership that any node of a ring knows.
+    pub fn ring_view(&self) -> Option<&'w View> {
+        self.roles().filter_map(Role::as_ring).map(RingNode::view).max_by_key(|view| view.number)
+    }
+
+    /// The current members of a ring. Data on its other nodes is lost to it.
+    pub fn ring_members(&self) -> Vec<NodeId> {
+        let Some(view) = self.ring_view() else { return Vec::new() };
+        let is_member = |node: &NodeId| {
+            self.world.process(*node).as_ring().is_some_and(|ring| view.is_member(ring.index()))
+        };
+        self.nodes.iter().copied().filter(is_member).collect()
+    }
+
+    /// A row of a ring, merged over the tables, hints and proposals of all members.
+    pub fn merged_row(&self, key: KeyId) -> Option<Row> {
+        let members = self.ring_members();
+        (!members.is_empty()).then(|| merged_row(self.world, &members, key))
+    }
+
+    /// `None` if the part stores no rows.
+    pub fn rows(&self) -> Option<RowReader<'w>> {
+        let world = self.world;
+        let plain = |cell: Cell| StoredRow { cell, is_counter: false };
+        self.roles().find_map(|role| -> Option<RowReader<'w>> {
+            Some(match role {
+                Role::MySql(server) => {
+                    let (map, leaders) = (self.shard_map()?, self.leaders());
+                    Box::new(move |key| {
+                        let leader = (*leaders.get(map.shard_of(server.settings().point(key)))?)?;
+                        Some(plain(world.process(leader).as_mysql()?.row(key)))
+                    })
+                }
+                Role::Ring(_) => {
+                    let members = self.ring_members();
+                    Box::new(move |key| {
+                        let row = merged_row(world, &members, key);
+                        Some(StoredRow {
+                            cell: Cell { bytes: row.bytes(), ..row.shown() },
+                            is_counter: matches!(row, Row::Counter(_)),
+                        })
+                    })
+                }
+                Role::ObjectStore(store) => Box::new(move |key| Some(plain(store.row(key)))),
+                Role::MemoryStore(_) => {
+                    let nodes = self.nodes.clone();
+                    Box::new(move |key| row_in_memory(world, &nodes, key).map(plain))
+                }
+                Role::Client(_)
+                | Role::QueryProxy(_)
+                | Role::Config(_)
+                | Role::ShardProxy(_)
+                | Role::BackupStore(_)
+                | Role::Collector(_)
+                | Role::Broker(_)
+                | Role::Worker(_)
+                | Role::Reader(_)
+                | Role::LoadBalancer(_)
+                | Role::Service(_)
+                | Role::Cache(_)
+                | Role::Consumer(_)
+                | Role::Edge(_)
+                | Role::Queue(_)
+                | Role::Index(_)
+                | Role::ThirdParty(_)
+                | Role::Autoscaler(_) => return None,
+            })
+        })
+    }
+}
+
+/// A row merged over some ring nodes: from memory, or from disk where a node is down.
+fn merged_row(world: &World<Role>, members: &[NodeId], key: KeyId) -> Row {
+    let mut merged = Row::default();
+    for (ring, body) in
+        members.iter().filter_map(|node| Some((world.process(*node).as_ring()?, world.body(*node))))
+    {
+        // A node that was paused before it could start has nothing in memory yet.
+        if !body.is_down() && ring.gossip().has_started() {
+            merged.merge(&ring.known(key));
+        } else if let Image::Ring(disk) = body.disk().image() {
+            merged.merge(&disk.known(key, &ring.settings().keys));
+        }
+    }
+    merged
+}
+
+/// A row at the newest primary of a memory store. It is empty if all its nodes are down and none has a disk.
+fn row_in_memory(world: &World<Role>, nodes: &[NodeId], key: KeyId) -> Option<Cell> {
+    let stores = nodes.iter().filter_map(|node| Some((*node, world.process(*node).as_memory_store()?)));
+    let own: Vec<_> = stores.filter(|(node, store)| store.is_for(*node, key)).collect();
+    let is_up = |node: &NodeId| !world.body(*node).is_down();
+    let primaries = own.iter().filter(|(node, store)| is_up(node) && store.primary_since().is_some());
+    match primaries.max_by_key(|(_, store)| store.primary_since()) {
+        Some((_, primary)) => Some(primary.row(key, world.now())),
+        None => (!own.is_empty() && own.iter().all(|(node, store)| !is_up(node) && !store.is_persistent()))
+            .then(Cell::default),
+    }
+}
+
+/// The age in ms of the oldest transaction that a replica has not executed. `None` for a primary or a node that is down, and while
+/// no primary is up.
+pub fn replication_lag_ms(world: &World<Role>, node: NodeId) -> Option<f64> {
+    let server = |node: NodeId| {
+        let up = !world.body(node).is_down();
+        world.process(node).as_mysql().filter(|_| up)
+    };
+    let replica = server(node).filter(|replica| !replica.is_primary())?;
+    let shard = &replica.settings().first_map.shards[replica.shard()];
+    let primaries = shard.nodes.iter().filter_map(|node| server(*node).map(|server| (*node, server)));
+    let (primary_node, primary) =
+        primaries.filter(|(_, server)| server.is_primary()).max_by_key(|(_, server)| server.epoch())?;
+    // Commits are stamped by the primary's wall clock: they are compared with the same.
+    let clock =
+        world.now().0 as i64 + LOCAL_EPOCH_NS + world.body(primary_node).wall_clock_error_ns(world.now());
+    let next = replica.executed().sequence + 1;
+    // If the primary has purged that transaction, the nearest one that is still logged gives the age.
+    let behind = if next < primary.logged_from() {
+        replica.logged(next).or(replica.logged(next - 1)).or(primary.logged(primary.logged_from()))
+    } else {
+        primary.logged(next)
+    };
+    let lag_ns = behind.map_or(0, |entry| clock.saturating_sub(entry.committed_at as i64).max(0));
+    Some(lag_ns as f64 / 1e6)
+}
