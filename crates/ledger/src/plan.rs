@@ -35,6 +35,13 @@ pub enum Order {
     Counter,
 }
 
+impl Order {
+    /// Whether a write includes only what its client had read.
+    pub(crate) fn builds_upon_reads(self) -> bool {
+        matches!(self, Order::ReadModifyWrite | Order::Siblings)
+    }
+}
+
 /// Where rows of one kind are kept.
 #[derive(Clone, Debug)]
 pub struct Home {

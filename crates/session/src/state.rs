@@ -81,7 +81,7 @@ impl State {
             times.filter_map(|(at, cluster)| Some((cluster.next_event_time()?, at))).min()
         };
         let mut due = next(&self.clusters);
-        if let Some((at, _)) = script.act_after(self.acts_done).filter(|(at, _)| *at <= limit)
+        while let Some((at, _)) = script.act_after(self.acts_done).filter(|(at, _)| *at <= limit)
             && due.is_none_or(|(time, _)| time > at)
         {
             self.run_until(at, script);

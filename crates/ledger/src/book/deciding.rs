@@ -173,7 +173,7 @@ impl Book {
         let carriers: Vec<Found> = found.iter().filter(is_carried).copied().collect();
         let carried = stood_for(row, home, &carriers);
         // A client that has read a value can still write one that builds upon it.
-        let builds = matches!(home.order, Order::ReadModifyWrite | Order::Siblings);
+        let builds = home.order.builds_upon_reads();
         let requests = carriers.iter().filter(|found| builds && found.custody == Custody::Requested);
         let first_request = requests.map(|request| request.content.version).min();
         let mut remains = false;
@@ -194,7 +194,7 @@ impl Book {
 /// By entry: whether it is among these writes, or would be superseded by them where they are.
 fn stood_for(row: &Row, home: &Home, found: &[Found]) -> Vec<bool> {
     let stores = home.stores.iter().fold(0, |places, store| places | place_of_part(*store));
-    let builds = matches!(home.order, Order::ReadModifyWrite | Order::Siblings);
+    let builds = home.order.builds_upon_reads();
     let is_state = |found: &&Found| match found.custody {
         Custody::Unapplied | Custody::Backup | Custody::Replicating => found.place & stores != 0,
         _ => builds,

@@ -114,6 +114,7 @@ impl Row {
     pub fn covered_by(&self, order: Order, states: &[Versioned]) -> Vec<bool> {
         let mut covered = vec![false; self.entries.len()];
         match order {
+            _ if states.is_empty() => {}
             Order::Applied | Order::Timestamp => {
                 let mut tops: Vec<(usize, bool)> =
                     states.iter().filter_map(|state| self.top_of(state)).collect();

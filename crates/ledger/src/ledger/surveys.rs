@@ -20,6 +20,8 @@ const RECHECK_FIRST: SimDuration = SimDuration::from_ms(1);
 const RECHECK_MAX: SimDuration = SimDuration::from_ms(64);
 /// Writes that are added between two compactions at least.
 const COMPACT_EVERY_MIN: usize = 1_024;
+/// The same where writes build upon each other, because every survey then goes through all that a row remembers.
+const COMPACT_LINEAGE_EVERY_MIN: usize = 64;
 
 #[derive(Clone)]
 pub(super) struct Schedule {
@@ -155,7 +157,9 @@ impl WriteLedger {
         self.sources.forget_intents(survey.oldest_request, |id| held.binary_search(&id).is_ok());
         self.deliveries.iter_mut().for_each(|deliveries| deliveries.compact(&held, survey.oldest_request));
         let open = self.deliveries.as_ref().map_or(0, |deliveries| deliveries.len());
-        self.schedule.compact_every = (survey.cost + open).max(COMPACT_EVERY_MIN);
+        let builds = plan.homes.iter().any(|home| home.order.builds_upon_reads());
+        let least = if builds { COMPACT_LINEAGE_EVERY_MIN } else { COMPACT_EVERY_MIN };
+        self.schedule.compact_every = (survey.cost + open).max(least);
     }
 }
 

@@ -99,7 +99,7 @@ pub fn design(seed: u64) -> Value {
             wires.extend([json!(["app", "channel"]), json!(["channel", "store"])]);
         }
     }
-    let counts = before < 4 && store["database"].is_object() && dice.one_in(4);
+    let counts = before < 2 && store["database"].is_object() && dice.one_in(4);
     json!({
         "version": 1, "name": "drawn", "title": "Drawn", "seed": seed, "duration_ms": DURATION_MS,
         "workload": {"rate_per_s": 10 + dice.below(30), "reads": 0.2, "keys": 1 + dice.below(4), "zipf_theta": 0, "counts": counts},

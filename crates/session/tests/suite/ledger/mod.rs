@@ -22,16 +22,9 @@ fn compare(seed: u64) -> Result<u64, String> {
     let history: Vec<_> = whole.clusters()[0].history().collect();
     let (mut session, mut oracle) =
         (open(&tree), Oracle::new(tree["workload"]["keys"].as_u64().unwrap() as usize, &history));
-    while let Some(next) = session.clusters()[0].next_event_time().filter(|next| *next <= session.end()) {
-        // A fault comes before the events of its moment.
-        let fault = (0..)
-            .map_while(|done| session.script().act_after(done))
-            .map(|(at, _)| at)
-            .find(|at| *at > session.now());
-        session.run_until(fault.map_or(next, |fault| fault.min(next)));
+    while session.step() {
         oracle.look(&session.clusters()[0]);
     }
-    session.run_until(session.end());
     assert_eq!(
         (session.trace_hash(), lost(&session)),
         (whole.trace_hash(), lost(&whole)),
