@@ -71,7 +71,7 @@ pub enum Report {
         actor: u64,
         count: u64,
     },
-    /// The node holds a write that it has to pass on. `merges` means that it takes the place of earlier writes to the row.
+    /// The node holds a write that it has to pass on. `merges` means that it takes the place of the write to the row that the node held.
     Buffered {
         shard: u16,
         write: Write,

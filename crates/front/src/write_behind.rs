@@ -151,11 +151,11 @@ impl WriteBehind {
                 now + self.settings.delay
             }
         };
-        *place = Some(Held { request, version, due });
+        let merges = place.replace(Held { request, version, due }).is_some();
         self.last_version = version;
         self.taken += 1;
         let content = request.written_blindly(version);
-        ctx.report(Report::Buffered { shard: 0, write: request.as_write(), merges: true });
+        ctx.report(Report::Buffered { shard: 0, write: request.as_write(), merges });
         ctx.output(FrontEvent::Taken { key: request.key, content });
         ctx.send(from, Response { served_by: ServedBy::Cache, ..Response::ok(request.id, content, 0) });
     }

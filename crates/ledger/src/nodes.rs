@@ -37,6 +37,8 @@ struct Leader {
     epoch: u64,
     since: SimTime,
     is_in_office: bool,
+    /// A node that has taken office in the same epoch. Then neither has replaced the other.
+    rival: Option<NodeId>,
 }
 
 /// Who decides what a replicated part has: the leader of each shard, or the newest assignment of rows to nodes.
@@ -51,18 +53,23 @@ pub(crate) struct Authorities {
 impl Authorities {
     /// Takes in that a node leads a shard. Returns whether that changes who counts.
     pub fn elect(&mut self, part: usize, shard: u16, (node, epoch): (NodeId, u64), now: SimTime) -> bool {
-        let before = self.leaders.get(&(part, shard));
-        if before.is_some_and(|leader| leader.is_in_office && leader.epoch >= epoch) {
+        let in_office = self.leaders.get_mut(&(part, shard)).filter(|leader| leader.is_in_office);
+        if let Some(leader) = in_office.filter(|leader| leader.epoch >= epoch) {
+            if leader.epoch == epoch && leader.node != node {
+                leader.rival = Some(node);
+            }
             return false;
         }
-        self.leaders.insert((part, shard), Leader { node, epoch, since: now, is_in_office: true });
+        self.leaders
+            .insert((part, shard), Leader { node, epoch, since: now, is_in_office: true, rival: None });
         true
     }
 
     /// Takes in that a node no longer leads one shard, or any.
     pub fn depose(&mut self, node: NodeId, shard: Option<u16>) {
         for ((_, own), leader) in &mut self.leaders {
-            leader.is_in_office &= leader.node != node || shard.is_some_and(|shard| shard != *own);
+            leader.is_in_office &=
+                leader.node != node && leader.rival != Some(node) || shard.is_some_and(|shard| shard != *own);
         }
     }
 
@@ -77,7 +84,10 @@ impl Authorities {
 
     /// The node that leads a shard now.
     pub fn leader(&self, part: usize, shard: u16) -> Option<NodeId> {
-        self.leaders.get(&(part, shard)).filter(|leader| leader.is_in_office).map(|leader| leader.node)
+        self.leaders
+            .get(&(part, shard))
+            .filter(|leader| leader.is_in_office && leader.rival.is_none())
+            .map(|leader| leader.node)
     }
 
     /// When the latest leader of a shard took office.
@@ -88,7 +98,9 @@ impl Authorities {
     /// Whether what a node writes to a shard is written for the shard. That is not so for a leader that was replaced.
     #[inline]
     pub fn speaks_for(&self, part: usize, shard: u16, node: NodeId) -> bool {
-        self.leaders.get(&(part, shard)).is_none_or(|leader| leader.node == node)
+        self.leaders
+            .get(&(part, shard))
+            .is_none_or(|leader| leader.node == node || leader.rival == Some(node))
     }
 
     /// Whether what a node holds of a shard counts. Without a leader, any node may be the next one.

@@ -15,7 +15,7 @@ use faultline_workload::operation::{KeyId, Versioned};
 use std::collections::BTreeMap;
 
 impl Book {
-    /// Some places no longer hold a write, nor the earlier ones that a buffer had merged into it.
+    /// Some places no longer hold a write, nor the earlier ones that it stands for.
     #[inline]
     pub fn release(&mut self, home: &Home, (key, id): (KeyId, u64), places: Places, incident: Incident) {
         let Some(row) = self.row(key).filter(|row| row.has_exposed || row.stored < row.entries.len()) else {
@@ -24,8 +24,10 @@ impl Book {
         let Some(place) = row.position(id).filter(|place| row.has_exposed || *place >= row.stored) else {
             return;
         };
+        let entry = &row.entries[place];
         let first_unsettled = if row.has_exposed { 0 } else { row.stored };
-        let from = if row.entries[place].marks.has(Marks::MERGED) { first_unsettled } else { place };
+        // The writes that it stood for are looked for again. Those that the place holds by themselves are found.
+        let from = if entry.marks.has(Marks::MERGED) || entry.version > 0 { first_unsettled } else { place };
         self.vacate(home, key, from..place + 1, places, incident);
     }
 
@@ -199,20 +201,32 @@ fn stood_for(row: &Row, home: &Home, found: &[Found]) -> Vec<bool> {
         Custody::Unapplied | Custody::Backup | Custody::Replicating => found.place & stores != 0,
         _ => builds,
     };
-    let states: Vec<Versioned> = found.iter().filter(is_state).map(|found| found.content).collect();
-    let mut stood_for = row.covered_by(home.order, &states);
-    let mut ids: Vec<(u64, bool)> =
-        found.iter().map(|found| (found.id(), found.custody != Custody::Buffered)).collect();
+    let mut ids: Vec<u64> = found.iter().map(Found::id).collect();
     ids.sort_unstable();
-    let mut is_merged_into_later = false;
-    for (entry, stood_for) in row.entries.iter().zip(&mut stood_for).rev() {
-        let merges = ids.binary_search(&(entry.id, true)).is_ok();
-        let is_merged = entry.marks.has(Marks::MERGED);
-        *stood_for |= merges
-            || ids.binary_search(&(entry.id, false)).is_ok()
-            || is_merged && is_merged_into_later && entry.effect != Effect::Add;
-        is_merged_into_later |= is_merged && merges && !entry.is_safe;
+    let mut stood_for: Vec<bool> =
+        row.entries.iter().map(|entry| ids.binary_search(&entry.id).is_ok()).collect();
+    let mut is_merged = false;
+    for (entry, stood_for) in
+        row.entries.iter().zip(&mut stood_for).rev().filter(|(entry, _)| entry.marks.has(Marks::BUFFERED))
+    {
+        *stood_for |= is_merged && entry.effect != Effect::Add;
+        is_merged = *stood_for && entry.marks.has(Marks::MERGED);
     }
+    // A write that the store has had once supersedes the earlier ones for good, wherever it is now.
+    let has_superseded =
+        |(entry, is_there): &(&Entry, &bool)| **is_there && entry.version > 0 && entry.effect != Effect::Add;
+    let stored = row
+        .entries
+        .iter()
+        .zip(&stood_for)
+        .filter(has_superseded)
+        .map(|(entry, _)| Versioned::of(entry.id, entry.version));
+    let states = found.iter().filter(is_state).map(|found| found.content);
+    let states: Vec<Versioned> = states.chain(stored.filter(|_| home.order != Order::Counter)).collect();
+    stood_for
+        .iter_mut()
+        .zip(row.covered_by(home.order, &states))
+        .for_each(|(stood_for, covered)| *stood_for |= covered);
     stood_for
 }
 

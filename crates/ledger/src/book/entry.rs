@@ -61,7 +61,7 @@ pub(super) struct Marks(u8);
 impl Marks {
     /// It has been in a log, a queue or a buffer, which may deliver it again.
     pub const BUFFERED: u8 = 1;
-    /// That buffer keeps only the latest write of a row.
+    /// It has taken the place of the write before it in that buffer.
     pub const MERGED: u8 = 2;
     /// It is an addition, and the store has gone on without it.
     pub const PASSED_OVER: u8 = 4;

@@ -190,7 +190,7 @@ fn advance(row: &mut Row, accounts: &mut Accounts, place: usize, rescues: bool, 
         if entry.effect == Effect::Add && !entry.is_safe && !rescues {
             entry.marks.set(Marks::PASSED_OVER, true);
         }
-        let is_included = entry.version > 0 || entry.marks.has(Marks::MERGED);
+        let is_included = entry.version > 0 || head.marks.has(Marks::MERGED);
         match (head.supersedes(entry), entry.doubt()) {
             (true, Some(_)) if rescues && is_included => {
                 accounts.clear(entry);

@@ -73,7 +73,7 @@ pub fn design(seed: u64) -> Value {
     let meaning = if store["cache"].is_object() { "store" } else { "ask" };
     let mut wires = vec![json!(["people", "app"]), json!({"from": "app", "to": "store", "as": meaning})];
     let is_plain = store["cache"].is_object();
-    let before = dice.below(if is_plain { 1 } else { 5 });
+    let before = dice.below(if is_plain { 1 } else { 4 + u32::from(!store["object_store"].is_object()) });
     match before {
         0 | 1 => {}
         2 | 3 => {

@@ -36,6 +36,7 @@ struct Row {
     /// The order in which writes were first seen anywhere, and the versions that a ring gave them.
     rank: BTreeMap<u64, usize>,
     versions: BTreeMap<u64, u64>,
+    are_additions: bool,
 }
 
 pub struct Oracle {
@@ -102,6 +103,10 @@ impl Oracle {
     /// Of nodes that lead in these epochs, the one that counts. None while the latest leader is out of office.
     fn leader(&mut self, group: (&'static str, usize), leading: &[(u64, NodeId)]) -> Option<NodeId> {
         let newest = leading.iter().max().copied()?;
+        // Two nodes that take over at the same moment have not replaced each other.
+        if leading.iter().filter(|(epoch, _)| *epoch == newest.0).count() > 1 {
+            return None;
+        }
         let known = self.leaders.entry(group).or_insert(newest);
         // Epochs begin anew when every disk is lost.
         if newest.0 >= known.0 || newest.1 == known.1 || group.0 == "memory" {
@@ -277,7 +282,16 @@ impl Row {
 
     fn in_buffers(&self, sight: &Sight) -> Writes {
         let merged = sight.merged.iter().flat_map(|write| &self.merges[write]);
-        sight.buffered.iter().chain(merged).copied().collect()
+        let stood_for = |write: &u64| {
+            self.stands_for
+                .get(write)
+                .filter(|_| !self.are_additions)
+                .into_iter()
+                .flatten()
+                .copied()
+                .chain([*write])
+        };
+        sight.buffered.iter().chain(merged).flat_map(stood_for).collect()
     }
 
     fn alive(&self, sight: &Sight) -> Writes {
@@ -307,6 +321,7 @@ impl Row {
     }
 
     fn update(&mut self, sight: Sight, acknowledged: &BTreeMap<u64, Operation>, are_additions: bool) {
+        self.are_additions = are_additions;
         for write in sight.buffered.iter().chain(&sight.merged) {
             self.meet(*write);
         }
@@ -332,6 +347,14 @@ impl Row {
         new.dedup();
         for state in new {
             let rank = self.meet(state.value);
+            if std::env::var_os("DBG").is_some() {
+                eprintln!(
+                    "DBG new {:?} v{} had {}",
+                    acknowledged.get(&state.value).map(|w| (w.key, w.completed.unwrap().0 / 1_000_000)),
+                    state.version % 100_000_000,
+                    self.stands_for.get(&state.value).map_or(0, |s| s.len())
+                );
+            }
             let is_older = |other: &&u64| {
                 !sight.is_ring
                     || self
