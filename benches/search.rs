@@ -1,6 +1,7 @@
-//! How many schedules it takes to break designs that are known to be breakable: guided, and by chance alone.
+//! How many schedules it takes to break designs that are known to be breakable: with the pass over single faults, by guesses
+//! alone, and by chance alone.
 //!
-//! `cargo bench --bench search [-- SEEDS]`. Both searches have the same fault model and the same traffic. The figures are
+//! `cargo bench --bench search [-- SEEDS]`. All searches have the same fault model and the same traffic. The figures are
 //! counts, so they are the same on every machine.
 
 #[cfg(not(target_arch = "wasm32"))]
@@ -12,7 +13,7 @@ fn main() {}
 
 #[cfg(not(target_arch = "wasm32"))]
 fn main() {
-    use faultline::search::{Quest, Search, threads};
+    use faultline::search::{Pass, Quest, Search, threads};
 
     /// A search that has found nothing by then counts as this many.
     const SCHEDULES: u32 = 500;
@@ -25,29 +26,31 @@ fn main() {
         numbers.sort_by(f64::total_cmp);
         (numbers[numbers.len() / 2] + numbers[(numbers.len() - 1) / 2]) / 2.0
     };
-    let schedules = |design: usize, is_guided: bool| {
+    let schedules = |design: usize, pass: Pass, is_guided: bool| {
         let count = |quests: &Vec<Quest>| {
-            let quest = Quest { is_guided, shrinks: false, schedules: SCHEDULES, ..quests[design].clone() };
+            let quest =
+                Quest { pass, is_guided, shrinks: false, schedules: SCHEDULES, ..quests[design].clone() };
             let mut search = Search::new(quest).expect("it can be searched");
             threads::finish(&mut search, cores, &mut ());
             f64::from(search.schedules())
         };
         median(by_seed.iter().map(count).collect())
     };
-    let line = |title: &str, guided: f64, chance: f64| {
-        println!("{title:<56}{guided:>8.1}{chance:>8.1}{:>8.1}", chance / guided)
+    let line = |title: &str, [with_pass, guesses, chance]: [f64; 3]| {
+        println!("{title:<56}{with_pass:>10.1}{guesses:>10.1}{chance:>10.1}")
     };
     println!("Schedules to the first break, median of {seeds} seeds ({SCHEDULES}: none was found)");
-    println!("{:<56}{:>8}{:>8}{:>8}", "", "guided", "chance", "ratio");
-    let (mut guided, mut chance) = (Vec::new(), Vec::new());
+    println!("{:<56}{:>10}{:>10}{:>10}", "", "with pass", "guesses", "chance");
+    let ways = [(Pass::WithinLimit, true), (Pass::Skipped, true), (Pass::Skipped, false)];
+    let mut rows: Vec<[f64; 3]> = Vec::new();
     for (design, quest) in by_seed[0].iter().enumerate() {
-        guided.push(schedules(design, true));
-        chance.push(schedules(design, false));
-        line(&quest.scenario.title, guided[design], chance[design]);
+        rows.push(ways.map(|(pass, is_guided)| schedules(design, pass, is_guided)));
+        line(&quest.scenario.title, rows[design]);
     }
-    let mean = |numbers: &[f64]| {
+    let columns = [0, 1, 2].map(|way| rows.iter().map(|row| row[way]).collect::<Vec<f64>>());
+    let mean = |numbers: Vec<f64>| {
         libm::exp(numbers.iter().map(|number| libm::log(*number)).sum::<f64>() / numbers.len() as f64)
     };
-    line("geometric mean", mean(&guided), mean(&chance));
-    line("median", median(guided), median(chance));
+    line("geometric mean", columns.clone().map(mean));
+    line("median", columns.map(median));
 }

@@ -62,7 +62,7 @@ test("a task is lost while the search breaks the design, and reached when it doe
   await task.getByText(/acknowledged writes? (is|are) lost: /).waitFor({ timeout: 60_000 });
   assert.equal(await page.locator(".task.won").count(), 0);
   await figure.getByLabel("A commit waits for").selectOption({ label: "all replicas" });
-  await page.locator(".task.won").getByText("held against 40 schedules").waitFor({ timeout: 60_000 });
+  await page.locator(".task.won").getByText(/held against \d+ schedules.*tried alone on every part/).waitFor({ timeout: 60_000 });
   opened.assertNoProblems();
   await opened.close();
 });

@@ -120,7 +120,12 @@ impl Judged {
 /// What a goal asks for, such as `at least 99 %`.
 pub fn asked(goal: &Goal) -> String {
     if let Some(attack) = &goal.survives {
-        return text!("challenge.survives", count = attack.schedules);
+        let count = attack.schedules;
+        return if attack.single_faults {
+            text!("challenge.survives-singles", count)
+        } else {
+            text!("challenge.survives", count)
+        };
     }
     goal.bounds().next().unwrap_or(Bound::AtLeast(0.0)).written(goal.unit)
 }

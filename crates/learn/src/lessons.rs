@@ -1,7 +1,8 @@
 //! The lessons that come with the program, for the command line, the grader and the tests, in the order of the path.
 
-use super::lesson::Lesson;
+use super::lesson::{Block, Lesson};
 use super::mistake::Mistake;
+use super::task::Task;
 
 /// A lesson by its name, as text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -56,7 +57,7 @@ pub fn find(name: &str) -> Option<Bundled> {
 
 /// Lessons as they were while they had other runs or tasks, oldest text first. The earlier hashes of a lesson belong to
 /// its oldest text.
-const FORMER: [(&str, &str); 9] = [
+const FORMER: [(&str, &str); 10] = [
     ("latency-and-queues", include_str!("former/latency-and-queues.md")),
     ("replication-and-lag", include_str!("former/replication-and-lag.md")),
     ("failover-and-lost-writes", include_str!("former/failover-and-lost-writes.md")),
@@ -66,6 +67,7 @@ const FORMER: [(&str, &str); 9] = [
     ("hinted-handoff-and-read-repair", include_str!("former/hinted-handoff-and-read-repair.md")),
     ("cost", include_str!("former/cost.md")),
     ("finding-what-breaks-it", include_str!("former/finding-what-breaks-it.md")),
+    ("finding-what-breaks-it", include_str!("former/finding-what-breaks-it-2.md")),
 ];
 
 impl Bundled {
@@ -74,10 +76,26 @@ impl Bundled {
             EARLIER.iter().find(|(name, _)| *name == self.name).map_or(&[][..], |(_, hashes)| hashes);
         let former = FORMER.iter().filter(|(name, _)| *name == self.name).map(|(_, text)| *text);
         let mut texts = former.chain([self.text]);
-        let mut lesson = Lesson { earlier, ..Lesson::parse(texts.next().unwrap_or(self.text))? };
+        let mut previous = texts.next().unwrap_or(self.text);
+        let mut lesson = Lesson { earlier, ..Lesson::parse(previous)? };
         for text in texts {
-            lesson = Lesson { former: Some(Box::new(lesson)), ..Lesson::parse(text)? };
+            let former = Box::new(as_it_was_graded(lesson, previous));
+            lesson = Lesson { former: Some(former), ..Lesson::parse(text)? };
+            previous = text;
         }
         Ok(lesson)
     }
+}
+
+/// A former text that does not name `single_faults` is older than that pass, and is graded without it. Hand-ins name a text by
+/// its hash, so it cannot be edited to say so.
+fn as_it_was_graded(mut former: Lesson, text: &str) -> Lesson {
+    if !text.contains("single_faults") {
+        for block in &mut former.blocks {
+            if let Block::Task(Task { survives: Some(attack), .. }) = block {
+                attack.single_faults = false;
+            }
+        }
+    }
+    former
 }

@@ -14,7 +14,7 @@ use faultline_report::questions;
 use faultline_scenario::fault::Selector;
 use faultline_scenario::promise::Promise;
 use faultline_scenario::{Scenario, ScenarioError};
-use faultline_search::{self as search, Break, Quest, QuestError, Standing};
+use faultline_search::{self as search, Break, Pass, Quest, QuestError, Standing};
 use faultline_session::Session;
 use faultline_session::frame::{Evidence, Line, Severity};
 use faultline_session::layout::layout;
@@ -150,6 +150,8 @@ fn quest(incident: &Incident, calm: &Scenario, attempt: u64) -> Quest {
     let is_single = model.in_all == 1;
     Quest {
         schedules: SCHEDULES,
+        // The pass would find the same fault every night, and would change the nights that links name by their seed.
+        pass: Pass::Skipped,
         seed: calm.seed * ATTEMPTS + attempt,
         // Nobody should have to name a fault that played no part.
         shrinks: !is_single,

@@ -1,4 +1,4 @@
-//! The course of a search: the run without faults, schedules until one breaks the promise, smaller ones, the answer.
+//! The course of a search: the run without faults, every single fault, guesses until one breaks the promise, smaller ones, the answer.
 //!
 //! Jobs come in rounds. A round depends only on the rounds before it, and its results count in the order of its jobs.
 //! Results behind the first break are thrown away. So neither the number of workers nor their speed changes the answer.
@@ -7,13 +7,14 @@ use super::descent::{Descent, smaller_schedules};
 use super::finding::{Break, Closest, Finding, doubt};
 use super::plan::Plan;
 use super::rig::{Done, Job, Rig, Tried};
+use super::single_faults::{self, Pass, SingleFaults};
 use super::stage::Stage;
 use super::{Quest, QuestError, SCHEDULES_MAX, Schedule};
 use faultline_report::coverage::Unjudged;
 use faultline_report::verdict::Verdict;
 use std::collections::VecDeque;
 
-/// Jobs of a round: more workers than this have nothing to do.
+/// Jobs of a round of guesses: more workers than this have nothing to do.
 const ROUND: usize = 32;
 /// Runs that may go into making a schedule smaller.
 const SHRINK_RUNS_MAX: u32 = 200;
@@ -40,6 +41,12 @@ struct Slot {
 pub struct Search {
     quest: Quest,
     stage: Stage,
+    /// The schedules of the pass, until their round begins.
+    singles: Vec<Schedule>,
+    /// None until the run without faults has held, and in a search without the pass.
+    pass: Option<SingleFaults>,
+    /// The schedule of the pass that came closest. The plan does not hear of the pass, so its guesses do not depend on it.
+    closest_single: Option<(Schedule, Tried)>,
     plan: Plan,
     phase: Phase,
     /// The jobs whose results have not counted yet.
@@ -65,6 +72,9 @@ impl Search {
         let mut search = Search {
             quest,
             stage,
+            singles: Vec::new(),
+            pass: None,
+            closest_single: None,
             plan,
             phase: Phase::Calm,
             round: VecDeque::new(),
@@ -137,6 +147,15 @@ impl Search {
         self.schedules
     }
 
+    /// Schedules that will be tried at most. It can grow once, when the run without faults shows the size of the pass.
+    pub fn schedules_max(&self) -> u32 {
+        self.quest.schedules.saturating_add(if self.quest.pass == Pass::Whole { self.pass_size() } else { 0 })
+    }
+
+    fn pass_size(&self) -> u32 {
+        self.pass.as_ref().map_or(0, |pass| pass.planned)
+    }
+
     /// Whether a schedule has broken the promise, even if it is still being made smaller.
     pub fn has_found(&self) -> bool {
         !matches!(self.phase, Phase::Calm | Phase::Looking)
@@ -153,7 +172,9 @@ impl Search {
 
     /// The answer, once the search is over.
     pub fn finding(&self) -> Finding {
-        let closest = self.plan.closest().filter(|_| !self.has_found());
+        let closest = self.closest_single.iter().chain(self.plan.closest()).filter(|_| !self.has_found());
+        let closest = closest.max_by(|one, other| one.1.closeness.total_cmp(&other.1.closeness));
+        let is_at_limit = !self.has_found() && self.schedules >= self.schedules_max();
         Finding {
             design: self.stage.design.name.clone(),
             promise: self.stage.promise,
@@ -166,6 +187,10 @@ impl Search {
             undecided: self.undecided,
             verdict: Verdict::of(self.has_found(), self.schedules > 0 && self.unjudged.is_none()),
             unjudged: self.unjudged.clone().filter(|_| !self.has_found()),
+            single_faults: self
+                .pass
+                .as_ref()
+                .map(|pass| pass.after(&self.stage, self.schedules, is_at_limit)),
             shrink_runs: self.shrink_runs,
             simulated_ms: libm::round(self.simulated_ms),
             closest: closest.map(|(faults, tried)| Closest::of(&self.stage, faults, &tried.strain)),
@@ -177,7 +202,7 @@ impl Search {
     fn wanted(&self) -> usize {
         match self.phase {
             Phase::Looking => {
-                self.round.len().min(self.quest.schedules.saturating_sub(self.schedules) as usize)
+                self.round.len().min(self.schedules_max().saturating_sub(self.schedules) as usize)
             }
             _ => self.round.len(),
         }
@@ -206,7 +231,7 @@ impl Search {
         }
         if !is_broken {
             self.phase = Phase::Looking;
-            return self.plan.survived(&self.stage, faults, tried);
+            return self.survived(faults, tried);
         }
         self.first_harm = Some(tried.standing.said);
         let planned = self.round.drain(..).filter_map(|slot| match slot.job {
@@ -220,8 +245,28 @@ impl Search {
         self.phase = Phase::Shrinking(Descent::new(faults, steps));
     }
 
+    fn survived(&mut self, faults: Schedule, tried: Tried) {
+        if faults.is_empty() && self.quest.has_pass() {
+            let roles = tried.lineage.as_ref().map_or(&[][..], |lineage| &lineage.roles);
+            let singles = single_faults::schedules(&self.stage, roles);
+            self.pass = Some(SingleFaults::planned(&self.stage, &singles));
+            self.singles = singles;
+        }
+        if faults.is_empty() || self.schedules > self.pass_size() {
+            self.plan.survived(&self.stage, faults, tried);
+        } else if self.closest_single.as_ref().is_none_or(|(_, other)| tried.closeness > other.closeness) {
+            self.closest_single = Some((faults, tried));
+        }
+    }
+
     fn next_round(&mut self) {
         let jobs = match &self.phase {
+            // No schedule of the pass depends on the result of another, so the pass is one round.
+            Phase::Looking if !self.singles.is_empty() => self
+                .singles
+                .drain(..)
+                .map(|faults| Job::Try { faults, look_ms: None, is_whole: false })
+                .collect(),
             Phase::Looking => (0..ROUND).map_while(|_| self.plan.next(&self.stage)).collect(),
             Phase::Shrinking(descent) => {
                 let left = if self.quest.shrinks { SHRINK_RUNS_MAX - self.shrink_runs } else { 0 };

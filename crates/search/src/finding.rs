@@ -1,9 +1,9 @@
 //! The answer of a search: the faults that break the promise with their evidence, or how hard it was tried.
 
-use super::Schedule;
 use super::rig::moment;
 use super::stage::Stage;
 use super::words::steps;
+use super::{Schedule, SingleFaults};
 use faultline_engine::{SimDuration, SimTime};
 use faultline_quantity::Unit;
 use faultline_report::coverage::Unjudged;
@@ -46,6 +46,8 @@ pub struct Finding {
     pub verdict: Verdict,
     /// If the verdict is undecided: what was not judged in the first such run.
     pub unjudged: Option<Unjudged>,
+    /// What the pass over single faults covered; none if the search had none. Its schedules count among `schedules`.
+    pub single_faults: Option<SingleFaults>,
     /// Further runs that made the schedule smaller.
     pub shrink_runs: u32,
     /// The simulated time of all runs, each from its first fault.
@@ -111,13 +113,23 @@ impl Finding {
         let count = Unit::Count.written(f64::from(self.schedules));
         match (&self.broken, &self.unjudged) {
             (Some(broken), _) => broken.sentence.clone(),
-            (None, Some(unjudged)) => text!("search.undecided", count, reason = unjudged.reason),
-            (None, None) => text!(
+            (None, Some(unjudged)) => {
+                self.with_pass(text!("search.undecided", count, reason = unjudged.reason))
+            }
+            (None, None) => self.with_pass(text!(
                 "search.held",
                 count,
                 faults = self.fault_model.in_all,
                 time = Unit::Ms.written(self.simulated_ms)
-            ),
+            )),
+        }
+    }
+
+    /// Appends what the pass over single faults covered.
+    fn with_pass(&self, said: String) -> String {
+        match self.single_faults.as_ref().filter(|pass| !pass.sentence.is_empty()) {
+            Some(pass) => format!("{said} {}", pass.sentence),
+            None => said,
         }
     }
 
@@ -130,12 +142,12 @@ impl Finding {
                 .iter()
                 .fold(text!("search.no-proof").to_string(), |said, doubt| format!("{said} {doubt}")),
             Some(broken) if broken.faults.is_empty() => text!("search.calm").to_string(),
-            Some(broken) if broken.is_smallest => text!(
+            Some(broken) if broken.is_smallest => self.with_pass(text!(
                 "search.smallest",
                 schedules = self.schedules,
                 harm = self.first_harm.as_ref().unwrap_or(&broken.harm)
-            ),
-            Some(_) => text!("search.not-smallest", schedules = self.schedules),
+            )),
+            Some(_) => self.with_pass(text!("search.not-smallest", schedules = self.schedules)),
         }
     }
 }

@@ -3,6 +3,7 @@
 //! It is read off a [`Tap`] on a stretch of a run. A few operations stand for all: those that took different ways.
 
 use super::stage::Stage;
+use super::survey::Role;
 use faultline_check::history::Operation;
 use faultline_cluster::run::ClusterRun;
 use faultline_cluster::tap::Tap;
@@ -24,6 +25,9 @@ pub struct Lineage {
     pub writes: Vec<Support>,
     /// Nodes that operations passed before their answer, the node with most operations first.
     pub busiest: Vec<NodeId>,
+    /// Only in the run without faults, and only for a search with the pass over single faults.
+    #[serde(default)]
+    pub(super) roles: Vec<Role>,
 }
 
 /// What one acknowledged write rested on.
@@ -99,7 +103,7 @@ impl Lineage {
         }
         let mut busiest = stage.targets.clone();
         busiest.sort_by_key(|node| std::cmp::Reverse(passed[node.index()]));
-        Lineage { from_ms: from.as_ms_f64(), writes, busiest }
+        Lineage { from_ms: from.as_ms_f64(), writes, busiest, roles: Vec::new() }
     }
 }
 

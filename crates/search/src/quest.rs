@@ -1,5 +1,6 @@
 //! What a search is asked.
 
+use super::Pass;
 use faultline_report::promises::misfit;
 use faultline_scenario::design::Design;
 use faultline_scenario::fault_model::FaultModel;
@@ -22,13 +23,15 @@ pub struct Quest {
     pub cluster: usize,
     pub promise: Promise,
     pub faults: FaultModel,
-    /// Schedules that are tried at most, before any is made smaller.
+    /// Schedules that are tried at most, before any is made smaller. `pass` says whether those of the pass count.
     pub schedules: u32,
+    #[serde(default)]
+    pub pass: Pass,
     /// The seed of the search's own draws. Traffic follows the scenario's seed.
     pub seed: u64,
     /// Whether a schedule that breaks the promise is made smaller.
     pub shrinks: bool,
-    /// False leaves all to chance, to measure what guidance is worth.
+    /// False leaves all to chance, without the pass, to measure what guidance is worth.
     pub is_guided: bool,
 }
 
@@ -58,10 +61,15 @@ impl Quest {
             promise,
             faults,
             schedules: SCHEDULES,
+            pass: Pass::WithinLimit,
             seed,
             shrinks: true,
             is_guided: true,
         }
+    }
+
+    pub(super) fn has_pass(&self) -> bool {
+        self.is_guided && self.pass != Pass::Skipped
     }
 }
 
@@ -72,8 +80,12 @@ pub struct Attack {
     pub promise: Promise,
     #[serde(default)]
     pub faults: FaultModel,
+    /// The number of guesses after the pass over single faults.
     #[serde(default = "Attack::default_schedules", deserialize_with = "Attack::read_schedules")]
     pub schedules: u32,
+    /// False leaves the pass out. Editions that are older than the pass do so, which keeps their grades.
+    #[serde(default = "Attack::default_single_faults")]
+    pub single_faults: bool,
 }
 
 impl Attack {
@@ -82,6 +94,10 @@ impl Attack {
 
     fn default_schedules() -> u32 {
         40
+    }
+
+    fn default_single_faults() -> bool {
+        true
     }
 
     fn read_schedules<'de, D: serde::Deserializer<'de>>(from: D) -> Result<u32, D::Error> {
@@ -98,6 +114,7 @@ impl Attack {
     pub fn on(&self, scenario: Scenario, cluster: usize) -> Quest {
         Quest {
             schedules: self.schedules,
+            pass: if self.single_faults { Pass::Whole } else { Pass::Skipped },
             ..Quest::new(scenario, cluster, self.promise, self.faults.clone())
         }
     }

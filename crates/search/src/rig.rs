@@ -7,6 +7,7 @@ use super::finding::Break;
 use super::forks::Forks;
 use super::lineage::Lineage;
 use super::stage::{Stage, end_ms};
+use super::survey::{Role, SLICE_MS, SURVEY_MS, Survey};
 use super::weighing::{Weighed, weigh, weigh_pair};
 use super::{Quest, QuestError, Schedule};
 use faultline_cluster::run::ClusterRun;
@@ -122,7 +123,8 @@ impl Rig {
             }
             None => self.calm_until(begin, &script),
         };
-        let lineage = look_ms.map(|look_ms| self.look(&mut state, &script, look_ms));
+        let is_surveyed = faults.is_empty() && self.quest.has_pass();
+        let lineage = look_ms.map(|look_ms| self.look(&mut state, &script, look_ms, is_surveyed));
         while state.now < enough && !is_certain(&state) {
             let until = SimTime((state.now.0 + 1).next_multiple_of(STRIDE.0));
             self.run_and_fork(&mut state, &script, until.min(enough));
@@ -162,15 +164,29 @@ impl Rig {
     }
 
     /// Takes the lineage of a stretch.
-    fn look(&mut self, state: &mut State, script: &Script, look_ms: f64) -> Lineage {
+    fn look(&mut self, state: &mut State, script: &Script, look_ms: f64, is_surveyed: bool) -> Lineage {
         let workload = &self.stage.scenario.workload;
         let writes_per_ms = workload.rate_per_s * (1.0 - workload.reads).max(0.001) / 1e3;
         let until = moment(look_ms + (LOOK_WRITES / writes_per_ms).clamp(LOOK_MS.0, LOOK_MS.1));
         self.run_and_fork(state, script, moment(look_ms));
+        let roles = if is_surveyed { self.survey(state.clone(), script) } else { Vec::new() };
         state.clusters[0].begin_tap(Wanted::Everything);
         state.run_until(until.min(self.calm.end()), script);
         let tap = state.clusters[0].end_tap().expect("it was begun");
-        Lineage::of(&self.stage, &state.clusters[0], &tap, moment(look_ms))
+        Lineage { roles, ..Lineage::of(&self.stage, &state.clusters[0], &tap, moment(look_ms)) }
+    }
+
+    /// Surveys the run from this state on, for as long as faults may begin.
+    fn survey(&self, mut state: State, script: &Script) -> Vec<Role> {
+        let from_ms = state.now.as_ms_f64();
+        let until = moment((from_ms + SURVEY_MS).min(self.stage.until_ms));
+        let mut survey = Survey::new(&self.stage, from_ms);
+        while state.now < until {
+            state.clusters[0].begin_tap(Wanted::Everything);
+            state.run_until((state.now + SimDuration::from_ms_f64(SLICE_MS)).min(until), script);
+            survey.hear(&state.clusters[0].end_tap().expect("it was begun"));
+        }
+        survey.roles()
     }
 }
 

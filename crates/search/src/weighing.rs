@@ -8,7 +8,7 @@ use super::remedies::{Remedy, remedies};
 use super::rig::finished;
 use super::stage::Stage;
 use super::words::steps;
-use super::{Alone, Quest, Schedule};
+use super::{Alone, Pass, Quest, Schedule};
 use faultline_cluster::run::ClusterRun;
 use faultline_quantity::Unit;
 use faultline_report::promises::{Standing, answered_percent};
@@ -132,6 +132,8 @@ fn try_out(quest: &Quest, Remedy { label, change, mut scenario }: Remedy) -> (We
         scenario: scenario.clone(),
         cluster: 0,
         schedules: FURTHER_SCHEDULES,
+        // The pass would multiply the time of every remedy. The verdict claims only these schedules.
+        pass: Pass::Skipped,
         is_guided: true,
         shrinks: false,
         ..quest.clone()

@@ -14,7 +14,7 @@ use faultline::scenario::promise::Promise;
 use faultline::search::remedies::{Weighed, remedies, worth_a_second};
 use faultline::search::rig::{Done, Job, Rig};
 use faultline::search::{
-    Break, Finding, Quest, QuestError, SCHEDULES, SCHEDULES_MAX, Search, likely_promise, threads,
+    Break, Finding, Pass, Quest, QuestError, SCHEDULES, SCHEDULES_MAX, Search, likely_promise, threads,
 };
 use faultline::sweep::pool::in_order;
 use serde_json::json;
@@ -50,9 +50,9 @@ pub struct BreakOptions {
     /// One design of the scenario; if not given, each in turn until one breaks.
     #[arg(long, value_name = "NAME")]
     cluster: Option<String>,
-    /// Schedules that are tried against each design, at most.
-    #[arg(long, value_name = "N", default_value_t = SCHEDULES, allow_negative_numbers = true, value_parser = value_parser!(u32).range(1..=i64::from(SCHEDULES_MAX)))]
-    schedules: u32,
+    /// Schedules that are tried against each design, at most. If not given: every single fault, and then 500 guesses.
+    #[arg(long, value_name = "N", allow_negative_numbers = true, value_parser = value_parser!(u32).range(1..=i64::from(SCHEDULES_MAX)))]
+    schedules: Option<u32>,
     /// The seed of the traffic and of the search, in place of the scenario's.
     #[arg(long, value_name = "N", allow_negative_numbers = true)]
     seed: Option<u64>,
@@ -169,7 +169,7 @@ fn searches(scenario: &Scenario, options: &BreakOptions) -> Result<Vec<Search>, 
     for cluster in clusters {
         let promise = options.promise.unwrap_or_else(|| likely_promise(scenario, cluster));
         let quest = Quest::new(scenario.clone(), cluster, promise, model.clone());
-        match Search::new(Quest { schedules: options.schedules, ..quest }) {
+        match Search::new(limited(quest, options.schedules, SCHEDULES)) {
             Ok(search) => searches.push(search),
             Err(misfit @ QuestError::Misfit { .. }) => misfits.push(misfit),
             Err(error) => return Err(error.into()),
@@ -180,6 +180,14 @@ fn searches(scenario: &Scenario, options: &BreakOptions) -> Result<Vec<Search>, 
     }
     misfits.iter().for_each(|misfit| eprintln!("{misfit}"));
     Ok(searches)
+}
+
+/// A limit that was asked for caps all schedules. Without one, the whole pass over single faults runs, and then `guesses`.
+pub fn limited(quest: Quest, limit: Option<u32>, guesses: u32) -> Quest {
+    match limit {
+        Some(schedules) => Quest { schedules, pass: Pass::WithinLimit, ..quest },
+        None => Quest { schedules: guesses, pass: Pass::Whole, ..quest },
+    }
 }
 
 /// A fault model by its name, or by a list of kinds.

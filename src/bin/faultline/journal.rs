@@ -8,7 +8,7 @@ use super::unusable::Unusable;
 use faultline::search::descent::fingerprint;
 use faultline::search::rig::{Done, Job, Tried};
 use faultline::search::threads::Follower;
-use faultline::search::{Quest, Search};
+use faultline::search::{Pass, Quest, Search};
 use faultline::session::behaviour::BEHAVIOUR;
 use indicatif::ProgressBar;
 use std::collections::BTreeMap;
@@ -60,8 +60,11 @@ impl Journal {
     }
 
     pub fn begin(&mut self, quest: &Quest) {
-        self.quest =
-            fingerprint(&(BEHAVIOUR, env!("CARGO_PKG_VERSION"), Quest { schedules: 0, ..quest.clone() }));
+        self.quest = fingerprint(&(
+            BEHAVIOUR,
+            env!("CARGO_PKG_VERSION"),
+            Quest { schedules: 0, pass: Pass::Whole, ..quest.clone() },
+        ));
         self.bar = progress(&(0..u64::from(quest.schedules)));
     }
 
@@ -78,6 +81,7 @@ impl Follower for Journal {
     }
 
     fn hear(&mut self, search: &Search, job: &Job, done: &Done) {
+        self.bar.set_length(u64::from(search.schedules_max()));
         self.bar.set_position(u64::from(search.schedules()));
         let (Some(file), Done::Tried(tried)) = (&mut self.file, done) else { return };
         let key = fingerprint(&(self.quest, job));

@@ -101,6 +101,17 @@ fn hand_ins_of_each_former_version_of_a_lesson_are_graded() {
 }
 
 #[test]
+fn former_texts_are_graded_without_the_pass_over_single_faults() {
+    let latest = lessons::find("finding-what-breaks-it").expect("a lesson").lesson().expect("it can be read");
+    let editions: Vec<&Lesson> =
+        std::iter::successors(Some(&latest), |lesson| lesson.former.as_deref()).collect();
+    let has_pass =
+        |lesson: &&Lesson| lesson.tasks().flat_map(|task| &task.survives).any(|attack| attack.single_faults);
+    assert_eq!(editions.iter().map(has_pass).collect::<Vec<bool>>(), [true, false, false]);
+    assert_ne!(editions[0].asks, editions[1].asks, "a hand-in would not say which of them grades it");
+}
+
+#[test]
 fn every_link_of_a_lesson_leads_somewhere() {
     let glossary = Glossary::parse(include_str!("../../../../static/glossary.json")).expect("it can be read");
     for (name, lesson) in every_lesson() {

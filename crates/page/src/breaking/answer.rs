@@ -18,7 +18,7 @@ use yew::prelude::*;
 
 pub fn progress(hunt: &Hunt) -> Html {
     let search = &hunt.search;
-    let (tried, most) = (search.schedules(), search.quest().schedules);
+    let (tried, most) = (search.schedules(), search.schedules_max());
     let trying = search.trying().filter(|faults| !faults.is_empty());
     let now = match trying {
         _ if !hunt.is_under_way() => text!("break.stopped").to_string(),

@@ -19,7 +19,7 @@ use std::cell::RefCell;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-/// Schedules of one press.
+/// Guesses of one press. The first press also runs the pass over single faults.
 pub const SCHEDULES: u32 = 100;
 
 thread_local! {

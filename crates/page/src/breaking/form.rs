@@ -100,6 +100,7 @@ impl Form {
         }
         Ok(Quest {
             schedules,
+            pass: faultline_search::Pass::Whole,
             ..Quest::new(self.scenario.clone(), self.cluster, self.promise, self.model.clone())
         })
     }

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 pub const BREAKABLE: &str = include_str!("../../../../tests/search/breakable.json");
 
-/// A search for each design of a file. The scenario's title says what the design is.
+/// A search for each design of a file, which begins with its guesses. The scenario's title says what the design is.
 pub fn quests(file: &str, seed: u64) -> Vec<Quest> {
     let designs: Vec<Value> = serde_json::from_str(file).expect("it is JSON");
     let quest = |design: &Value| {
@@ -16,7 +16,7 @@ pub fn quests(file: &str, seed: u64) -> Vec<Quest> {
         });
         let scenario = from_tree(&tree, None).unwrap_or_else(|error| panic!("{}: {error}", design["title"]));
         let attack: Attack = serde_json::from_value(design["attack"].clone()).expect("it is an attack");
-        attack.on(scenario, 0)
+        Attack { single_faults: false, ..attack }.on(scenario, 0)
     };
     designs.iter().map(quest).collect()
 }

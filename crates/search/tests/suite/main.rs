@@ -4,3 +4,4 @@ mod known_designs;
 mod rig;
 mod search;
 mod shrink;
+mod single_faults;

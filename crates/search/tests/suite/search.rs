@@ -8,7 +8,7 @@ use faultline_scenario::promise::Promise;
 use faultline_search::remedies::{Remedy, remedies};
 use faultline_search::rig::{Done, Job, Rig};
 use faultline_search::stage::{Stage, end_ms};
-use faultline_search::{Quest, Search, find, judge, threads};
+use faultline_search::{Pass, Quest, Search, find, judge, threads};
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{RngSeed, TestRunner};
@@ -47,12 +47,14 @@ fn every_breakable_design_is_broken_by_one_of_the_first_guesses() {
     }
 }
 
-fn good_designs_hold(schedules: u32) {
+fn good_designs_hold(pass: Pass, guesses: u32) {
     for quest in quests(GOOD, 1) {
         let title = quest.scenario.title.clone();
-        let mut search = Search::new(Quest { schedules, ..quest }).expect("it can be searched");
+        let mut search =
+            Search::new(Quest { schedules: guesses, pass, ..quest }).expect("it can be searched");
         threads::finish(&mut search, std::thread::available_parallelism().map_or(1, usize::from), &mut ());
         let finding = search.finding();
+        let schedules = guesses + finding.single_faults.as_ref().map_or(0, |pass| pass.planned);
         println!("{title}: {}", finding.sentence());
         assert!(finding.has_held() && finding.schedules == schedules, "{title}: {}", finding.sentence());
         assert!(
@@ -64,13 +66,13 @@ fn good_designs_hold(schedules: u32) {
 
 #[test]
 fn good_designs_hold_against_guesses_changes_and_chance() {
-    good_designs_hold(48);
+    good_designs_hold(Pass::Skipped, 48);
 }
 
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn good_designs_hold_against_ten_thousand_schedules() {
-    good_designs_hold(10_000);
+    good_designs_hold(Pass::Whole, 10_000);
 }
 
 fn any_model() -> impl Strategy<Value = FaultModel> {

@@ -4,7 +4,7 @@ use super::call::{Outcome, Refusal, Work};
 use super::designs::{Asked, named, run_of};
 use super::runs::{STORY_MAX, abridged, compact, timed};
 use super::tools::Tool;
-use crate::command_line::breaking::{model_named, weigh};
+use crate::command_line::breaking::{limited, model_named, weigh};
 use crate::command_line::right_size::cluster_of;
 use crate::command_line::sweep::jobs;
 use faultline::search::remedies::Weighed;
@@ -16,7 +16,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-/// Schedules that are tried if the call does not say.
+/// Guesses after the pass over single faults, if the call sets no limit.
 const SCHEDULES: u32 = 200;
 
 /// Searches for the fewest faults that break one promise of one design; the scenario's own faults are left out. The verdict is
@@ -39,7 +39,7 @@ pub struct FindBreak {
     /// Parts, roles or nodes that no fault is aimed at, such as a managed load balancer.
     #[serde(default)]
     spare: Vec<String>,
-    /// The most schedules of faults to try; 200 if left out.
+    /// The most schedules of faults to try. If left out: every single fault, and then 200 guesses.
     schedules: Option<u32>,
     /// Also tries changes of the design against the break, and gives the cost and the id of each. This takes longer.
     #[serde(default)]
@@ -83,11 +83,10 @@ impl FindBreak {
         };
         let mut model = model_named(self.faults.as_deref().unwrap_or("usual"))?;
         model.spare.extend(self.spare);
-        let schedules = self.schedules.unwrap_or(SCHEDULES);
-        if !(1..=SCHEDULES_MAX).contains(&schedules) {
+        if self.schedules.is_some_and(|schedules| !(1..=SCHEDULES_MAX).contains(&schedules)) {
             return Err(format!("schedules: it must be from 1 to {SCHEDULES_MAX}").into());
         }
-        Ok(Quest { schedules, ..Quest::new(scenario, cluster, promise, model) })
+        Ok(limited(Quest::new(scenario, cluster, promise, model), self.schedules, SCHEDULES))
     }
 }
 
@@ -126,7 +125,7 @@ fn told(search: &Search) -> Value {
     compact(json!({
         "verdict": verdict, "sentence": sentence.replace("**", ""), "design": finding.design,
         "promise": finding.promise.describe(), "fault_model": finding.fault_model.describe(), "schedules": finding.schedules,
-        "unjudged": finding.unjudged,
+        "unjudged": finding.unjudged, "single_faults": finding.single_faults,
         "closest": finding.closest.map(|closest| closest.sentence.replace("**", "")),
     }))
 }
