@@ -189,7 +189,7 @@ fn saved_runs_of_release_2_run_to_where_they_were_saved() {
 #[path = "../released/2/library.rs"]
 mod library_of_release_2;
 
-#[expect(unused_imports, reason = "they only have to compile")]
+#[expect(unused_imports, deprecated, reason = "they only have to compile")]
 mod paths_of_release_2 {
     include!("../released/2/paths.rs");
 }
