@@ -132,7 +132,7 @@ fn writes_that_wait_in_a_log_are_told_and_their_workers_are_full() {
     let text = out(&faultline(&["run", &input("backlog.json")]));
     let waiting = cluster["writes_waiting"].to_string();
     assert!(
-        text.lines().any(|line| line.contains("still wait in the log") && line.ends_with(&waiting)),
+        text.lines().any(|line| line.contains("still wait for their store") && line.ends_with(&waiting)),
         "{text}"
     );
 

@@ -3,8 +3,8 @@
 use crate::nodes::{Authorities, Observed};
 use crate::plan::{Places, Plan, place_of_feed};
 use faultline_engine::{NodeId, SimTime};
-use faultline_node::message::Message;
-use faultline_workload::holding::{Custody, Held, Holder, Reader};
+use faultline_node::message::{Image, Message};
+use faultline_workload::holding::{Custody, Held, Holder, Medium, Reader};
 use faultline_workload::operation::{DERIVED, KeyId, Versioned};
 
 /// A write that a node holds or a message carries.
@@ -57,17 +57,9 @@ impl Survey {
                 survey.note(held, if counts { seat.place } else { 0 }, wants);
             });
         }
-        for feed in &plan.feeds {
-            let positions = |member: &NodeId| seen.role(*member).positions(seen.medium(*member));
-            let positions: Vec<(u16, u64)> = feed.members.iter().flat_map(positions).collect();
-            for node in &plan.nodes[feed.log] {
-                let counts = |shard: u16| authorities.counts(feed.log, Some(shard), *node);
-                let reader = Reader { member: feed.members[0], positions: &positions, wants: &counts };
-                seen.role(*node).unread(seen.medium(*node), &reader, &mut |held| {
-                    survey.note(held, place_of_feed(feed.reader), wants);
-                });
-            }
-        }
+        visit_unread(plan, authorities, seen, &|node| seen.medium(node), &mut |held, place| {
+            survey.note(held, place, wants);
+        });
         let mut read = |to: NodeId, message: &Message| {
             let (role, seat) = (seen.role(to), plan.seats[to.index()]);
             role.visit_carried(message, &mut |held| {
@@ -101,5 +93,35 @@ impl Survey {
 
     pub fn all(&self) -> &[Found] {
         &self.found
+    }
+}
+
+/// The writes that the logs' disks have for their readers, sorted. A crash undoes a deletion that has not been synced.
+pub(crate) fn unread_on_disks(plan: &Plan, authorities: &Authorities, seen: Observed) -> Vec<u64> {
+    let mut ids = Vec::new();
+    visit_unread(plan, authorities, seen, &|node| seen.disk(node), &mut |held, _| {
+        ids.push(held.content.value & !DERIVED);
+    });
+    ids.sort_unstable();
+    ids
+}
+
+/// Visits what each reader of a log has still to read.
+fn visit_unread<'w>(
+    plan: &Plan,
+    authorities: &Authorities,
+    seen: Observed<'w>,
+    medium: &dyn Fn(NodeId) -> Medium<'w, Image>,
+    visit: &mut dyn FnMut(Held, Places),
+) {
+    for feed in &plan.feeds {
+        let positions = |member: &NodeId| seen.role(*member).positions(seen.medium(*member));
+        let positions: Vec<(u16, u64)> = feed.members.iter().flat_map(positions).collect();
+        for node in &plan.nodes[feed.log] {
+            let counts = |shard: u16| authorities.counts(feed.log, Some(shard), *node);
+            let reader = Reader { member: feed.members[0], positions: &positions, wants: &counts };
+            seen.role(*node)
+                .unread(medium(*node), &reader, &mut |held| visit(held, place_of_feed(feed.reader)));
+        }
     }
 }

@@ -216,9 +216,13 @@ impl TransactionLedger {
     }
 
     pub fn took_effect(&mut self, effect: Effect, is_lost: &dyn Fn(usize, u64) -> bool) {
-        if self.effects.len() == WINDOW {
-            self.earlier_repeats = self.repeated_effects(is_lost);
-            self.effects = PagedVec::default();
+        if self.effects.len() == 2 * WINDOW {
+            // The newer half stays, so that each effect is compared with a whole window before it.
+            let repeats = self.repeated_effects(is_lost);
+            let all = std::mem::take(&mut self.effects);
+            all.iter().skip(WINDOW).for_each(|effect| self.effects.push(*effect));
+            self.earlier_repeats = 0;
+            self.earlier_repeats = repeats - self.repeated_effects(is_lost);
         }
         self.effects.push(effect);
     }

@@ -22,7 +22,7 @@ pub fn describe(run: &ClusterRun, loss: &Loss, writes: u64) -> String {
         LossCause::RolledBack => text!("loss.rolled_back", node, writes),
         LossCause::Moved => text!("loss.moved", node, writes),
         LossCause::HintExpired => text!("loss.hint_expired", node, writes),
-        LossCause::Resurrected => text!("loss.resurrected", node, writes),
+        LossCause::Resurrected => text!("loss.resurrected", node),
         LossCause::Overtaken => text!("loss.overtaken", node, writes),
         LossCause::Tombstone => text!("loss.tombstone", node, writes),
         LossCause::Overwritten => text!("loss.overwritten", node, writes),

@@ -1,5 +1,7 @@
 //! Each checker by itself: histories of a few operations that break its rule, and ones that don't.
 
+#![expect(deprecated, reason = "released checkers keep their tests")]
+
 use crate::sample_operations::{acknowledged, done};
 use faultline_check::calls::{self, Call, Function, Value};
 use faultline_check::history::Operation;

@@ -222,7 +222,8 @@ impl Replica {
         let is_dropped =
             |entry: &&Entry| now.since(entry.at) > age || end_offset - entry.stored.base > events;
         let dropped = self.entries().range(0, self.committed()).take_while(is_dropped).count() as u64;
-        if self.leads() && ctx.is_reporting() {
+        // A follower reports too: while nobody leads, it can be the last to have these events.
+        if ctx.is_reporting() {
             let end = self.entries().offset_at(self.entries().first() + dropped);
             for (key, id) in events_at(self.entries(), 0..end).map(|event| (event.key, event.value)) {
                 for group in self.settings.groups() {

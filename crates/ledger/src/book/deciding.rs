@@ -167,7 +167,14 @@ impl Book {
     }
 
     /// Counts the writes of a row as lost that are in doubt, and that nothing carries. Returns whether a doubt remains.
-    pub fn conclude(&mut self, home: &Home, key: KeyId, found: &[Found]) -> bool {
+    /// `can_return` says of a write that a log has dropped whether a crash would bring it back.
+    pub fn conclude(
+        &mut self,
+        home: &Home,
+        key: KeyId,
+        found: &[Found],
+        can_return: &dyn Fn(u64) -> bool,
+    ) -> bool {
         let Some((row, accounts)) = self.open(key) else { return false };
         let is_carried = |found: &&Found| {
             !found.is_at_rest() && (found.place & home.route != 0 || found.custody == Custody::Requested)
@@ -181,7 +188,8 @@ impl Book {
         let mut remains = false;
         for (place, is_carried) in carried.into_iter().enumerate() {
             let Some(incident) = row.entries[place].doubt() else { continue };
-            if is_carried || first_request.is_some_and(|began| began <= incident.at.0) {
+            let is_on_disk = incident.cause == LossCause::Retention && can_return(row.entries[place].id);
+            if is_carried || is_on_disk || first_request.is_some_and(|began| began <= incident.at.0) {
                 remains = true;
                 continue;
             }
@@ -212,6 +220,16 @@ fn stood_for(row: &Row, home: &Home, found: &[Found]) -> Vec<bool> {
         *stood_for |= is_merged && entry.effect != Effect::Add;
         is_merged = *stood_for && entry.marks.has(Marks::MERGED);
     }
+    if home.order == Order::Timestamp {
+        for (entry, stood_for) in
+            row.entries.iter().zip(&mut stood_for).filter(|(entry, _)| entry.version > 0)
+        {
+            // Only a buffer can deliver such a write again, with a new timestamp.
+            let is_buffered = |found: &Found| found.id() == entry.id && !is_state(&found);
+            *stood_for =
+                *stood_for && ((entry.version, entry.id) >= row.winner || found.iter().any(is_buffered));
+        }
+    }
     // A write that the store has had once supersedes the earlier ones for good, wherever it is now.
     let has_superseded =
         |(entry, is_there): &(&Entry, &bool)| **is_there && entry.version > 0 && entry.effect != Effect::Add;
@@ -222,7 +240,11 @@ fn stood_for(row: &Row, home: &Home, found: &[Found]) -> Vec<bool> {
         .filter(has_superseded)
         .map(|(entry, _)| Versioned::of(entry.id, entry.version));
     let states = found.iter().filter(is_state).map(|found| found.content);
-    let states: Vec<Versioned> = states.chain(stored.filter(|_| home.order != Order::Counter)).collect();
+    // A ring ignores a state whose timestamp loses against the one that it has.
+    let can_win =
+        |state: &Versioned| home.order != Order::Timestamp || (state.version, state.value) >= row.winner;
+    let states: Vec<Versioned> =
+        states.chain(stored.filter(|_| home.order != Order::Counter)).filter(can_win).collect();
     stood_for
         .iter_mut()
         .zip(row.covered_by(home.order, &states))

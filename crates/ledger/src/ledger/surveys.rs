@@ -7,10 +7,11 @@ use crate::book::{Book, Pins};
 use crate::loss::{Incident, LossCause};
 use crate::nodes::{Authorities, Observed};
 use crate::plan::{Home, Plan};
-use crate::survey::{Found, Survey};
+use crate::survey::{Found, Survey, unread_on_disks};
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_workload::holding::{Custody, Held, Holder, Span};
 use faultline_workload::operation::{KeyId, Versioned};
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A survey is followed by a pause of this for each write and event that it has looked at, so that surveys stay a small part of a run.
@@ -30,6 +31,8 @@ pub(super) struct Schedule {
     /// The end of the pause after the last survey.
     earliest: SimTime,
     recheck: SimDuration,
+    /// Whether the next survey is the last of the run, so that no crash follows.
+    is_final: bool,
     /// How many writes have to be added until the next compaction.
     compact_every: usize,
 }
@@ -40,6 +43,7 @@ impl Default for Schedule {
             due: SimTime::MAX,
             earliest: SimTime::ZERO,
             recheck: RECHECK_FIRST,
+            is_final: false,
             compact_every: COMPACT_EVERY_MIN,
         }
     }
@@ -86,7 +90,7 @@ impl WriteLedger {
     /// Decides now what can be decided. At the end of a run, no loss is left for a later survey.
     pub fn hurry(&mut self) {
         if self.schedule.due != SimTime::MAX {
-            self.schedule.due = SimTime::ZERO;
+            (self.schedule.due, self.schedule.is_final) = (SimTime::ZERO, true);
         }
     }
 
@@ -98,14 +102,25 @@ impl WriteLedger {
         rows.extend(self.deliveries.iter().flat_map(|deliveries| deliveries.doubted_rows()));
         let survey = Survey::take(plan, &self.authorities, seen, &|key| rows.contains(&key));
         let mut cost = survey.cost;
+        let is_final = std::mem::take(&mut self.schedule.is_final);
+        let on_disks = LazyCell::new(|| unread_on_disks(plan, &self.authorities, seen));
+        let can_return = |id: u64| !is_final && on_disks.binary_search(&id).is_ok();
         for key in rows {
             for (book, home) in Self::books_of(plan, &mut self.sources, &mut self.mirrors, key) {
                 if let Some(node) = book.accounts.doubted.get(&key).copied() {
                     cost += book.row_len(key);
-                    settle_row(book, home, (key, node), (plan, &self.authorities, seen), &survey);
+                    settle_row(
+                        book,
+                        home,
+                        (key, node),
+                        (plan, &self.authorities, seen),
+                        &survey,
+                        &can_return,
+                    );
                 }
             }
         }
+        drop(on_disks);
         self.pass_on_changes(now);
         let mut remains = false;
         for book in std::iter::once(&mut self.sources).chain(self.mirrors.iter_mut().map(|(_, book)| book)) {
@@ -170,6 +185,7 @@ fn settle_row(
     (key, node): (KeyId, NodeId),
     (plan, authorities, seen): (&Plan, &Authorities, Observed),
     survey: &Survey,
+    can_return: &dyn Fn(u64) -> bool,
 ) {
     let mut found = survey.of_row(key).to_vec();
     for store in &home.stores {
@@ -188,7 +204,7 @@ fn settle_row(
     let incident = Incident { at: seen.world.now(), node, cause: LossCause::Overwritten };
     book.examine(home, key, authorities.tables(plan, seen, home, key), incident);
     book.find_holders(home, key, &found);
-    if !book.conclude(home, key, &found) {
+    if !book.conclude(home, key, &found, can_return) {
         book.accounts.doubted.remove(&key);
     }
 }

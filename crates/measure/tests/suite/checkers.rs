@@ -1,9 +1,12 @@
 //! Each checker by itself: histories of a few operations that break its rule, and ones that don't.
 
+#![expect(deprecated, reason = "released checkers keep their tests")]
+
 use crate::sample_operations::done;
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_measure::convergence::{Convergence, Goal, Mark};
 use faultline_measure::durability::PromotionLedger;
+use faultline_measure::transactions::{Effect, TransactionLedger};
 use faultline_measure::updates::{UpdateLedger, WORDS_MAX};
 use faultline_ring::counter::Counter;
 use faultline_ring::row::Row;
@@ -198,4 +201,14 @@ fn of_many_updates_the_older_half_is_settled_and_forgotten() {
     // Nobody was told that this one was done.
     ledger.basis(7, 3_000, 0, true);
     assert_eq!(ledger.lost(left(2_100)), 2_100);
+}
+
+#[test]
+fn a_repeated_effect_is_counted_once_wherever_it_falls_in_a_long_run() {
+    let mut ledger = TransactionLedger::new(1, true);
+    // Every write takes effect again 1,000 writes later.
+    for write in (1_000..151_000).flat_map(|write| [write, write - 1_000]) {
+        ledger.took_effect(Effect { write: OperationId(write), position: None }, &|_, _| false);
+    }
+    assert_eq!(ledger.repeated_effects(&|_, _| false), 149_000);
 }

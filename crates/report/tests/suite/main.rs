@@ -17,6 +17,7 @@ mod expression;
 mod kafka;
 mod killed;
 mod lanes;
+mod lost_writes;
 mod pbs;
 mod quorums;
 mod raft;

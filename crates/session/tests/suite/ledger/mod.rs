@@ -59,9 +59,9 @@ fn compare(seed: u64) -> Result<u64, String> {
     ))
 }
 
-fn agree_with_the_oracle(seeds: std::ops::Range<u64>) {
-    let runs = seeds.end - seeds.start;
-    let (agreed, differed): (Vec<_>, Vec<_>) = seeds.map(compare).partition(Result::is_ok);
+fn agree_with_the_oracle(seeds: impl IntoIterator<Item = u64>) {
+    let (agreed, differed): (Vec<_>, Vec<_>) = seeds.into_iter().map(compare).partition(Result::is_ok);
+    let runs = agreed.len() as u64;
     let differed: Vec<String> = differed.into_iter().filter_map(Result::err).collect();
     assert!(differed.is_empty(), "{} runs differ:\n{}", differed.len(), differed.join("\n"));
     let with_losses = agreed.iter().flatten().filter(|lost| **lost > 0).count() as u64;
@@ -74,6 +74,16 @@ fn agree_with_the_oracle(seeds: std::ops::Range<u64>) {
 #[test]
 fn the_ledger_counts_what_the_oracle_counts() {
     agree_with_the_oracle(1..25);
+}
+
+#[test]
+fn a_log_that_drops_events_without_a_leader_or_just_before_a_crash_is_counted_right() {
+    agree_with_the_oracle([40, 122]);
+}
+
+#[test]
+fn a_hint_whose_timestamp_has_lost_keeps_no_write_alive() {
+    agree_with_the_oracle([43, 49, 103]);
 }
 
 #[test]

@@ -347,14 +347,6 @@ impl Row {
         new.dedup();
         for state in new {
             let rank = self.meet(state.value);
-            if std::env::var_os("DBG").is_some() {
-                eprintln!(
-                    "DBG new {:?} v{} had {}",
-                    acknowledged.get(&state.value).map(|w| (w.key, w.completed.unwrap().0 / 1_000_000)),
-                    state.version % 100_000_000,
-                    self.stands_for.get(&state.value).map_or(0, |s| s.len())
-                );
-            }
             let is_older = |other: &&u64| {
                 !sight.is_ring
                     || self

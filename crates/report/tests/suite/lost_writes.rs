@@ -1,0 +1,193 @@
+//! Verdicts about lost writes and derived copies: the runs of `tests/verdicts/`, and a run that breaks each promise in each kind of store.
+
+use faultline_ledger::loss::LossCause;
+use faultline_report::run_report::{ClusterReport, RunReport};
+use faultline_report::verdict::Verdict;
+use faultline_session::unknown_names::warnings;
+use faultline_test_runs as runs;
+use serde_json::{Value, json};
+
+fn file(name: &str) -> Value {
+    let path = format!("{}/../../tests/verdicts/{name}.json", env!("CARGO_MANIFEST_DIR"));
+    serde_json::from_str(&std::fs::read_to_string(path).expect(name)).expect(name)
+}
+
+fn report(tree: &Value) -> RunReport {
+    RunReport::of(&runs::run(runs::scenario(tree)), None, None)
+}
+
+fn losses(cluster: &ClusterReport) -> Vec<(f64, LossCause, u64)> {
+    cluster.losses.iter().map(|loss| (loss.at_ms.floor(), loss.cause, loss.writes)).collect()
+}
+
+fn verdicts(report: &RunReport) -> Vec<Verdict> {
+    report.checks.iter().map(|check| check.verdict).collect()
+}
+
+#[test]
+fn each_loss_has_its_time_its_cause_and_its_exact_count() {
+    use LossCause::{Crash, DiskLost};
+    for (name, expected) in [
+        ("unjudged-kept", vec![(5_900.0, DiskLost, 258)]),
+        ("half-judged", vec![(5_900.0, Crash, 137)]),
+        ("ring-maximum", vec![(5_900.0, Crash, 34), (25_800.0, Crash, 49)]),
+        ("cap-32", vec![(20_000.0, DiskLost, 970)]),
+    ] {
+        let report = report(&file(name));
+        assert_eq!(losses(&report.clusters[0]), expected, "{name}");
+        assert_eq!(
+            report.clusters[0].lost_acknowledged_writes,
+            expected.iter().map(|loss| loss.2).sum::<u64>(),
+            "{name}"
+        );
+        assert_eq!(verdicts(&report), [Verdict::Broken], "{name}");
+    }
+}
+
+#[test]
+fn a_count_depends_neither_on_the_length_of_the_run_nor_on_how_often_a_row_is_written() {
+    let mut tree = file("long-run");
+    for duration_ms in [10_101, 20_000, 300_000] {
+        tree["duration_ms"] = json!(duration_ms);
+        assert_eq!(report(&tree).clusters[0].lost_acknowledged_writes, 80, "{duration_ms} ms");
+    }
+    let mut tree = file("later-write");
+    tree["duration_ms"] = json!(20_000);
+    for keys in [10, 100_000] {
+        tree["workload"]["keys"] = json!(keys);
+        let cluster = &report(&tree).clusters[0];
+        // Which partition an event goes to depends on its row, and each drops its events at its own moments.
+        assert!(
+            (249..=252).contains(&cluster.lost_acknowledged_writes),
+            "{keys} rows: {:?}",
+            losses(cluster)
+        );
+        assert!(cluster.losses.iter().all(|loss| loss.cause == LossCause::Retention));
+    }
+}
+
+#[test]
+fn a_copy_is_owed_only_what_a_wire_brings_to_it() {
+    let mut tree = file("shared-store");
+    assert_eq!(verdicts(&report(&tree)), [Verdict::Kept; 3]);
+    assert_eq!(warnings(&runs::run(runs::scenario(&tree))), [""; 0]);
+    tree["clusters"][0]["design"]["parts"]["mail"] = json!({"search_index": {}});
+    assert_eq!(verdicts(&report(&tree)), [Verdict::Kept; 3]);
+    let said = warnings(&runs::run(runs::scenario(&tree))).concat();
+    assert!(said.contains("mail misses some writes: they go to app2,"), "{said}");
+    let said = warnings(&runs::run(runs::scenario(&file("never-called")))).concat();
+    assert!(said.contains("mail gets no write: all writes go to app,"), "{said}");
+}
+
+#[test]
+fn a_write_that_a_copy_has_and_its_store_has_lost_breaks_the_agreement() {
+    for copy in
+        [json!({"search_index": {}}), json!({"third_party": {"errors": 0, "latency": {"constant_ms": 5}}})]
+    {
+        let mut tree = file("ghost-rows");
+        (tree["duration_ms"], tree["workload"]["keys"]) = (json!(20_000), json!(10_000));
+        tree["clusters"][0]["design"]["parts"]["index"] = copy.clone();
+        let report = report(&tree);
+        let (cluster, check) = (&report.clusters[0], &report.checks[0]);
+        assert!(cluster.lost_acknowledged_writes > 50, "{copy}");
+        assert_eq!(
+            (check.verdict, check.found),
+            (Verdict::Broken, Some(cluster.lost_acknowledged_writes as f64)),
+            "{copy}"
+        );
+    }
+}
+
+#[test]
+fn repeated_writes_and_their_extra_effects_are_told_apart() {
+    let report = report(&file("twice-count"));
+    let copies = report.clusters[0].copies.as_ref().expect("it has a provider");
+    assert_eq!((copies.repeated, copies.effects_twice, report.checks[0].found), (103, 401, Some(103.0)));
+}
+
+#[test]
+fn each_promise_about_rows_can_be_broken_in_each_kind_of_store() {
+    let stores = [
+        json!({"database": {}}),
+        json!({"ring": {}}),
+        json!({"cache": {}}),
+        json!({"cache": {"expire_ms": 60_000}}),
+        json!({"object_store": {}}),
+    ];
+    let promises = [
+        "no-acknowledged-write-lost",
+        "linearizable",
+        "never-older-than:100ms",
+        "stores-agree",
+        "each-effect-once",
+    ];
+    for store in stores {
+        let mut parts = json!({"people": {"users": {}}, "app": {"service": {}}, "store": store});
+        let mut wires = vec![json!(["people", "app"]), json!(["app", "store"])];
+        // An object store loses nothing itself, so the queue before it does.
+        let is_queued = store["object_store"].is_object();
+        if is_queued {
+            (parts["queue"], parts["workers"]) = (json!({"queue": {}}), json!({"workers": {}}));
+            wires.extend([json!(["app", "queue"]), json!(["workers", "queue"]), json!(["workers", "store"])]);
+        }
+        parts["mail"] = json!({"third_party": {"errors": 0, "latency": {"constant_ms": 5}}});
+        wires.push(json!(["app", "mail"]));
+        let wipe = json!({"crash": {"nodes": {"parts": [if is_queued { "queue" } else { "store" }]}, "disk_lost": true}});
+        let mut faults = vec![json!({"at_ms": 4_000, "for_ms": 100, "do": wipe})];
+        faults.extend(is_queued.then(
+            || json!({"at_ms": 3_000, "for_ms": 2_000, "do": {"kill": {"nodes": {"parts": ["workers"]}}}}),
+        ));
+        let tree = json!({
+            "version": 1, "name": "broken", "title": "Broken", "duration_ms": 15_000, "faults": faults, "checks": {"promises": promises},
+            "workload": {"rate_per_s": 60, "reads": 0.5, "keys": 100, "zipf_theta": 0}, "clusters": [{"design": {"parts": parts, "wires": wires}}],
+        });
+        assert_eq!(verdicts(&report(&tree)), [Verdict::Broken; 5], "{store}");
+    }
+}
+
+#[test]
+fn a_replaced_primary_breaks_one_primary_in_a_database_and_in_a_memory_store() {
+    let stores = [
+        (
+            json!({"database": {"replicas": 1, "config_nodes": 1}}),
+            json!(["store-mysql-1-1"]),
+            json!(["store-mysql-1-2", "store-config-1"]),
+        ),
+        (json!({"cache": {"replica": true}}), json!(["store-cache-1"]), json!(["store-cache-2"])),
+    ];
+    for (store, mut old, new) in stores {
+        let parts = json!({"people": {"users": {}}, "app": {"service": {"nodes": 1}}, "store": store});
+        old.as_array_mut().unwrap().push(json!("app-service-1"));
+        let tree = json!({
+            "version": 1, "name": "split", "title": "Split", "duration_ms": 15_000, "checks": {"promises": ["one-primary"]},
+            "faults": [{"at_ms": 2_000, "for_ms": 10_000, "do": {"partition": {"groups": [{"nodes": old}, {"nodes": new}]}}}],
+            "workload": {"rate_per_s": 40, "reads": 0.5}, "clusters": [{"design": {"parts": parts, "wires": [["people", "app"], ["app", "store"]]}}],
+        });
+        assert_eq!(verdicts(&report(&tree)), [Verdict::Broken], "{store}");
+    }
+}
+
+#[test]
+fn reads_of_a_follower_are_judged() {
+    let parts = json!({
+        "writers": {"users": {}}, "lb": {"load_balancer": {}}, "app": {"service": {}}, "reader": {"service": {}},
+        "db": {"database": {}}, "follower": {"database": {}},
+    });
+    let wires = json!([
+        ["writers", "lb"],
+        ["lb", "app"],
+        ["lb", "reader"],
+        ["app", "db"],
+        ["reader", "follower"],
+        ["db", "follower"]
+    ]);
+    let mut tree = json!({
+        "version": 1, "name": "follower", "title": "Follower", "duration_ms": 12_000,
+        "checks": {"promises": ["never-older-than:1s", "no-acknowledged-write-lost"]},
+        "workload": {"rate_per_s": 60, "reads": 0.5, "keys": 20}, "clusters": [{"design": {"parts": parts, "wires": wires}}],
+    });
+    assert_eq!(verdicts(&report(&tree)), [Verdict::Kept; 2]);
+    let cut = json!({"partition": {"groups": [{"parts": ["db"]}, {"parts": ["follower"]}]}});
+    tree["faults"] = json!([{"at_ms": 3_000, "for_ms": 4_000, "do": cut}]);
+    assert_eq!(verdicts(&report(&tree)), [Verdict::Broken, Verdict::Kept]);
+}
