@@ -52,7 +52,10 @@ impl Holder for Broker {
             let committed = committed.unwrap_or_else(|| committed_by(entries, group));
             // After the log has lost its end, a consumer can stand before the offset that it had committed.
             let from = reader.position(partition).map_or(committed, |position| position.min(committed));
-            for event in events_at(entries, from..u64::MAX) {
+            let next = reader.position(partition).unwrap_or(from);
+            // A consumer that has skipped a malformed event would skip it again.
+            let passed = events_at(entries, from..next).filter(|event| !event.is_malformed());
+            for event in passed.chain(events_at(entries, next..u64::MAX)) {
                 visit(Held { partition: Some(partition), ..Held::of_request(&event, Custody::Buffered) });
             }
         }

@@ -28,7 +28,7 @@ pub const CHANGES_MAX: usize = 50;
 
 /// The names of the figures above every design, above one without a counting service, and above one with it.
 const OF_ALL: [&str; 2] = ["failed / unknown", "a month"];
-const OF_STORES: [&str; 15] = [
+const OF_STORES: [&str; 16] = [
     "goodput",
     "read p99",
     "write p99",
@@ -41,6 +41,7 @@ const OF_STORES: [&str; 15] = [
     "done twice",
     "total",
     "missing in copies",
+    "orphaned",
     "copy delay",
     "effects twice",
     "conflicts",

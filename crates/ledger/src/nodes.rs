@@ -48,11 +48,20 @@ pub(crate) struct Authorities {
     leaders: BTreeMap<(usize, u16), Leader>,
     /// By part: the newest version of the assignment, and the node that learned of it first.
     placements: BTreeMap<usize, (u32, NodeId)>,
+    /// By part, shard and former leader: the version up to which all its successors have its writes.
+    inherited: BTreeMap<(usize, u16, NodeId), u64>,
 }
 
 impl Authorities {
-    /// Takes in that a node leads a shard. Returns whether that changes who counts.
-    pub fn elect(&mut self, part: usize, shard: u16, (node, epoch): (NodeId, u64), now: SimTime) -> bool {
+    /// Takes in that a node leads a shard, with the writes up to a version. Returns whether that changes who counts.
+    pub fn elect(
+        &mut self,
+        part: usize,
+        shard: u16,
+        (node, epoch): (NodeId, u64),
+        has_upto: u64,
+        now: SimTime,
+    ) -> bool {
         let in_office = self.leaders.get_mut(&(part, shard)).filter(|leader| leader.is_in_office);
         if let Some(leader) = in_office.filter(|leader| leader.epoch >= epoch) {
             if leader.epoch == epoch && leader.node != node {
@@ -62,7 +71,16 @@ impl Authorities {
         }
         self.leaders
             .insert((part, shard), Leader { node, epoch, since: now, is_in_office: true, rival: None });
+        for (_, upto) in self.inherited.iter_mut().filter(|(of, _)| (of.0, of.1) == (part, shard)) {
+            *upto = has_upto.min(*upto);
+        }
+        self.inherited.insert((part, shard, node), u64::MAX);
         true
+    }
+
+    /// Whether the successors of a replaced leader had received a write that it commits only now.
+    pub fn is_inherited(&self, part: usize, shard: u16, node: NodeId, version: u64) -> bool {
+        self.inherited.get(&(part, shard, node)).is_some_and(|upto| (1..=*upto).contains(&version))
     }
 
     /// Takes in that a node no longer leads one shard, or any.

@@ -244,11 +244,13 @@ fn stood_for(row: &Row, home: &Home, found: &[Found]) -> Vec<bool> {
     let can_win =
         |state: &Versioned| home.order != Order::Timestamp || (state.version, state.value) >= row.winner;
     let states: Vec<Versioned> =
-        states.chain(stored.filter(|_| home.order != Order::Counter)).filter(can_win).collect();
-    stood_for
-        .iter_mut()
-        .zip(row.covered_by(home.order, &states))
-        .for_each(|(stood_for, covered)| *stood_for |= covered);
+        states.filter(can_win).chain(stored.filter(|_| home.order != Order::Counter)).collect();
+    let is_sequence = matches!(home.order, Order::Applied | Order::Timestamp);
+    for ((entry, stood_for), covered) in
+        row.entries.iter().zip(&mut stood_for).zip(row.covered_by(home.order, &states))
+    {
+        *stood_for |= covered && !(is_sequence && entry.is_dropped_on_the_way());
+    }
     stood_for
 }
 

@@ -117,6 +117,12 @@ impl Entry {
         matches!(self.trouble(), Some(Trouble::Gone(_)))
     }
 
+    /// Whether a buffer has let it go before a store had it, or a write that supersedes it.
+    pub fn is_dropped_on_the_way(&self) -> bool {
+        let is_dropped = |extra: &Extra| extra.trouble.is_some() && extra.exposed_by.is_none();
+        self.version == 0 && self.marks.has(Marks::BUFFERED) && self.extra.as_deref().is_some_and(is_dropped)
+    }
+
     /// Whether it is neither in its store nor gone.
     pub fn is_unsettled(&self) -> bool {
         !self.is_safe && !self.is_gone()

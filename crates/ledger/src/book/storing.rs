@@ -58,6 +58,14 @@ impl Book {
         }
     }
 
+    /// A leader that was replaced has committed a write which its successor had received before.
+    pub fn inherit(&mut self, Applied { write, version, store, at, .. }: Applied) {
+        self.adopt(write.key, &Versioned::of(write.id, version), store, at);
+        if let Some((row, _)) = self.open(write.key) {
+            row.has_exposed = true;
+        }
+    }
+
     /// A store has applied a write. Returns whether only a look at its replicas can tell what that means.
     #[inline]
     pub fn store(&mut self, home: &Home, applied: Applied) -> bool {

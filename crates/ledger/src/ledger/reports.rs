@@ -93,7 +93,9 @@ impl WriteLedger {
                 self.changed(seat, has_rows, incident, seen);
             }
             Report::Leads { shard, epoch, is_restore } => {
-                if self.authorities.elect(seat.part, shard, (node, epoch), now) {
+                let has_upto =
+                    seen.role(node).spans(seen.medium(node)).first().map_or(0, |span| span.position);
+                if self.authorities.elect(seat.part, shard, (node, epoch), has_upto, now) {
                     self.changed(
                         seat,
                         true,
@@ -144,6 +146,10 @@ impl WriteLedger {
                 () if is_leader => {
                     self.sources.store(home, applied)
                         | self.authorities.is_misplaced(plan, seen, (store, node), key)
+                }
+                () if self.authorities.is_inherited(store, shard, node, applied.version) => {
+                    self.sources.inherit(applied);
+                    true
                 }
                 () => {
                     self.sources.stray(write, node, self.authorities.led_since(store, shard), at);

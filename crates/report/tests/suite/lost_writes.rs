@@ -81,9 +81,7 @@ fn a_copy_is_owed_only_what_a_wire_brings_to_it() {
 
 #[test]
 fn a_write_that_a_copy_has_and_its_store_has_lost_breaks_the_agreement() {
-    for copy in
-        [json!({"search_index": {}}), json!({"third_party": {"errors": 0, "latency": {"constant_ms": 5}}})]
-    {
+    for copy in [json!({"search_index": {}}), json!({"database": {}})] {
         let mut tree = file("ghost-rows");
         (tree["duration_ms"], tree["workload"]["keys"]) = (json!(20_000), json!(10_000));
         tree["clusters"][0]["design"]["parts"]["index"] = copy.clone();

@@ -278,12 +278,17 @@ fn an_ending_does_not_say_that_nothing_was_lost_where_nothing_was_checked() {
         let scenario = faultline_test_runs::scenario(&crate::architectures::drawn(wires));
         ending_of(&faultline_test_runs::run(scenario)).designs.remove(0)
     };
-    let follower = ended("people>app people>app2 app>db app2>db2 db>db2");
+    let no_store = ended("people>app app>mail");
     assert!(
-        follower.sentence.contains("No row was checked") && !follower.sentence.contains("lost nothing"),
-        "{follower:?}"
+        no_store.sentence.contains("No row was checked") && !no_store.sentence.contains("lost nothing"),
+        "{no_store:?}"
     );
-    assert_eq!(follower.cells[1..3], ["–", "–"]);
-    let plain = ended("people>app app>db db>db2");
-    assert!(plain.sentence.contains("lost nothing") && !plain.sentence.contains("checked"), "{plain:?}");
+    assert_eq!(no_store.cells[1..3], ["–", "–"]);
+    for wires in ["people>app app>db db>db2", "people>app people>app2 app>db app2>db2 db>db2"] {
+        let stored = ended(wires);
+        assert!(
+            stored.sentence.contains("lost nothing") && !stored.sentence.contains("checked"),
+            "{stored:?}"
+        );
+    }
 }

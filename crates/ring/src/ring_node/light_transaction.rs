@@ -18,6 +18,7 @@
 
 use super::RingNode;
 use super::coordinator::bits;
+use super::holding::report_stored;
 use super::versions::new_cell;
 use crate::commit_log::{Content, RingRecord};
 use crate::message::{RingHost, RingMessage};
@@ -289,6 +290,8 @@ impl RingNode {
             return;
         };
         let id = transaction.request.id;
+        // A chosen value can be read and built upon although no replica has committed it.
+        report_stored(transaction.request.key, &Row::Register(cell), ctx);
         let mut response = Response::ok(id, cell.content, cell.bytes);
         if transaction.request.is_write() {
             response = Response { result: cell.content, ..Response::failed(id, Cause::ConditionFailed) };

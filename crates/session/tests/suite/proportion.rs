@@ -1,4 +1,4 @@
-//! Work stays in proportion to its cause: a replica is sent what it has missed once, and audits of large designs are spaced.
+//! Work stays in proportion to its cause: a replica is sent what it has missed once, and losses are counted however many rows there are.
 
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::SimTime;
@@ -82,7 +82,7 @@ fn ring_of(keys: u32) -> Session {
     let crash = |at_ms: u64, node: &str, disk_lost: bool| json!({"at_ms": at_ms, "for_ms": 500, "do": {"crash": {"nodes": {"nodes": [node]}, "disk_lost": disk_lost}}});
     let scenario = scenario(
         json!({"rate_per_s": 100, "reads": 0, "keys": keys, "zipf_theta": 0}),
-        json!({"ring": {"nodes": 3, "n": 1, "r": 1, "w": 1}}),
+        json!({"ring": {"nodes": 3, "n": 1, "r": 1, "w": 1, "commit_log_sync": "every_write"}}),
         json!([crash(100, "db-ring-1", false), crash(15_020, "db-ring-2", true)]),
     );
     Session::open(runs::scenario(&scenario), None, Vec::new(), None).expect("it is valid")

@@ -56,7 +56,11 @@ fn writes_are_answered_while_the_store_is_down_and_get_there_when_it_is_back() {
     let (written, waiting) = written_and_waiting(run);
     assert!(waiting < 30, "{waiting} of {written} wait");
     let ledger = run.ledger().expect("a ledger");
-    assert_eq!((run.lost_acknowledged_writes(), ledger.kept), (0, ledger.acknowledged - ledger.overwritten));
+    assert!(ledger.waiting <= waiting, "{ledger:?}");
+    assert_eq!(
+        (run.lost_acknowledged_writes(), ledger.kept),
+        (0, ledger.acknowledged - ledger.overwritten - ledger.waiting)
+    );
     let told: Vec<&str> = healed.narration().map(|line| line.text.as_str()).collect();
     assert!(told.iter().any(|line| line.contains("writes of **workers-worker-1** fail")), "{told:?}");
 }

@@ -116,7 +116,7 @@ fn a_lone_server_that_returns_without_its_last_writes_is_not_told_as_a_failover(
     let session = shop(&json!({"rate_per_s": 100}), &json!({}), &lazy, Some(crash));
     let story: String = session.narration().map(|line| line.text.as_str()).collect();
     assert!(
-        story.contains("**db-mysql-1-1** has come back without them") && !story.contains("new primary"),
+        story.contains("**db-mysql-1-1** stopped and lost its memory") && !story.contains("new primary"),
         "{story}"
     );
 }
@@ -127,7 +127,7 @@ fn a_lone_server_that_loses_its_disk_is_not_told_as_a_failover() {
     let session = shop(&json!({"rate_per_s": 100}), &json!({}), &json!({}), Some(wipe));
     let story: String = session.narration().map(|line| line.text.as_str()).collect();
     assert!(
-        story.matches("every one of its servers has lost its disk").count() == 1
+        story.matches("**db-mysql-1-1** lost its disk, and no other node has them").count() == 1
             && !story.contains("new primary"),
         "{story}"
     );

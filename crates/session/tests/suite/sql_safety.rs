@@ -112,7 +112,7 @@ fn check(seed: u64, fencing: FencingMode) {
     });
     let run = &session.clusters()[0];
     let lost = run.lost_acknowledged_writes();
-    assert_eq!(lost, 0, "{}", say("acknowledged writes are lost by the ledger"));
+    assert_eq!(lost, 0, "{}: {:?}", say("acknowledged writes are lost by the ledger"), run.losses());
     // And by what the rows hold: the newest acknowledged write of each key, or a later one.
     let world = run.world();
     let map = run.blueprint().map.as_ref().expect("a SQL cluster has a map");
@@ -165,7 +165,7 @@ fn check_semi_sync(seed: u64) {
     }
     let session = faultline_test_runs::run(scenario);
     let run = &session.clusters()[0];
-    assert_eq!(run.lost_acknowledged_writes(), 0, "seed {seed}: acknowledged writes are lost");
+    assert_eq!(run.lost_acknowledged_writes(), 0, "seed {seed}: {:?}", run.losses());
     let mut last = run.history().filter(|op| op.invoked.as_ms_f64() > 24_000.0 && op.completed.is_some());
     assert!(last.all(|op| op.outcome == Outcome::Ok), "seed {seed}: it does not serve in the end");
 }

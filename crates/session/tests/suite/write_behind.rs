@@ -55,7 +55,14 @@ fn while_all_is_well_nothing_is_lost_or_old_and_writers_wait_less_than_with_a_ca
     assert!(2.0 * median(behind) < median(through), "{} ms, {} ms", median(behind), median(through));
     let ledger = behind.ledger().expect("a ledger");
     let written = (0..500).filter(|key| behind.recorder().acknowledged().newest(*key).is_some()).count();
-    assert_eq!((ledger.kept, ledger.lost.all()), (written as u64, 0), "the last write of every row is kept");
+    let stores = || behind.world().node_ids().filter_map(|node| behind.world().process(node).as_mysql());
+    let stored = (0..500).filter(|key| stores().any(|server| server.row(*key).content.value != 0)).count();
+    assert_eq!(
+        (ledger.kept, ledger.lost.all()),
+        (stored as u64, 0),
+        "the last write of every stored row is kept"
+    );
+    assert!(ledger.waiting >= (written - stored) as u64 && written > stored, "the others wait: {ledger:?}");
 }
 
 #[test]
@@ -88,12 +95,16 @@ fn a_crash_of_the_cache_loses_acknowledged_writes_and_the_report_says_so() {
     assert!((150..250).contains(&lost), "two seconds at 100 writes a second had not been written: {lost}");
     let ledger = behind.ledger().expect("a ledger");
     assert_eq!(ledger.lost.replicas, lost);
-    assert_eq!(ledger.acknowledged, ledger.kept + ledger.overwritten + lost, "none of them counts as kept");
+    assert_eq!(
+        ledger.acknowledged,
+        ledger.kept + ledger.overwritten + ledger.waiting + lost,
+        "none of them counts as kept"
+    );
+    assert!(ledger.waiting.abs_diff(rows_in_cache(behind) as u64) < 10, "{ledger:?}");
     assert!(ledger.overwritten < 10, "{ledger:?}");
     let told: Vec<&str> = session.narration().map(|line| line.text.as_str()).collect();
     assert!(
-        told.iter()
-            .any(|line| line.contains("neither the store nor a cache, log or queue before it has them")),
+        told.iter().any(|line| line.contains("stopped and lost its memory, and no other node has them")),
         "{told:?}"
     );
 }
