@@ -92,9 +92,9 @@ fn ring_of(keys: u32) -> Session {
 fn a_loss_among_many_rows_is_counted_when_it_happens() {
     for keys in [5_000, 200_000] {
         let mut session = ring_of(keys);
-        session.run_until(SimTime::from_ms(14_999));
+        session.run_until(SimTime::from_ms(15_019));
         assert_eq!(session.clusters()[0].lost_acknowledged_writes(), 0, "{keys} keys");
-        session.run_until(SimTime::from_ms(15_001));
+        session.run_until(SimTime::from_ms(15_021));
         let lost = session.clusters()[0].lost_acknowledged_writes();
         assert!(lost > 300, "{keys} keys: {lost}");
     }

@@ -55,7 +55,7 @@ fn writes_are_answered_while_the_store_is_down_and_get_there_when_it_is_back() {
     let run = &healed.clusters()[0];
     let (written, waiting) = written_and_waiting(run);
     assert!(waiting < 30, "{waiting} of {written} wait");
-    let ledger = run.ledger().expect("a ledger");
+    let ledger = run.balance().expect("a ledger");
     assert!(ledger.waiting <= waiting, "{ledger:?}");
     assert_eq!(
         (run.lost_acknowledged_writes(), ledger.kept),

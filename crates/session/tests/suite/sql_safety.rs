@@ -6,6 +6,7 @@
 
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::{NodeId, Purpose, SimDuration, Stream};
+use faultline_ledger::loss::{Loss, LossCause};
 use faultline_scenario::fault::{FaultSpec, ScheduledFault, Selector};
 use faultline_scenario::parse::parse;
 use faultline_scenario::schema::{ClusterSection, FencingMode, ReplicationMode, Scenario};
@@ -105,14 +106,28 @@ fn check_moment(run: &ClusterRun) -> Result<(), String> {
     Ok(())
 }
 
+/// The proxies here repeat writes of unknown outcome. A delayed attempt can then overwrite later writes, which no replication
+/// prevents. Such a loss is left out only if a binlog has the repeated write twice.
+fn lost_by_replication(run: &ClusterRun) -> Vec<Loss> {
+    let is_logged_twice = |id: u64| {
+        run.world().node_ids().filter_map(|node| run.world().process(node).as_mysql()).any(|server| {
+            let entries = (1..=server.executed().sequence).filter_map(|sequence| server.logged(sequence));
+            entries.flat_map(|entry| entry.rows()).filter(|(_, cell)| cell.content.value == id).count() > 1
+        })
+    };
+    let is_by_retry = |loss: &Loss| {
+        loss.cause == LossCause::Overtaken && loss.rival.is_some_and(|rival| is_logged_twice(rival.id))
+    };
+    run.losses().iter().filter(|loss| !is_by_retry(loss)).copied().collect()
+}
+
 fn check(seed: u64, fencing: FencingMode) {
     let say = |what: &str| format!("seed {seed}, {fencing:?}: {what}");
     let session = run_checked(draw(seed, fencing), |moment| {
         check_moment(moment).unwrap_or_else(|why| panic!("{}", say(&why)));
     });
     let run = &session.clusters()[0];
-    let lost = run.lost_acknowledged_writes();
-    assert_eq!(lost, 0, "{}: {:?}", say("acknowledged writes are lost by the ledger"), run.losses());
+    assert_eq!(lost_by_replication(run), [], "{}", say("acknowledged writes are lost by the ledger"));
     // And by what the rows hold: the newest acknowledged write of each key, or a later one.
     let world = run.world();
     let map = run.blueprint().map.as_ref().expect("a SQL cluster has a map");
@@ -165,7 +180,7 @@ fn check_semi_sync(seed: u64) {
     }
     let session = faultline_test_runs::run(scenario);
     let run = &session.clusters()[0];
-    assert_eq!(run.lost_acknowledged_writes(), 0, "seed {seed}: {:?}", run.losses());
+    assert_eq!(lost_by_replication(run), [], "seed {seed}: acknowledged writes are lost");
     let mut last = run.history().filter(|op| op.invoked.as_ms_f64() > 24_000.0 && op.completed.is_some());
     assert!(last.all(|op| op.outcome == Outcome::Ok), "seed {seed}: it does not serve in the end");
 }

@@ -53,15 +53,11 @@ fn while_all_is_well_nothing_is_lost_or_old_and_writers_wait_less_than_with_a_ca
     assert_eq!(broken, Default::default(), "versions of the cache and of the store are told apart");
     let median = |run: &ClusterRun| run.recorder().writes.quantile_ms(0.5).expect("there were writes");
     assert!(2.0 * median(behind) < median(through), "{} ms, {} ms", median(behind), median(through));
-    let ledger = behind.ledger().expect("a ledger");
+    let ledger = behind.balance().expect("a ledger");
     let written = (0..500).filter(|key| behind.recorder().acknowledged().newest(*key).is_some()).count();
     let stores = || behind.world().node_ids().filter_map(|node| behind.world().process(node).as_mysql());
     let stored = (0..500).filter(|key| stores().any(|server| server.row(*key).content.value != 0)).count();
-    assert_eq!(
-        (ledger.kept, ledger.lost.all()),
-        (stored as u64, 0),
-        "the last write of every stored row is kept"
-    );
+    assert_eq!((ledger.kept, ledger.lost), (stored as u64, 0), "the last write of every stored row is kept");
     assert!(ledger.waiting >= (written - stored) as u64 && written > stored, "the others wait: {ledger:?}");
 }
 
@@ -93,8 +89,8 @@ fn a_crash_of_the_cache_loses_acknowledged_writes_and_the_report_says_so() {
     assert_eq!(through.lost_acknowledged_writes(), 0, "the store had them first");
     let lost = behind.lost_acknowledged_writes();
     assert!((150..250).contains(&lost), "two seconds at 100 writes a second had not been written: {lost}");
-    let ledger = behind.ledger().expect("a ledger");
-    assert_eq!(ledger.lost.replicas, lost);
+    assert_eq!(behind.ledger().expect("a ledger").lost.replicas, lost);
+    let ledger = behind.balance().expect("a ledger");
     assert_eq!(
         ledger.acknowledged,
         ledger.kept + ledger.overwritten + ledger.waiting + lost,
