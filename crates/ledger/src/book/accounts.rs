@@ -32,6 +32,8 @@ pub(crate) struct Accounts {
     pub doubted: BTreeMap<KeyId, NodeId>,
     /// Whether there is a doubt that no survey has seen.
     pub has_new_doubt: bool,
+    /// A write was overtaken that a buffer may still hold. If so, the next write to its row supersedes it.
+    pub is_urgent: bool,
     /// Collected only where there are copies.
     pub changes: Option<Vec<Change>>,
 }
@@ -61,7 +63,12 @@ impl Accounts {
         let is_replaced = incident.cause == LossCause::HintExpired && !entry.bases().is_empty();
         let incident =
             if is_replaced { Incident { cause: LossCause::Overwritten, ..incident } } else { incident };
+        let may_come_again = incident.cause.is_by_another_write() && entry.marks.has(Marks::BUFFERED);
+        self.is_urgent |= may_come_again;
         let extra = entry.extra_mut();
+        if may_come_again {
+            extra.exposed_by = Some(incident);
+        }
         // A consumer that moves on has done nothing wrong if its store had confirmed the write.
         let earlier = extra.exposed_by.filter(|_| incident.cause == LossCause::Skipped);
         extra.trouble = Some(Trouble::Doubt(Incident { at: incident.at, ..earlier.unwrap_or(incident) }));

@@ -243,9 +243,13 @@ fn stood_for(row: &Row, home: &Home, found: &[Found]) -> Vec<bool> {
     // A ring ignores a state whose timestamp loses against the one that it has.
     let can_win =
         |state: &Versioned| home.order != Order::Timestamp || (state.version, state.value) >= row.winner;
-    let states: Vec<Versioned> =
-        states.filter(can_win).chain(stored.filter(|_| home.order != Order::Counter)).collect();
     let is_sequence = matches!(home.order, Order::Applied | Order::Timestamp);
+    // What is in the store now came after the doubt, or the write would not be in doubt.
+    let is_at_risk = |state: &Versioned| {
+        !is_sequence || row.position_of(state).is_none_or(|place| !row.entries[place].is_safe)
+    };
+    let stored = stored.filter(|_| home.order != Order::Counter);
+    let states: Vec<Versioned> = states.filter(can_win).chain(stored).filter(is_at_risk).collect();
     for ((entry, stood_for), covered) in
         row.entries.iter().zip(&mut stood_for).zip(row.covered_by(home.order, &states))
     {
@@ -259,5 +263,11 @@ fn rival_of(row: &Row, place: usize) -> Option<&Entry> {
     let bases = row.entries[place].bases();
     let shares_basis =
         |other: &&Entry| other.is_safe && other.bases().iter().any(|basis| bases.contains(basis));
-    row.entries.iter().rev().find(shares_basis).or(row.head())
+    let has_overtaken = |other: &&Entry| other.version > 0 && other.precedes(&row.entries[place]);
+    row.entries
+        .iter()
+        .rev()
+        .find(shares_basis)
+        .or(row.entries[place + 1..].iter().find(has_overtaken))
+        .or(row.head())
 }

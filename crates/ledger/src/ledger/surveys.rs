@@ -16,6 +16,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// A survey is followed by a pause of this for each write and event that it has looked at, so that surveys stay a small part of a run.
 const PAUSE_PER_ITEM: SimDuration = SimDuration(20_000);
+/// An urgent doubt ends a pause that has at most this left. Surveys of a long backlog are too slow to take one for each.
+const PAUSE_SKIPPED_MAX: SimDuration = SimDuration::from_ms(100);
 /// A write that a message carries is looked for again after this, and then after twice as long each time.
 const RECHECK_FIRST: SimDuration = SimDuration::from_ms(1);
 const RECHECK_MAX: SimDuration = SimDuration::from_ms(64);
@@ -65,6 +67,11 @@ impl WriteLedger {
 
     #[inline]
     pub(super) fn schedule_doubts(&mut self, now: SimTime) {
+        if std::mem::take(&mut self.sources.accounts.is_urgent)
+            && self.schedule.earliest <= now + PAUSE_SKIPPED_MAX
+        {
+            self.schedule.hurry();
+        }
         let books = std::iter::once(&self.sources).chain(self.mirrors.iter().map(|(_, book)| book));
         if books.into_iter().any(|book| book.accounts.has_new_doubt)
             || self.deliveries.as_ref().is_some_and(|deliveries| deliveries.has_new_doubt)
