@@ -176,7 +176,7 @@ impl Watcher {
             let is_own = |loss: &mut Loss| {
                 loss.node == node && matches!(loss.cause, LossCause::Failover | LossCause::Restore)
             };
-            let own = losses.extract_if(.., is_own).reduce(|one, other| Loss::joined(one, other));
+            let own = losses.extract_if(.., is_own).reduce(Loss::joined);
             let was_bereaved = writes.bereaved.extract_if(.., |place| *place == place_of(node)).count() > 0;
             // That nothing is lost is said only if nothing was lost before either, and nothing can still turn out to be.
             if own.is_some()
