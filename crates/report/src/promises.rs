@@ -31,6 +31,7 @@ use faultline_check::history::{HISTORY_MAX, Operation};
 use faultline_check::linearizability::search::Limits;
 use faultline_check::linearizability::{Object, Verdict as RowVerdict, check};
 use faultline_check::violation::{Broken, Violation};
+use faultline_cluster::copies::CopyNow;
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::SimTime;
 use faultline_measure::recorder::Counts;
@@ -287,10 +288,13 @@ impl Standing {
             },
             Promise::EachEffectOnce => {
                 match (recorder.repeated_effects() + copies().repeated, run.lost_acknowledged_writes()) {
-                    (0, 0) if let never @ 1.. = effects_missing(run) => {
+                    (0, 0) if let never @ 1.. = at_providers(run, |copy| copy.missing) => {
                         counted(never, |count| text!("promise.found.never", count))
                     }
                     (0, lost @ 1..) => counted(lost, |count| text!("promise.found.lost", count)),
+                    (0, 0) if let waiting @ 1.. = at_providers(run, |copy| copy.waiting) => {
+                        measured(0.0, false, text!("promise.found.effects-waiting", count = waiting))
+                    }
                     (twice @ 1.., _) if recorder.repeated_effects() == 0 => counted(twice, |count| {
                         text!(
                             "promise.found.provider-twice",
@@ -318,12 +322,12 @@ pub fn is_broken_for_good(promise: Promise, run: &ClusterRun, script: &Script) -
     only_grows && Standing::of(promise, run, script).is_broken
 }
 
-/// Writes that no provider has heard of, and that none will.
-fn effects_missing(run: &ClusterRun) -> u64 {
+/// The sum of a count over all providers.
+fn at_providers(run: &ClusterRun, count: fn(&CopyNow) -> u64) -> u64 {
     run.copies()
         .iter()
         .filter(|copy| run.blueprint().design.kind_of(copy.part) == Kind::ThirdParty)
-        .map(|copy| copy.missing)
+        .map(count)
         .sum()
 }
 

@@ -189,3 +189,16 @@ fn reads_of_a_follower_are_judged() {
     tree["faults"] = json!([{"at_ms": 3_000, "for_ms": 4_000, "do": cut}]);
     assert_eq!(verdicts(&report(&tree)), [Verdict::Broken, Verdict::Kept]);
 }
+
+#[test]
+fn a_kept_promise_about_effects_names_the_writes_that_still_wait() {
+    let mut tree = file("twice-count");
+    let parts = tree["clusters"][0]["design"]["parts"].as_object().expect("it has parts");
+    let workers: Vec<String> =
+        parts.keys().filter(|key| parts[*key].get("workers").is_some()).cloned().collect();
+    tree["faults"] = json!([{"at_ms": 0, "do": {"crash": {"nodes": {"parts": workers}}}}]);
+    let report = report(&tree);
+    let waiting = report.clusters[0].copies.as_ref().expect("it has a provider").waiting;
+    let said = report.checks[0].to_string();
+    assert!(waiting > 50 && said.contains(&format!("{waiting} are still on their way")), "{said}");
+}

@@ -285,7 +285,10 @@ fn a_write_that_a_ring_loses_is_told_and_shown() {
         find(known("A ring that answers before")).expect("it can be searched").broken.expect("it breaks");
     assert!(
         broken.evidence.is_some()
-            && broken.story.iter().any(|(_, line)| line.contains("no other node has them")),
+            && broken
+                .story
+                .iter()
+                .any(|(_, line)| line.contains("no replica, log or queue can bring them back")),
         "{:?}",
         broken.story
     );

@@ -127,7 +127,10 @@ fn a_lone_server_that_loses_its_disk_is_not_told_as_a_failover() {
     let session = shop(&json!({"rate_per_s": 100}), &json!({}), &json!({}), Some(wipe));
     let story: String = session.narration().map(|line| line.text.as_str()).collect();
     assert!(
-        story.matches("**db-mysql-1-1** lost its disk, and no other node has them").count() == 1
+        story
+            .matches("**db-mysql-1-1** lost its disk, and no replica, log or queue can bring them back")
+            .count()
+            == 1
             && !story.contains("new primary"),
         "{story}"
     );

@@ -100,7 +100,8 @@ fn a_crash_of_the_cache_loses_acknowledged_writes_and_the_report_says_so() {
     assert!(ledger.overwritten < 10, "{ledger:?}");
     let told: Vec<&str> = session.narration().map(|line| line.text.as_str()).collect();
     assert!(
-        told.iter().any(|line| line.contains("stopped and lost its memory, and no other node has them")),
+        told.iter().any(|line| line
+            .contains("stopped and lost its memory, and no replica, log or queue can bring them back")),
         "{told:?}"
     );
 }
