@@ -64,11 +64,11 @@ impl Accounts {
         let incident =
             if is_replaced { Incident { cause: LossCause::Overwritten, ..incident } } else { incident };
         let may_come_again = incident.cause.is_by_another_write() && entry.marks.has(Marks::BUFFERED);
-        self.is_urgent |= may_come_again;
         let extra = entry.extra_mut();
         if may_come_again {
             extra.exposed_by = Some(incident);
         }
+        self.is_urgent |= extra.exposed_by.is_some_and(|incident| incident.cause.is_by_another_write());
         // A consumer that moves on has done nothing wrong if its store had confirmed the write.
         let earlier = extra.exposed_by.filter(|_| incident.cause == LossCause::Skipped);
         extra.trouble = Some(Trouble::Doubt(Incident { at: incident.at, ..earlier.unwrap_or(incident) }));

@@ -81,18 +81,15 @@ fn a_copy_is_owed_only_what_a_wire_brings_to_it() {
 
 #[test]
 fn a_write_that_a_copy_has_and_its_store_has_lost_breaks_the_agreement() {
-    for copy in [json!({"search_index": {}}), json!({"database": {}})] {
+    // The connector has not passed the last two writes on to the second database when the primary crashes.
+    for (copy, orphaned) in [(json!({"search_index": {}}), 85.0), (json!({"database": {}}), 83.0)] {
         let mut tree = file("ghost-rows");
         (tree["duration_ms"], tree["workload"]["keys"]) = (json!(20_000), json!(10_000));
         tree["clusters"][0]["design"]["parts"]["index"] = copy.clone();
         let report = report(&tree);
         let (cluster, check) = (&report.clusters[0], &report.checks[0]);
-        assert!(cluster.lost_acknowledged_writes > 50, "{copy}");
-        assert_eq!(
-            (check.verdict, check.found),
-            (Verdict::Broken, Some(cluster.lost_acknowledged_writes as f64)),
-            "{copy}"
-        );
+        assert_eq!(cluster.lost_acknowledged_writes, 85, "{copy}");
+        assert_eq!((check.verdict, check.found), (Verdict::Broken, Some(orphaned)), "{copy}");
     }
 }
 

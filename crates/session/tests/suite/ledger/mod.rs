@@ -87,6 +87,11 @@ fn a_hint_whose_timestamp_has_lost_keeps_no_write_alive() {
 }
 
 #[test]
+fn a_write_that_is_overtaken_is_lost_only_if_no_worker_has_it_until_the_next_write() {
+    agree_with_the_oracle([89, 103]);
+}
+
+#[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn the_ledger_counts_what_the_oracle_counts_in_thousands_of_runs() {
     let asked = seeds_asked_for();
