@@ -348,7 +348,10 @@ impl Session {
     pub fn step(&mut self) -> bool {
         let future = &mut self.futures[self.current];
         let stepped = self.state.step(self.end, &future.script);
-        if !stepped {
+        if !stepped && self.state.now == self.end {
+            // The last event was at the very end, and the run has still to be concluded.
+            self.state.run_until(self.end, &future.script);
+        } else if !stepped {
             self.run_until(self.end);
         }
         let future = &mut self.futures[self.current];

@@ -82,6 +82,14 @@ fn a_log_that_drops_events_without_a_leader_or_just_before_a_crash_is_counted_ri
 }
 
 #[test]
+fn a_loss_at_the_very_end_is_counted_also_step_by_step() {
+    let tree = drawn::with_faults(916);
+    let mut stepped = open(&tree);
+    while stepped.step() {}
+    assert_eq!((lost(&stepped), lost(&run(&tree))), (361, 361));
+}
+
+#[test]
 fn a_hint_whose_timestamp_has_lost_keeps_no_write_alive() {
     agree_with_the_oracle([43, 49]);
 }
