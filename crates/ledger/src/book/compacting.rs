@@ -1,6 +1,6 @@
 //! Forgets writes that no node can come back to. The write that supersedes a forgotten one takes over its count.
 
-use super::entry::Entry;
+use super::entry::{Entry, Marks};
 use super::row::Row;
 use super::{Book, COMPACTED_MIN};
 use crate::plan::Order;
@@ -42,8 +42,16 @@ impl Book {
     }
 
     pub fn compact(&mut self, order: Order, key: KeyId, pins: &Pins) {
+        let intents = self.intents.values().filter(|_| order.builds_upon_reads());
+        let read: BTreeSet<u64> = intents.flat_map(|intent| &intent.bases).copied().collect();
         let Some((row, _)) = self.open(key) else { return };
-        let pinned = pinned(row, order, pins);
+        let mut pinned = pinned(row, order, pins);
+        // A client can build upon a value that a lagging replica has replaced since it answered.
+        for (entry, pinned) in row.entries.iter_mut().zip(&mut pinned).filter(|_| order.builds_upon_reads()) {
+            let was_pinned = entry.marks.has(Marks::PINNED);
+            entry.marks.set(Marks::PINNED, *pinned);
+            *pinned |= was_pinned || read.contains(&entry.id);
+        }
         let is_needed = |entry: &Entry| {
             entry.is_safe
                 || !entry.is_gone() && (entry.weight > 0 || entry.held_by != 0 || entry.doubt().is_some())

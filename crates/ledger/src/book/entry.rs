@@ -69,6 +69,8 @@ impl Marks {
     pub const RESTORABLE: u8 = 8;
     /// It is a delete, and a replica has dropped its tombstone.
     pub const PURGED: u8 = 16;
+    /// The last compaction had to remember it.
+    pub const PINNED: u8 = 32;
 
     pub fn has(self, mark: u8) -> bool {
         self.0 & mark != 0
