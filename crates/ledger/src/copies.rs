@@ -91,6 +91,10 @@ impl Deliveries {
         self.accounts[copy].counts
     }
 
+    pub fn has_dropped_effects(&self) -> bool {
+        self.accounts.iter().any(|account| account.applied.has_dropped)
+    }
+
     pub fn len(&self) -> usize {
         self.open.len() + self.handled.len() + self.unreplicated.len()
     }

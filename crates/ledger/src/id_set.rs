@@ -11,6 +11,8 @@ const WORDS_MAX: usize = 16_384;
 pub(crate) struct IdSet {
     newer: Rc<BTreeMap<u64, u64>>,
     older: Rc<BTreeMap<u64, u64>>,
+    /// Whether a generation was dropped, so that `contains` can miss an old identity.
+    pub has_dropped: bool,
 }
 
 impl IdSet {
@@ -26,6 +28,7 @@ impl IdSet {
             return false;
         }
         if self.newer.len() == WORDS_MAX {
+            self.has_dropped |= !self.older.is_empty();
             self.older = std::mem::take(&mut self.newer);
         }
         *Rc::make_mut(&mut self.newer).entry(id / 64).or_default() |= 1 << (id % 64);

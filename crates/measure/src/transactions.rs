@@ -59,7 +59,8 @@ pub struct TransactionLedger {
     /// By key. A database forgets a deleted row, so that it reads like one that was never written.
     was_deleted: PagedVec<bool>,
     effects: PagedVec<Effect>,
-    earlier_repeats: u64,
+    /// The repeats among the effects that were dropped. `None` until some are.
+    earlier_repeats: Option<u64>,
 }
 
 impl TransactionLedger {
@@ -75,7 +76,7 @@ impl TransactionLedger {
             earlier: Rc::default(),
             was_deleted: PagedVec::filled(false, keys),
             effects: PagedVec::default(),
-            earlier_repeats: 0,
+            earlier_repeats: None,
         }
     }
 
@@ -221,10 +222,15 @@ impl TransactionLedger {
             let repeats = self.repeated_effects(is_lost);
             let all = std::mem::take(&mut self.effects);
             all.iter().skip(WINDOW).for_each(|effect| self.effects.push(*effect));
-            self.earlier_repeats = 0;
-            self.earlier_repeats = repeats - self.repeated_effects(is_lost);
+            self.earlier_repeats = None;
+            self.earlier_repeats = Some(repeats - self.repeated_effects(is_lost));
         }
         self.effects.push(effect);
+    }
+
+    /// Whether old effects were dropped, so that a late repeat of one would be missed.
+    pub fn has_dropped_effects(&self) -> bool {
+        self.earlier_repeats.is_some()
     }
 
     /// How often a write took effect again. One that its shard has lost does not count.
@@ -240,7 +246,7 @@ impl TransactionLedger {
         let writes: Vec<u64> = kept.map(|effect| effect.write.0).collect();
         let order = places_by(writes.len(), |place| writes[place]);
         let repeats = order.windows(2).filter(|pair| writes[pair[0] as usize] == writes[pair[1] as usize]);
-        self.earlier_repeats + repeats.count() as u64
+        self.earlier_repeats.unwrap_or(0) + repeats.count() as u64
     }
 }
 

@@ -175,9 +175,12 @@ pub(crate) fn checked(
     }
 }
 
-/// The operations that a promise covers and that no checker has seen. Limits of checkers are handled where they are reached.
+/// The operations that a promise covers and that no checker has seen. Checkers of histories report their own limits.
 fn unjudged(promise: Promise, run: &ClusterRun) -> Option<Unjudged> {
     match promise {
+        Promise::EachEffectOnce if run.has_dropped_effects() => {
+            Some(Unjudged::because(text!("promise.unjudged.too-long")))
+        }
         Promise::NoAcknowledgedWriteLost | Promise::EachEffectOnce => Unjudged::in_run(run, unjudged_writes),
         Promise::NeverOlderThan { .. } => Unjudged::in_run(run, unjudged_reads),
         Promise::Linearizable => Unjudged::in_run(run, unrecorded_operations),

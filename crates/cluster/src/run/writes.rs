@@ -47,6 +47,12 @@ impl ClusterRun {
         self.simulation.watcher.writes.as_ref().map_or(0, |writes| writes.of_deposed)
     }
 
+    /// Whether the run is too long for every repeated effect to be recognised, in a store or in a derived copy.
+    pub fn has_dropped_effects(&self) -> bool {
+        self.recorder().transactions.as_ref().is_some_and(|ledger| ledger.has_dropped_effects())
+            || self.write_ledger().is_some_and(WriteLedger::has_dropped_effects)
+    }
+
     /// Reads that returned a value which workers had made of another write. The history has no write that explains them.
     pub fn derived_reads(&self) -> u64 {
         self.simulation.watcher.derived_reads

@@ -199,6 +199,11 @@ impl WriteLedger {
         self.deliveries.as_ref().map_or(0, |deliveries| deliveries.conflicts)
     }
 
+    /// Whether the oldest writes that a copy has applied were forgotten, so that a late repeat of one would be missed.
+    pub fn has_dropped_effects(&self) -> bool {
+        self.deliveries.as_ref().is_some_and(Deliveries::has_dropped_effects)
+    }
+
     /// How a copy stands, by its index in the plan.
     pub fn copy(&self, copy: usize) -> CopyCounts {
         let counts = self.deliveries.as_ref().map(|deliveries| deliveries.counts(copy)).unwrap_or_default();

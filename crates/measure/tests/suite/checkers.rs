@@ -204,11 +204,13 @@ fn of_many_updates_the_older_half_is_settled_and_forgotten() {
 }
 
 #[test]
-fn a_repeated_effect_is_counted_once_wherever_it_falls_in_a_long_run() {
+fn a_long_run_counts_close_repeats_once_and_says_that_it_has_dropped_effects() {
     let mut ledger = TransactionLedger::new(1, true);
+    assert!(!ledger.has_dropped_effects());
     // Every write takes effect again 1,000 writes later.
     for write in (1_000..151_000).flat_map(|write| [write, write - 1_000]) {
         ledger.took_effect(Effect { write: OperationId(write), position: None }, &|_, _| false);
     }
     assert_eq!(ledger.repeated_effects(&|_, _| false), 149_000);
+    assert!(ledger.has_dropped_effects(), "a much later repeat would be missed");
 }
