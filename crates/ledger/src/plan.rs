@@ -36,6 +36,11 @@ pub enum Order {
 }
 
 impl Order {
+    /// Whether the writes of a row are in a total order, in which each replaces the one before.
+    pub(crate) fn is_total(self) -> bool {
+        matches!(self, Order::Applied | Order::Timestamp)
+    }
+
     /// Whether a write includes only what its client had read.
     pub(crate) fn builds_upon_reads(self) -> bool {
         matches!(self, Order::ReadModifyWrite | Order::Siblings)

@@ -79,7 +79,7 @@ impl Book {
             None => {}
         }
         accounts.weigh(entry);
-        if matches!(home.order, Order::Applied | Order::Timestamp) {
+        if home.order.is_total() {
             if place < row.stored {
                 row.last_invoked = row.last_invoked.max(invoked);
             }

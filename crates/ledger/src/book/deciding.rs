@@ -82,7 +82,7 @@ impl Book {
     /// Compares a row with what its stores' tables have now. Writes that these no longer stand for come into doubt.
     pub fn examine(&mut self, home: &Home, key: KeyId, mut tables: Vec<Versioned>, incident: Incident) {
         let Some(row) = self.row(key) else { return };
-        let is_sequence = matches!(home.order, Order::Applied | Order::Timestamp);
+        let is_total = home.order.is_total();
         if home.order == Order::Timestamp {
             tables =
                 tables.into_iter().max_by_key(|state| (state.version, state.value)).into_iter().collect();
@@ -91,7 +91,7 @@ impl Book {
         let is_as_known = |state: &Versioned| {
             last.is_some_and(|last| (last.id, last.version) == (state.value, state.version))
         };
-        if is_sequence
+        if is_total
             && !row.has_exposed
             && last.is_some_and(|last| last.is_safe)
             && tables.iter().any(is_as_known)
@@ -114,7 +114,7 @@ impl Book {
         let covered = row.covered_by(home.order, &tables);
         // A write that a buffer has dropped stays in doubt under a later one, unless that one was at risk with it.
         let at_risk = |state: &&Versioned| {
-            !is_sequence || row.position_of(state).is_some_and(|place| !row.entries[place].is_safe)
+            !is_total || row.position_of(state).is_some_and(|place| !row.entries[place].is_safe)
         };
         let returned: Vec<Versioned> = tables.iter().filter(at_risk).copied().collect();
         let rescued = if returned.len() == tables.len() {
@@ -243,17 +243,17 @@ fn stood_for(row: &Row, home: &Home, found: &[Found]) -> Vec<bool> {
     // A ring ignores a state whose timestamp loses against the one that it has.
     let can_win =
         |state: &Versioned| home.order != Order::Timestamp || (state.version, state.value) >= row.winner;
-    let is_sequence = matches!(home.order, Order::Applied | Order::Timestamp);
-    // What is in the store now came after the doubt, or the write would not be in doubt.
+    let is_total = home.order.is_total();
+    // A write that is safe in the store arrived after the doubt began, so it cannot end the doubt.
     let is_at_risk = |state: &Versioned| {
-        !is_sequence || row.position_of(state).is_none_or(|place| !row.entries[place].is_safe)
+        !is_total || row.position_of(state).is_none_or(|place| !row.entries[place].is_safe)
     };
     let stored = stored.filter(|_| home.order != Order::Counter);
     let states: Vec<Versioned> = states.filter(can_win).chain(stored).filter(is_at_risk).collect();
     for ((entry, stood_for), covered) in
         row.entries.iter().zip(&mut stood_for).zip(row.covered_by(home.order, &states))
     {
-        *stood_for |= covered && !(is_sequence && entry.is_dropped_on_the_way());
+        *stood_for |= covered && !(is_total && entry.is_dropped_on_the_way());
     }
     stood_for
 }
