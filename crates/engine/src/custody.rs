@@ -77,11 +77,12 @@ pub enum Report {
         write: Write,
         merges: bool,
     },
-    /// The node no longer holds such a write. A log names the consumer group for which that is so.
+    /// The node no longer holds such a write. It has held it until now.
     Released {
         key: u32,
         id: u64,
-        group: Option<u8>,
+        /// Of a log: the consumer group that can no longer read it, and the partition.
+        reading: Option<(u8, u16)>,
         why: Release,
     },
     /// The node has dropped something of this row, or of any row.

@@ -159,6 +159,11 @@ impl<D: DiskImage, K: Copy> Disk<D, K> {
         self.buffers.iter().map(|buffer| buffer.unsynced.len()).sum()
     }
 
+    /// The records of the backlog, file by file, oldest first.
+    pub fn records(&self) -> impl Iterator<Item = &D::Record> {
+        self.buffers.iter().flat_map(|buffer| &buffer.unsynced)
+    }
+
     /// Records appended to one file and not yet durable.
     pub fn unsynced(&self, file: File) -> usize {
         self.buffers[file as usize].unsynced.len()

@@ -22,7 +22,7 @@ pub(crate) fn events_at(entries: &Entries, offsets: Range<u64>) -> impl Iterator
 }
 
 /// The offset that a group has committed last, as far as these entries say.
-fn committed_by(entries: &Entries, group: u8) -> u64 {
+pub(crate) fn committed_by(entries: &Entries, group: u8) -> u64 {
     let newest_first = (entries.first()..entries.end()).rev().filter_map(|number| entries.get(number));
     let mut batches = newest_first.map(|entry| &entry.stored.batch).filter(|batch| batch.group == group);
     batches.find_map(|batch| batch.done).unwrap_or(0).max(entries.dropped().done(group))

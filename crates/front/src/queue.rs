@@ -181,7 +181,7 @@ impl Queue {
         } else {
             Release::Consumed
         };
-        ctx.report(Report::Released { key: event.key, id: event.value, group: None, why });
+        ctx.report(Report::Released { key: event.key, id: event.value, reading: None, why });
         if self.settings.is_durable {
             ctx.disk_append(record);
         }

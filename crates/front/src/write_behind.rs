@@ -241,7 +241,7 @@ impl WriteBehind {
         self.sent.remove(response.id.0);
         self.written += 1;
         let (key, id) = (sent.request.key, sent.request.value);
-        ctx.report(Report::Released { key, id, group: None, why: Release::Consumed });
+        ctx.report(Report::Released { key, id, reading: None, why: Release::Consumed });
         let row = self.has_written(&sent, ctx);
         while self.len() < self.settings.rows_max
             && let Some((from, request)) = self.line.pop_front()

@@ -5,7 +5,7 @@
 //! all, or if the source of truth loses it too.
 
 use crate::id_set::IdSet;
-use crate::plan::{Copies, Copying, Places, Plan, each_of};
+use crate::plan::{Copies, Places, Plan, each_of};
 use crate::survey::Survey;
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_workload::holding::Custody;
@@ -56,8 +56,6 @@ pub(crate) struct Deliveries {
     open: BTreeMap<u64, Delivery>,
     /// By copy.
     accounts: Vec<Account>,
-    /// The copies that writes are delivered to, and not only compared with.
-    followed: Copies,
     /// The writes that each service works on, by its node and the request.
     handled: BTreeMap<(NodeId, u64), Vec<u64>>,
     /// Writes that are due at a copy, and not known to be on the way there.
@@ -73,11 +71,9 @@ pub(crate) struct Deliveries {
 
 impl Deliveries {
     pub fn new(plan: &Plan) -> Deliveries {
-        let followed = plan.copies.iter().enumerate().filter(|(_, copy)| copy.copying != Copying::DualWrite);
         Deliveries {
             open: BTreeMap::new(),
             accounts: vec![Account::default(); plan.copies.len()],
-            followed: followed.fold(0, |all, (index, _)| all | 1 << index),
             handled: BTreeMap::new(),
             doubted: BTreeSet::new(),
             has_new_doubt: false,
@@ -115,7 +111,7 @@ impl Deliveries {
 
     /// The copies at which a write has taken effect.
     pub fn applied_at(&self, id: u64) -> Copies {
-        each_of(self.followed)
+        (0..self.accounts.len())
             .filter(|copy| self.accounts[*copy].applied.contains(id))
             .fold(0, |all, copy| all | 1 << copy)
     }
@@ -128,7 +124,7 @@ impl Deliveries {
     /// Some places hold a write, from which the wires lead to these copies.
     pub fn hold(&mut self, (key, id): (KeyId, u64), places: Places, reach: Copies, now: SimTime) {
         let new = reach & !self.reach_of(id);
-        let due = if new & self.followed == 0 { 0 } else { new & self.followed & !self.applied_at(id) };
+        let due = if new == 0 { 0 } else { new & !self.applied_at(id) };
         if new != 0 {
             self.added += usize::from(!self.open.contains_key(&id));
             let fresh =

@@ -59,6 +59,13 @@ pub struct Home {
     pub expiry: Option<SimDuration>,
 }
 
+impl Home {
+    /// The places of its stores.
+    pub(crate) fn places(&self) -> Places {
+        self.stores.iter().fold(0, |places, store| places | place_of_part(*store))
+    }
+}
+
 /// A consumer group's view of an event log, or a connector's view of a binlog.
 #[derive(Clone, Debug)]
 pub struct Feed {
@@ -79,7 +86,7 @@ pub enum Copying {
     DerivedRows,
     /// It acts on each write, and keeps nothing that the ledger can see.
     Effects,
-    /// A caller writes to it as well as to the source of truth. It is only compared with that.
+    /// It keeps the same rows, and a caller writes to it as well as to the source of truth.
     DualWrite,
 }
 

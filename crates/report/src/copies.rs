@@ -43,7 +43,7 @@ pub struct RateLimitReport {
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct CopyReport {
     pub part: String,
-    /// Who writes there, unless the copy is a search index or a provider.
+    /// The database whose connector writes there, or the workers that do. None for a search index, a provider, or dual writes.
     pub via: Option<String>,
     /// Writes that have taken effect, that are on their way, and that never will or that the copy has lost again.
     pub applied: u64,

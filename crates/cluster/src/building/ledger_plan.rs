@@ -122,8 +122,7 @@ fn derived_copies(flows: &[Flow]) -> Vec<DerivedCopy> {
             let copy = &mut copies[index];
             copy.kinds = copy.kinds.with(Carried::of([kind].into_iter()));
             copy.route |= flow.route_to(flow.sender(wire)) | place_of_part(part);
-            let has_book =
-                copying == Copying::DerivedRows || copying == Copying::Rows && !sources.contains(&part);
+            let has_book = copying == Copying::DerivedRows || keeps_rows && !sources.contains(&part);
             let home = has_book.then(|| home(design, vec![part], copy.route, false));
             copy.home = home.filter(|home| matches!(home.order, Order::Applied | Order::Timestamp));
         }

@@ -7,7 +7,7 @@ use faultline_engine::SimTime;
 #[derive(Clone, Debug, PartialEq)]
 pub struct CopyNow {
     pub part: usize,
-    /// Who writes there, unless the copy is a search index or a provider.
+    /// The database whose connector writes there, or the workers that do. None for a search index, a provider, or dual writes.
     pub via: Option<usize>,
     /// Writes that have taken effect, that are on their way, and that never will or that the copy has lost again.
     pub applied: u64,

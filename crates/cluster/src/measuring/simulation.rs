@@ -153,6 +153,8 @@ impl Simulation {
 
     pub fn begin_fault(&mut self, fault: &FaultSpec) -> FaultId {
         let kind = self.blueprint.directory.resolve(fault);
+        self.watcher.writes.iter_mut().for_each(|writes| writes.ledger.end_pause(self.world.now()));
+        self.watcher.follow_writes(&mut self.world, &self.held_back);
         self.apply(None, |world, mut outputs| world.begin_fault(kind, &mut outputs))
     }
 

@@ -9,7 +9,7 @@ use faultline_check::violation::{Broken, Violation, Witness};
 use faultline_engine::custody::{Effect, Report, Write};
 use faultline_engine::{NodeId, SimDuration, SimTime, World};
 use faultline_ledger::loss::{Evidence, Loss, LossCause};
-use faultline_ledger::plan::{Copying, Plan};
+use faultline_ledger::plan::Plan;
 use faultline_ledger::{Acknowledgement, CopyCounts, LostAtOnce, Observed, WriteLedger};
 use faultline_measure::latency::Latencies;
 use faultline_scenario::kind::Kind;
@@ -55,15 +55,15 @@ pub(crate) struct Writes {
 
 impl Writes {
     pub fn new(plan: Plan) -> Writes {
-        let listed = plan.copies.iter().filter(|copy| copy.copying != Copying::DualWrite).count();
+        let copies = plan.copies.len();
         Writes {
             ledger: WriteLedger::new(plan),
             reports: Vec::new(),
             promotions: Vec::new(),
             bereaved: Vec::new(),
             told: Default::default(),
-            ages: vec![Latencies::of_delays(); listed],
-            copies_told: vec![CopyCounts::default(); listed],
+            ages: vec![Latencies::of_delays(); copies],
+            copies_told: vec![CopyCounts::default(); copies],
             conflicts_told: 0,
             of_deposed: 0,
         }
@@ -71,9 +71,12 @@ impl Writes {
 
     /// A write has taken effect in a part, as that part or the one that wrote it says.
     pub fn applied(&mut self, parts: (usize, usize), key: KeyId, write: u64, now: SimTime) {
-        if let Some((copy, age)) = self.ledger.applied(parts, key, write, now) {
-            self.ages[copy].record(age);
-        }
+        self.ledger.applied(parts, key, write, now);
+        self.record_ages();
+    }
+
+    fn record_ages(&mut self) {
+        self.ledger.take_delays().for_each(|(copy, age)| self.ages[copy].record(age));
     }
 }
 
@@ -109,6 +112,7 @@ impl Watcher {
         let Some(writes) = &mut self.writes else { return };
         world.take_reports(&mut writes.reports);
         writes.ledger.observe(&writes.reports, Observed { world, held_back });
+        writes.record_ages();
         // Versions of different stores cannot be compared, so the reads of such rows are judged by when a source stored them.
         for (node, report) in writes.reports.drain(..).filter(|_| self.blueprint.records.has_replicated()) {
             if let Report::Stored { write: Write { key, id, .. }, .. } = report

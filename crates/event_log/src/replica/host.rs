@@ -93,7 +93,7 @@ impl<P: LogHost> Host<Dropped> for OnBroker<'_, '_, P> {
 
     fn committed(&mut self, raft: &Raft<Dropped>) {
         self.duties.serving.answer_committed(raft, self.ctx);
-        self.duties.serving.report_consumed(raft, self.ctx);
+        self.duties.serving.report_consumed(self.duties.partition, raft, self.ctx);
     }
 
     fn quorum(&self) -> Quorum {

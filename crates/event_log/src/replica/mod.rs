@@ -25,7 +25,7 @@ use super::entries::{Dropped, Entries, Entry, Offsets};
 use super::record::PartitionDisk;
 use super::replicas_of;
 use crate::batch::Batch;
-use crate::holding::events_at;
+use crate::holding::{committed_by, events_at};
 use crate::message::LogHost;
 use crate::settings::{Log, Sync};
 use faultline_engine::custody::{Release, Report};
@@ -223,11 +223,13 @@ impl Replica {
             |entry: &&Entry| now.since(entry.at) > age || end_offset - entry.stored.base > events;
         let dropped = self.entries().range(0, self.committed()).take_while(is_dropped).count() as u64;
         // A follower reports too: while nobody leads, it can be the last to have these events.
-        if ctx.is_reporting() {
+        if ctx.is_reporting() && dropped > 0 {
             let end = self.entries().offset_at(self.entries().first() + dropped);
-            for (key, id) in events_at(self.entries(), 0..end).map(|event| (event.key, event.value)) {
-                for group in self.settings.groups() {
-                    ctx.report(Report::Released { key, id, group: Some(group), why: Release::Retention });
+            for group in self.settings.groups() {
+                let from = self.consumed_by(group).unwrap_or_else(|| committed_by(self.entries(), group));
+                let reading = Some((group, self.duties.partition));
+                for (key, id) in events_at(self.entries(), from..end).map(|event| (event.key, event.value)) {
+                    ctx.report(Report::Released { key, id, reading, why: Release::Retention });
                 }
             }
         }

@@ -87,7 +87,12 @@ impl Serving {
     }
 
     /// Reports the events that newly committed offsets have left behind.
-    pub(super) fn report_consumed<P: LogHost>(&mut self, raft: &Raft<Dropped>, ctx: &mut Context<P>) {
+    pub(super) fn report_consumed<P: LogHost>(
+        &mut self,
+        partition: u16,
+        raft: &Raft<Dropped>,
+        ctx: &mut Context<P>,
+    ) {
         if !ctx.is_reporting() || !raft.is_leader() || raft.commit_index() <= self.looked_through {
             return;
         }
@@ -96,11 +101,11 @@ impl Serving {
             let Some(offset) = batch.done else { continue };
             let consumed = self.consumed.entry(batch.group.into(), || 0);
             for event in events_at(raft.entries(), *consumed..offset) {
-                let group = Some(batch.group);
+                let reading = Some((batch.group, partition));
                 ctx.report(Report::Released {
                     key: event.key,
                     id: event.value,
-                    group,
+                    reading,
                     why: Release::Consumed,
                 });
             }

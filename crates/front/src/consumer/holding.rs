@@ -15,7 +15,12 @@ pub(super) fn report_taken<P: FrontHost>(event: &Request, ctx: &mut Context<P>) 
 /// Reports that these events are done or dropped.
 pub(super) fn report_released<P: FrontHost>(events: impl IntoIterator<Item = Request>, ctx: &mut Context<P>) {
     for event in events {
-        ctx.report(Report::Released { key: event.key, id: event.value, group: None, why: Release::Consumed });
+        ctx.report(Report::Released {
+            key: event.key,
+            id: event.value,
+            reading: None,
+            why: Release::Consumed,
+        });
     }
 }
 

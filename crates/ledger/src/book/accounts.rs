@@ -1,6 +1,6 @@
 //! The totals of a book. Every change to the fate of a write passes through here, so they always agree with the entries.
 
-use super::entry::{Entry, Marks, Trouble};
+use super::entry::{Entry, Marks, Trouble, Turn};
 use crate::loss::{Incident, Loss, LossCause, Losses};
 use faultline_engine::{NodeId, SimTime};
 use faultline_workload::operation::KeyId;
@@ -21,6 +21,8 @@ pub(crate) struct Accounts {
     /// Acknowledged writes that are neither in their store nor lost.
     pub waiting: u64,
     pub expired: u64,
+    /// The turn of the write that a store has applied last.
+    pub(super) turn: Turn,
     /// By cause.
     pub lost: [u64; LossCause::COUNT],
     pub losses: Losses,
@@ -32,8 +34,6 @@ pub(crate) struct Accounts {
     pub doubted: BTreeMap<KeyId, NodeId>,
     /// Whether there is a doubt that no survey has seen.
     pub has_new_doubt: bool,
-    /// A write was overtaken that a buffer may still hold. If so, the next write to its row supersedes it.
-    pub is_urgent: bool,
     /// Collected only where there are copies.
     pub changes: Option<Vec<Change>>,
 }
@@ -65,10 +65,10 @@ impl Accounts {
             if is_replaced { Incident { cause: LossCause::Overwritten, ..incident } } else { incident };
         let may_come_again = incident.cause.is_by_another_write() && entry.marks.has(Marks::BUFFERED);
         let extra = entry.extra_mut();
+        extra.doubted_in = self.turn;
         if may_come_again {
             extra.exposed_by = Some(incident);
         }
-        self.is_urgent |= extra.exposed_by.is_some_and(|incident| incident.cause.is_by_another_write());
         // A consumer that moves on has done nothing wrong if its store had confirmed the write.
         let earlier = extra.exposed_by.filter(|_| incident.cause == LossCause::Skipped);
         extra.trouble = Some(Trouble::Doubt(Incident { at: incident.at, ..earlier.unwrap_or(incident) }));

@@ -65,9 +65,15 @@ impl Book {
                 merge_ancestors(&mut row.entries, order, &is_free, &mut is_kept)
             }
             Order::Applied | Order::Timestamp | Order::Counter => {
+                let remembered = row.entries.iter().zip(&is_free).filter(|(_, is_free)| !**is_free);
+                let mut rivals: Vec<SimTime> = remembered
+                    .filter(|(entry, _)| order.is_total() && entry.effect != Effect::Add)
+                    .map(|(entry, _)| entry.acknowledged)
+                    .collect();
+                rivals.sort_unstable();
                 for place in (0..row.entries.len()).filter(|place| is_free[*place]) {
                     let (earlier, later) = row.entries.split_at_mut(place + 1);
-                    is_kept[place] = !hand_over(order, &earlier[place], later);
+                    is_kept[place] = !hand_over(order, &earlier[place], later, &rivals);
                 }
             }
         }
@@ -114,13 +120,25 @@ fn pinned(row: &Row, order: Order, pins: &Pins) -> Vec<bool> {
     row.entries.iter().enumerate().map(is_pinned).collect()
 }
 
-/// Gives the count of a safe write to the next one, which stands for it from now on. Returns false if there is none.
-fn hand_over(order: Order, entry: &Entry, later: &mut [Entry]) -> bool {
+/// Gives the count of a safe write to the next one, which stands for it from now on. Returns false if there is none, or if
+/// the two can still fare differently: a write that is applied late overtakes only those that were sent after it was acknowledged.
+/// `rivals` has the times at which the writes were acknowledged that somebody may still apply, in order.
+fn hand_over(order: Order, entry: &Entry, later: &mut [Entry], rivals: &[SimTime]) -> bool {
+    let overtakers = |entry: &Entry| match entry.is_acknowledged() {
+        true => rivals.partition_point(|acknowledged| *acknowledged < entry.invoked),
+        false => 0,
+    };
+    let fares_alike = |heir: &Entry| {
+        entry.weight == 0
+            || !order.is_total()
+            || heir.supersedes(entry) && overtakers(heir) == overtakers(entry)
+    };
     let is_next = |other: &&mut Entry| match order {
         Order::Counter => other.bases() == entry.bases(),
         _ => !other.is_gone() && other.version > 0,
     };
-    later.iter_mut().find(is_next).filter(|heir| heir.is_safe).map(|heir| heir.absorb(entry)).is_some()
+    let heir = later.iter_mut().find(is_next).filter(|heir| heir.is_safe && fares_alike(heir));
+    heir.map(|heir| heir.absorb(entry)).is_some()
 }
 
 /// Merges writes that build upon each other. A free write can only be reached through the remembered writes that descend from it, so

@@ -7,7 +7,7 @@ use super::Book;
 use super::entry::{Entry, Marks};
 use super::row::Row;
 use crate::loss::{Incident, LossCause};
-use crate::plan::{Home, Order, Places, place_of_part};
+use crate::plan::{Home, Order, Places};
 use crate::survey::Found;
 use faultline_engine::custody::Effect;
 use faultline_workload::holding::Custody;
@@ -28,7 +28,31 @@ impl Book {
         let first_unsettled = if row.has_exposed { 0 } else { row.stored };
         // The writes that it stood for are looked for again. Those that the place holds by themselves are found.
         let from = if entry.marks.has(Marks::MERGED) || entry.version > 0 { first_unsettled } else { place };
-        self.vacate(home, key, from..place + 1, places, incident);
+        let until = if entry.version > 0 { row.stored.max(place + 1) } else { place + 1 };
+        if entry.doubt().is_some() || entry.version > 0 && !entry.is_gone() {
+            self.was_held(home, key, place, places);
+        }
+        self.vacate(home, key, from..until, places, incident);
+    }
+
+    /// Ends the doubts about a write and those that it stands for, if no survey has settled them yet: a place that lets a write go
+    /// has held it until now. So a later write that reached the store in the meantime has superseded them.
+    #[cold]
+    fn was_held(&mut self, home: &Home, key: KeyId, place: usize, places: Places) {
+        let Some((row, accounts)) = self.open(key) else { return };
+        let (own, is_total) = (&row.entries[place], home.order.is_total());
+        let has_superseded = is_total && own.version > 0 && own.effect != Effect::Add;
+        let others = (0..row.stored).filter(|other| has_superseded && row.stands_for(place, *other));
+        let held: Vec<usize> =
+            others.chain([place]).filter(|other| row.entries[*other].doubt().is_some()).collect();
+        let head = row.entries[..row.stored].iter().rposition(|entry| entry.is_safe && entry.version > 0);
+        for place in held {
+            accounts.clear(&mut row.entries[place]);
+            let is_safe =
+                is_total && place < row.stored && head.is_some_and(|head| row.stands_for(head, place));
+            row.entries[place].held_by = places;
+            accounts.set_safe(&mut row.entries[place], is_safe);
+        }
     }
 
     /// Some places may have lost any write of a row.
@@ -112,22 +136,12 @@ impl Book {
         let Some((row, accounts)) = self.open(key) else { return };
         row.winner = tables.iter().map(|state| (state.version, state.value)).max().unwrap_or_default();
         let covered = row.covered_by(home.order, &tables);
-        // A write that a buffer has dropped stays in doubt under a later one, unless that one was at risk with it.
-        let at_risk = |state: &&Versioned| {
-            !is_total || row.position_of(state).is_some_and(|place| !row.entries[place].is_safe)
-        };
-        let returned: Vec<Versioned> = tables.iter().filter(at_risk).copied().collect();
-        let rescued = if returned.len() == tables.len() {
-            covered.clone()
-        } else {
-            row.covered_by(home.order, &returned)
-        };
         let is_crash = matches!(incident.cause, LossCause::Crash | LossCause::DiskLost);
         for (place, entry) in
             row.entries[..row.stored].iter_mut().enumerate().filter(|(_, entry)| !entry.is_gone())
         {
             match entry.doubt() {
-                Some(_) if rescued[place] && entry.version > 0 => accounts.clear(entry),
+                Some(_) if covered[place] && (is_total || entry.version > 0) => accounts.clear(entry),
                 Some(_) => continue,
                 None if entry.is_safe && !covered[place] => {
                     accounts.doubt(key, entry, incident);
@@ -180,16 +194,27 @@ impl Book {
             !found.is_at_rest() && (found.place & home.route != 0 || found.custody == Custody::Requested)
         };
         let carriers: Vec<Found> = found.iter().filter(is_carried).copied().collect();
-        let carried = stood_for(row, home, &carriers);
-        // A client that has read a value can still write one that builds upon it.
-        let builds = home.order.builds_upon_reads();
-        let requests = carriers.iter().filter(|found| builds && found.custody == Custody::Requested);
-        let first_request = requests.map(|request| request.content.version).min();
+        let mut is_open = stood_for(row, home, &carriers);
+        if home.order.builds_upon_reads() {
+            // A client that has read a value can still write one that builds upon it, and so upon all that the value includes.
+            let requests = carriers.iter().filter(|found| found.custody == Custody::Requested);
+            let first_request = requests.map(|request| request.content.version).min().unwrap_or(u64::MAX);
+            let may_be_read = |entry: &&Entry| entry.doubt().is_some_and(|doubt| first_request <= doubt.at.0);
+            let read: Vec<Versioned> = row
+                .entries
+                .iter()
+                .filter(may_be_read)
+                .map(|entry| Versioned::of(entry.id, entry.version))
+                .collect();
+            is_open
+                .iter_mut()
+                .zip(row.covered_by(home.order, &read))
+                .for_each(|(is_open, is_read)| *is_open |= is_read);
+        }
         let mut remains = false;
-        for (place, is_carried) in carried.into_iter().enumerate() {
+        for (place, is_open) in is_open.into_iter().enumerate() {
             let Some(incident) = row.entries[place].doubt() else { continue };
-            let is_on_disk = incident.cause == LossCause::Retention && can_return(row.entries[place].id);
-            if is_carried || is_on_disk || first_request.is_some_and(|began| began <= incident.at.0) {
+            if is_open || incident.cause == LossCause::Retention && can_return(row.entries[place].id) {
                 remains = true;
                 continue;
             }
@@ -203,7 +228,7 @@ impl Book {
 
 /// By entry: whether it is among these writes, or would be superseded by them where they are.
 fn stood_for(row: &Row, home: &Home, found: &[Found]) -> Vec<bool> {
-    let stores = home.stores.iter().fold(0, |places, store| places | place_of_part(*store));
+    let stores = home.places();
     let builds = home.order.builds_upon_reads();
     let is_state = |found: &&Found| match found.custody {
         Custody::Unapplied | Custody::Backup | Custody::Replicating => found.place & stores != 0,
@@ -226,8 +251,8 @@ fn stood_for(row: &Row, home: &Home, found: &[Found]) -> Vec<bool> {
         {
             // Only a buffer can deliver such a write again, with a new timestamp.
             let is_buffered = |found: &Found| found.id() == entry.id && !is_state(&found);
-            *stood_for =
-                *stood_for && ((entry.version, entry.id) >= row.winner || found.iter().any(is_buffered));
+            let can_win = (entry.version, entry.id) >= row.winner;
+            *stood_for = *stood_for && (can_win || entry.is_missed() || found.iter().any(is_buffered));
         }
     }
     // A write that the store has had once supersedes the earlier ones for good, wherever it is now.
@@ -239,21 +264,18 @@ fn stood_for(row: &Row, home: &Home, found: &[Found]) -> Vec<bool> {
         .zip(&stood_for)
         .filter(has_superseded)
         .map(|(entry, _)| Versioned::of(entry.id, entry.version));
-    let states = found.iter().filter(is_state).map(|found| found.content);
-    // A ring ignores a state whose timestamp loses against the one that it has.
+    let stored: Vec<Versioned> = stored.filter(|_| home.order != Order::Counter).collect();
+    // A ring ignores a state whose timestamp loses. It can still show that a write was held when the winner came.
     let can_win =
         |state: &Versioned| home.order != Order::Timestamp || (state.version, state.value) >= row.winner;
-    let is_total = home.order.is_total();
-    // A write that is safe in the store arrived after the doubt began, so it cannot end the doubt.
-    let is_at_risk = |state: &Versioned| {
-        !is_total || row.position_of(state).is_none_or(|place| !row.entries[place].is_safe)
-    };
-    let stored = stored.filter(|_| home.order != Order::Counter);
-    let states: Vec<Versioned> = states.filter(can_win).chain(stored).filter(is_at_risk).collect();
-    for ((entry, stood_for), covered) in
-        row.entries.iter().zip(&mut stood_for).zip(row.covered_by(home.order, &states))
-    {
-        *stood_for |= covered && !(is_total && entry.is_dropped_on_the_way());
+    let is_buffered =
+        |state: &Versioned| found.iter().any(|found| found.id() == state.value && !is_state(&found));
+    let states = found.iter().filter(is_state).map(|found| found.content).chain(stored);
+    let (winning, losing): (Vec<Versioned>, Vec<Versioned>) =
+        states.partition(|state| can_win(state) || is_buffered(state));
+    let covered = row.covered_by(home.order, &winning).into_iter().zip(row.covered_by(home.order, &losing));
+    for ((entry, stood_for), (by_winning, by_losing)) in row.entries.iter().zip(&mut stood_for).zip(covered) {
+        *stood_for |= by_winning || by_losing && entry.is_missed();
     }
     stood_for
 }

@@ -6,6 +6,9 @@ use faultline_engine::SimTime;
 use faultline_engine::custody::{Effect, Write};
 use faultline_workload::operation::{KeyId, Versioned};
 
+/// Numbers the writes that a store applies, in the order in which the ledger hears of them. Zero is before the first.
+pub(super) type Turn = u32;
+
 /// What is known of a write that no holder is known to have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Trouble {
@@ -18,6 +21,10 @@ pub(super) enum Trouble {
 #[derive(Clone, Default)]
 pub(super) struct Extra {
     pub trouble: Option<Trouble>,
+    /// The latest turn when its doubt began.
+    pub doubted_in: Turn,
+    /// Its first turn, if it has had several.
+    pub first_turn: Option<Turn>,
     /// What took it out of its store while a buffer still had it. That is the cause if the buffer lets it go.
     pub exposed_by: Option<Incident>,
     /// The writes whose values its client had read, or the actor of a counter.
@@ -44,6 +51,8 @@ pub(super) struct Entry {
     pub held_by: Places,
     /// The acknowledged writes that survive if it does: itself, and forgotten ones that it supersedes.
     pub weight: u32,
+    /// When its store applied it last, or a later write passed it while it waited.
+    pub turn: Turn,
     /// The part and the shard that gave the version.
     pub store: u8,
     pub shard: u16,
@@ -90,6 +99,7 @@ impl Entry {
             acknowledged: SimTime::MAX,
             held_by: 0,
             weight: 0,
+            turn: 0,
             store: 0,
             shard: 0,
             is_safe: false,
@@ -119,10 +129,30 @@ impl Entry {
         matches!(self.trouble(), Some(Trouble::Gone(_)))
     }
 
-    /// Whether a buffer has let it go before a store had it, or a write that supersedes it.
-    pub fn is_dropped_on_the_way(&self) -> bool {
-        let is_dropped = |extra: &Extra| extra.trouble.is_some() && extra.exposed_by.is_none();
-        self.version == 0 && self.marks.has(Marks::BUFFERED) && self.extra.as_deref().is_some_and(is_dropped)
+    pub fn take_turn(&mut self, turn: Turn) {
+        let earlier = std::mem::replace(&mut self.turn, turn);
+        if earlier > 0 {
+            self.extra_mut().first_turn.get_or_insert(earlier);
+        }
+    }
+
+    pub fn first_turn(&self) -> Turn {
+        self.extra.as_ref().and_then(|extra| extra.first_turn).unwrap_or(self.turn)
+    }
+
+    /// Whether it is in doubt because its holders have failed, and not because another write has won.
+    pub fn is_missed(&self) -> bool {
+        self.doubt().is_some_and(|incident| !incident.cause.is_by_another_write())
+    }
+
+    /// Whether the store had it, or it waited, when a turn came. Zero stands for a merge in a buffer.
+    pub fn was_superseded_in(&self, turn: Turn) -> bool {
+        turn == 0 || self.first_turn() <= turn && !self.was_doubted_before(turn)
+    }
+
+    /// Whether it was in doubt already when a turn came. Then the write of that turn has not taken its place.
+    pub fn was_doubted_before(&self, turn: Turn) -> bool {
+        self.extra.as_ref().is_some_and(|extra| extra.trouble.is_some() && extra.doubted_in < turn)
     }
 
     /// Whether it is neither in its store nor gone.

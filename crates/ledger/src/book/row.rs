@@ -122,8 +122,8 @@ impl Row {
                 // A later state covers what an earlier one does, except the few writes that it has overtaken.
                 for (top, is_exact) in tops.iter().rev().take(REPLICAS_COMPARED) {
                     let holder = &self.entries[*top];
-                    for (entry, covered) in self.entries[..*top].iter().zip(&mut covered) {
-                        *covered |= holder.supersedes(entry);
+                    for (place, covered) in covered[..self.stored].iter_mut().enumerate() {
+                        *covered |= self.stands_for(*top, place);
                     }
                     covered[*top] |= *is_exact || !holder.marks.has(Marks::PASSED_OVER);
                 }
@@ -153,6 +153,15 @@ impl Row {
             }
         }
         covered
+    }
+
+    /// Where writes have a total order: whether one stored write has superseded another, and so keeps it alive.
+    pub fn stands_for(&self, holder: usize, place: usize) -> bool {
+        let (own, entry) = (&self.entries[holder], &self.entries[place]);
+        // A write that was applied again stands after those that superseded it the first time.
+        let is_earlier = place < holder
+            || place > holder && entry.first_turn() < entry.turn && entry.first_turn() <= own.turn;
+        is_earlier && own.supersedes(entry) && !entry.was_doubted_before(own.turn)
     }
 
     /// The last stored write that a state stands for, and whether the state is that very write.

@@ -1,7 +1,7 @@
 //! Takes in that a buffer has a write, or that a store has applied one.
 
 use super::accounts::{Accounts, Change};
-use super::entry::{Entry, Marks};
+use super::entry::{Entry, Marks, Turn};
 use super::row::Row;
 use super::{Book, has_expired};
 use crate::loss::{Incident, LossCause};
@@ -66,9 +66,9 @@ impl Book {
         }
     }
 
-    /// A store has applied a write. Returns whether only a look at its replicas can tell what that means.
+    /// A store has applied a write. In a ring, a hint counts as the store.
     #[inline]
-    pub fn store(&mut self, home: &Home, applied: Applied) -> bool {
+    pub fn store(&mut self, home: &Home, applied: Applied) {
         let Applied { write, version, at, .. } = applied;
         if home.expiry.is_some() {
             self.retire_if_expired(home, write.key, at);
@@ -77,14 +77,18 @@ impl Book {
         let row = self.row(write.key);
         let known = row.and_then(|row| Some((row, row.position(write.id)?)));
         let place = match known.map(|(row, place)| (row, place, &row.entries[place])) {
+            // The replicas that had it have lost it, and now it reaches another one.
+            Some((row, place, entry))
+                if home.order == Order::Timestamp && (stamp > row.winner || entry.is_missed()) =>
+            {
+                Some(place)
+            }
             // A further replica has the same.
-            Some((row, _, entry)) if home.order != Order::Applied && entry.version >= version => {
-                let is_unclear = row.has_exposed;
-                if home.order == Order::Timestamp {
-                    return is_unclear;
+            Some((.., entry)) if home.order != Order::Applied && entry.version >= version => {
+                if home.order != Order::Timestamp {
+                    self.accounts.stir(write.key, applied.node);
                 }
-                self.accounts.stir(write.key, applied.node);
-                return false;
+                return;
             }
             Some((.., entry)) if entry.effect == Effect::Add && entry.is_safe => {
                 self.add(write.key, Entry::new(Write { effect: Effect::Add, ..write }, at))
@@ -93,26 +97,26 @@ impl Book {
             None => self.add(write.key, Entry::new(write, at)),
         };
         let is_of_copy = self.is_of_copy;
-        let (Some(place), Some((row, accounts))) = (place, self.open(write.key)) else { return false };
+        let (Some(place), Some((row, accounts))) = (place, self.open(write.key)) else { return };
         let entry = &mut row.entries[place];
-        let rescues = entry.doubt().is_some() && (entry.version > 0 || entry.marks.has(Marks::MERGED));
+        let is_repeated = entry.version > 0 && entry.effect != Effect::Add && !entry.is_gone();
+        let rescues =
+            is_repeated || entry.doubt().is_some() && (entry.version > 0 || entry.marks.has(Marks::MERGED));
+        let rescues = rescues.then_some(entry.turn);
         record(entry, accounts, applied, is_of_copy);
         match home.order {
             Order::Timestamp if stamp < row.winner => {
-                insert_by_version(row, accounts, place, applied);
-                row.has_exposed
+                insert_by_version(row, accounts, place, rescues, applied)
             }
             Order::Applied | Order::Timestamp => {
                 (row.winner, row.written_at) = (stamp, at);
                 advance(row, accounts, place, rescues, applied);
-                false
             }
             Order::ReadModifyWrite | Order::Siblings | Order::Counter => {
                 if place >= row.stored {
                     row.move_to(place, row.stored);
                 }
                 accounts.stir(write.key, applied.node);
-                false
             }
         }
     }
@@ -173,6 +177,8 @@ fn record(entry: &mut Entry, accounts: &mut Accounts, applied: Applied, is_of_co
         }
     }
     (entry.version, entry.store, entry.shard) = (version, store as u8, shard);
+    accounts.turn = accounts.turn.saturating_add(1);
+    entry.take_turn(accounts.turn);
     entry.marks.set(Marks::PASSED_OVER | Marks::RESTORABLE, false);
     if write.effect == Effect::Delete {
         entry.effect = Effect::Delete;
@@ -182,11 +188,11 @@ fn record(entry: &mut Entry, accounts: &mut Accounts, applied: Applied, is_of_co
 }
 
 /// Makes a write the newest in its store. It supersedes those that wait before it. Writes that were sent after it was
-/// acknowledged are overtaken. `rescues` says that it was in doubt together with the writes that it includes.
+/// acknowledged are overtaken. If it comes again or was in doubt, `rescues` has its turn before: the writes that it stood for then are safe again.
 #[inline]
-fn advance(row: &mut Row, accounts: &mut Accounts, place: usize, rescues: bool, applied: Applied) {
+fn advance(row: &mut Row, accounts: &mut Accounts, place: usize, rescues: Option<Turn>, applied: Applied) {
     let overtakes = row.entries[place].acknowledged < row.last_invoked;
-    let from = if row.has_exposed || overtakes || rescues { 0 } else { row.stored };
+    let from = if row.has_exposed || overtakes || rescues.is_some() { 0 } else { row.stored };
     if place < row.stored {
         row.move_to(place, row.stored);
     } else {
@@ -195,12 +201,14 @@ fn advance(row: &mut Row, accounts: &mut Accounts, place: usize, rescues: bool, 
     let Some((head, earlier)) = row.entries[..row.stored].split_last_mut() else { return };
     row.has_exposed &= from > 0;
     for entry in earlier.iter_mut().skip(from).filter(|entry| !entry.is_gone()) {
-        if entry.effect == Effect::Add && !entry.is_safe && !rescues {
+        if entry.turn == 0 {
+            entry.turn = head.turn;
+        }
+        if entry.effect == Effect::Add && !entry.is_safe && rescues.is_none() {
             entry.marks.set(Marks::PASSED_OVER, true);
         }
-        let is_included = entry.version > 0 || head.marks.has(Marks::MERGED);
         match (head.supersedes(entry), entry.doubt()) {
-            (true, Some(_)) if rescues && is_included => {
+            (true, Some(_)) if rescues.is_some_and(|turn| entry.was_superseded_in(turn)) => {
                 accounts.clear(entry);
                 accounts.set_safe(entry, true);
             }
@@ -221,18 +229,32 @@ fn advance(row: &mut Row, accounts: &mut Accounts, place: usize, rescues: bool, 
 }
 
 /// Takes in a write whose timestamp loses against one that the store has already.
-fn insert_by_version(row: &mut Row, accounts: &mut Accounts, place: usize, applied: Applied) {
+fn insert_by_version(
+    row: &mut Row,
+    accounts: &mut Accounts,
+    place: usize,
+    rescues: Option<Turn>,
+    applied: Applied,
+) {
     let Applied { write, version, .. } = applied;
     row.entries[place].version = 0;
     let to = row.count_up_to(&Versioned::of(write.id, version));
     let place = row.move_to(place, to);
     row.entries[place].version = version;
     let (earlier, later) = row.entries[..row.stored].split_at_mut(place + 1);
-    let entry = &mut earlier[place];
-    if let Some(winner) = later.iter().rev().find(|other| other.is_safe && other.version > 0)
-        && !winner.supersedes(entry)
-    {
-        accounts.doubt(write.key, entry, overtaken_by(winner, applied));
+    let Some((own, earlier)) = earlier.split_last_mut() else { return };
+    let Some(winner) = later.iter().rev().find(|other| other.is_safe && other.version > 0) else { return };
+    let is_rescued = |entry: &&mut Entry| {
+        rescues.is_some_and(|turn| {
+            entry.is_missed() && entry.was_superseded_in(turn) && winner.supersedes(entry)
+        })
+    };
+    for entry in earlier.iter_mut().filter(is_rescued) {
+        accounts.clear(entry);
+        accounts.set_safe(entry, true);
+    }
+    if !winner.supersedes(own) {
+        accounts.doubt(write.key, own, overtaken_by(winner, applied));
         row.has_exposed = true;
     }
 }

@@ -46,6 +46,7 @@ pub struct WriteLedger {
     mirrors: Vec<(usize, Book)>,
     /// None without derived copies.
     deliveries: Option<Deliveries>,
+    delays: Vec<(usize, SimDuration)>,
     schedule: Schedule,
 }
 
@@ -57,6 +58,7 @@ impl WriteLedger {
             sources: Book::of_sources(plan.keys, plan.copies.len()),
             mirrors: keeping.map(|(index, _)| (index, Book::of_copy(plan.keys))).collect(),
             deliveries: (!plan.copies.is_empty()).then(|| Deliveries::new(&plan)),
+            delays: Vec::new(),
             schedule: Schedule::default(),
             plan: Rc::new(plan),
         }
@@ -91,22 +93,26 @@ impl WriteLedger {
         self.sources.has_seen(id, seen, now);
     }
 
-    /// A write has taken effect in a part, as that part or the one that wrote it says. If that is its first effect there, returns
-    /// the index of the copy and how long the write was owed.
-    pub fn applied(
-        &mut self,
-        (part, by): (usize, usize),
-        key: KeyId,
-        id: u64,
-        now: SimTime,
-    ) -> Option<(usize, SimDuration)> {
+    /// A write has taken effect in a part, as that part or the one that wrote it says.
+    pub fn applied(&mut self, (part, by): (usize, usize), key: KeyId, id: u64, now: SimTime) {
         let is_meant = |copy: &DerivedCopy| {
             copy.part == part && copy.via.unwrap_or(part) == by && copy.copying != Copying::DualWrite
         };
-        let (copy, id) = (self.plan.copies.iter().position(is_meant)?, id & !DERIVED);
-        let age = self.deliveries.as_mut()?.apply(copy, id, now)?;
-        self.sources.mark_copies(key, id, 0, 1 << copy & !self.plan.peers_of(key));
-        Some((copy, age))
+        if let Some(copy) = self.plan.copies.iter().position(is_meant) {
+            self.deliver(copy, key, id & !DERIVED, now);
+        }
+    }
+
+    fn deliver(&mut self, copy: usize, key: KeyId, id: u64, now: SimTime) {
+        if let Some(delay) = self.deliveries.as_mut().and_then(|deliveries| deliveries.apply(copy, id, now)) {
+            self.sources.mark_copies(key, id, 0, 1 << copy & !self.plan.peers_of(key));
+            self.delays.push((copy, delay));
+        }
+    }
+
+    /// Takes the first effects at copies since the last call: the index of the copy, and how long the write was owed.
+    pub fn take_delays(&mut self) -> impl Iterator<Item = (usize, SimDuration)> + '_ {
+        self.delays.drain(..)
     }
 
     /// Tells the copies what the sources of truth have stored and lost.

@@ -4,7 +4,7 @@ use super::WriteLedger;
 use crate::book::Applied;
 use crate::loss::{Incident, LossCause};
 use crate::nodes::Observed;
-use crate::plan::{Copying, Order, Places, Seat, place_of_feed, place_of_part};
+use crate::plan::{Copying, DerivedCopy, Order, Places, Seat, place_of_feed, place_of_part};
 use faultline_engine::custody::{Release, Report, Write};
 use faultline_engine::{NodeId, SimTime};
 use faultline_workload::holding::Holder;
@@ -51,13 +51,15 @@ impl WriteLedger {
                         book.count(actor, applied(write, 0, count));
                     }
                 }
+                self.dual_write(seat.part, write, now);
             }
             Report::Buffered { shard, write, merges } => self.buffered(node, shard, write, merges, now),
-            Report::Released { key, id, group, why } => {
-                let places = if group.is_some() {
-                    self.plan.feeds_from(seat.part, group)
-                } else {
-                    self.places_of(seat)
+            Report::Released { reading: Some((_, partition)), .. }
+                if !self.authorities.counts(seat.part, Some(partition), node) => {}
+            Report::Released { key, id, reading, why } => {
+                let places = match reading {
+                    Some((group, _)) => self.plan.feeds_from(seat.part, Some(group)),
+                    None => self.places_of(seat),
                 };
                 for (book, home) in Self::books_of(&self.plan, &mut self.sources, &mut self.mirrors, key) {
                     if home.route & places != 0 {
@@ -144,8 +146,8 @@ impl WriteLedger {
             let is_unclear = match () {
                 () if is_from_peer => self.sources.is_unsettled(key),
                 () if is_leader => {
-                    self.sources.store(home, applied)
-                        | self.authorities.is_misplaced(plan, seen, (store, node), key)
+                    self.sources.store(home, applied);
+                    self.authorities.is_misplaced(plan, seen, (store, node), key)
                 }
                 () if self.authorities.is_inherited(store, shard, node, applied.version) => {
                     self.sources.inherit(applied);
@@ -176,15 +178,31 @@ impl WriteLedger {
             let write = match copy.copying {
                 _ if copy.part != store => continue,
                 Copying::DerivedRows if write.id & DERIVED != 0 => write,
-                Copying::Rows if copy.kinds.has(plan.kind_of(key)) => {
+                Copying::Rows | Copying::DualWrite if copy.kinds.has(plan.kind_of(key)) => {
                     Write { id: write.id & !DERIVED, ..write }
                 }
                 _ => continue,
             };
             let Some(home) = &copy.home else { continue };
-            if book.store(home, Applied { write, ..applied }) && home.order == Order::Timestamp {
-                book.examine(home, key, self.authorities.tables(plan, seen, home, key), moved);
-            }
+            book.store(home, Applied { write, ..applied });
+        }
+        if is_leader {
+            self.dual_write(store, write, at);
+        }
+    }
+
+    /// A store has applied a write. If callers write to it besides the source of truth, nobody else reports that effect.
+    #[inline]
+    fn dual_write(&mut self, store: usize, Write { key, id, .. }: Write, now: SimTime) {
+        let (Some(deliveries), plan) = (&self.deliveries, &*self.plan) else { return };
+        let is_meant = |copy: &DerivedCopy| {
+            copy.part == store && copy.copying == Copying::DualWrite && copy.kinds.has(plan.kind_of(key))
+        };
+        let Some(copy) = plan.copies.iter().position(is_meant).filter(|_| id & DERIVED == 0) else { return };
+        // Every replica of a ring reports the same write.
+        let has_primary = plan.copies[copy].home.as_ref().is_some_and(|home| home.order == Order::Applied);
+        if has_primary || deliveries.applied_at(id) >> copy & 1 == 0 {
+            self.deliver(copy, key, id, now);
         }
     }
 

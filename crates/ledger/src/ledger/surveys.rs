@@ -6,7 +6,7 @@ use super::WriteLedger;
 use crate::book::{Book, Pins};
 use crate::loss::{Incident, LossCause};
 use crate::nodes::{Authorities, Observed};
-use crate::plan::{Home, Plan};
+use crate::plan::{Home, Order, Plan};
 use crate::survey::{Found, Survey, unread_on_disks};
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_workload::holding::{Custody, Held, Holder, Span};
@@ -16,8 +16,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// A survey is followed by a pause of this for each write and event that it has looked at, so that surveys stay a small part of a run.
 const PAUSE_PER_ITEM: SimDuration = SimDuration(20_000);
-/// An urgent doubt ends a pause that has at most this left. Surveys of a long backlog are too slow to take one for each.
-const PAUSE_SKIPPED_MAX: SimDuration = SimDuration::from_ms(100);
 /// A write that a message carries is looked for again after this, and then after twice as long each time.
 const RECHECK_FIRST: SimDuration = SimDuration::from_ms(1);
 const RECHECK_MAX: SimDuration = SimDuration::from_ms(64);
@@ -67,11 +65,6 @@ impl WriteLedger {
 
     #[inline]
     pub(super) fn schedule_doubts(&mut self, now: SimTime) {
-        if std::mem::take(&mut self.sources.accounts.is_urgent)
-            && self.schedule.earliest <= now + PAUSE_SKIPPED_MAX
-        {
-            self.schedule.hurry();
-        }
         let books = std::iter::once(&self.sources).chain(self.mirrors.iter().map(|(_, book)| book));
         if books.into_iter().any(|book| book.accounts.has_new_doubt)
             || self.deliveries.as_ref().is_some_and(|deliveries| deliveries.has_new_doubt)
@@ -92,6 +85,13 @@ impl WriteLedger {
         {
             self.compact(seen);
         }
+    }
+
+    /// Looks into the newest doubts without waiting for the end of a pause. It is called before a fault, which can erase what the
+    /// nodes held when a doubt began.
+    pub fn end_pause(&mut self, now: SimTime) {
+        self.schedule.hurry();
+        self.schedule_doubts(now);
     }
 
     /// Decides now what can be decided. At the end of a run, no loss is left for a later survey.
@@ -209,7 +209,14 @@ fn settle_row(
     book.find_holders(home, key, &found);
     // Replicas apply what was in flight without a report. A write that only now turns out to be gone was overwritten there.
     let incident = Incident { at: seen.world.now(), node, cause: LossCause::Overwritten };
-    book.examine(home, key, authorities.tables(plan, seen, home, key), incident);
+    let mut states = authorities.tables(plan, seen, home, key);
+    let is_hint = |found: &&Found| {
+        home.order == Order::Timestamp
+            && found.custody == Custody::Unapplied
+            && found.place & home.places() != 0
+    };
+    states.extend(survey.of_row(key).iter().filter(is_hint).map(|hint| hint.content));
+    book.examine(home, key, states, incident);
     book.find_holders(home, key, &found);
     if !book.conclude(home, key, &found, can_return) {
         book.accounts.doubted.remove(&key);

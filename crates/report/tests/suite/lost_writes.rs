@@ -94,6 +94,27 @@ fn a_write_that_a_copy_has_and_its_store_has_lost_breaks_the_agreement() {
 }
 
 #[test]
+fn a_second_store_is_judged_alike_whether_a_service_or_a_connector_writes_to_it() {
+    let judged = |writer: &str, wiped: Option<&str>| {
+        let parts = json!({"people": {"users": {}}, "app": {"service": {}}, "db": {"database": {}}, "second": {"database": {}}});
+        let wipe = |part: &str| json!({"at_ms": 4_000, "for_ms": 100, "do": {"crash": {"nodes": {"parts": [part]}, "disk_lost": true}}});
+        // With so few rows, all are written again before the run ends.
+        let report = report(&json!({
+            "version": 1, "name": "second", "title": "Second", "duration_ms": 40_000, "checks": {"promises": ["stores-agree"]},
+            "workload": {"rate_per_s": 40, "reads": 0, "keys": 3, "zipf_theta": 0}, "faults": Vec::from_iter(wiped.map(wipe)),
+            "clusters": [{"design": {"parts": parts, "wires": [["people", "app"], ["app", "db"], [writer, "second"]]}}],
+        }));
+        let copies = report.clusters[0].copies.clone().expect("the second store is a copy");
+        (report.checks[0].verdict, copies.missing > 100, copies.orphaned > 100)
+    };
+    for writer in ["app", "db"] {
+        assert_eq!(judged(writer, None), (Verdict::Kept, false, false), "{writer}");
+        assert_eq!(judged(writer, Some("second")), (Verdict::Broken, true, false), "{writer}");
+        assert_eq!(judged(writer, Some("db")), (Verdict::Broken, false, true), "{writer}");
+    }
+}
+
+#[test]
 fn repeated_writes_and_their_extra_effects_are_told_apart() {
     let report = report(&file("twice-count"));
     let copies = report.clusters[0].copies.as_ref().expect("it has a provider");

@@ -67,7 +67,7 @@ impl MySql {
             ctx.report(Report::Released {
                 key: *key,
                 id: cell.content.value,
-                group: None,
+                reading: None,
                 why: Release::RolledBack,
             });
         }

@@ -7,6 +7,8 @@ use faultline_test_worlds::seeds::Dice;
 use serde_json::{Value, json};
 
 pub const DURATION_MS: u32 = 14_000;
+/// When the clients of a counting ring are cut off.
+pub const QUIET_FROM_MS: u64 = 9_000;
 
 pub fn scenario(tree: &Value) -> Scenario {
     faultline_scenario::parse(&tree.to_string()).unwrap_or_else(|error| panic!("{error}\n{tree}"))
@@ -140,6 +142,39 @@ pub fn with_faults(seed: u64) -> Value {
     tree
 }
 
+/// The same with so many writes that the ledger forgets old ones while the faults last.
+pub fn busy(seed: u64) -> Value {
+    let mut tree = with_faults(seed);
+    tree["workload"]["rate_per_s"] = json!(400);
+    tree["workload"]["keys"] = json!(20);
+    tree
+}
+
+/// Clients that count in one row of a ring by reading and writing it, with one fault. In the end they are cut off, and the ring settles.
+pub fn counting_ring(seed: u64) -> Value {
+    let dice = &mut Dice(Stream::named(seed, Purpose::Protocol, "counting"));
+    let ring = json!({
+        "nodes": 3 + dice.below(3), "r": 1 + dice.below(2), "w": 1 + dice.below(2), "commit_log_sync": sync(dice), "start_ms": 200,
+        "sloppy_quorum": dice.one_in(2), "hinted_handoff": {}, "read_repair": "blocking", "gossip": {"interval_ms": 50},
+    });
+    let node = json!({"nodes": [format!("store-ring-{}", 1 + dice.below(3))]});
+    let fault = one_of(
+        dice,
+        [
+            json!({"partition": {"groups": [{"zones": ["a"]}, {"zones": ["b"]}]}}),
+            json!({"crash": {"nodes": node, "disk_lost": true}}),
+            json!({"pause": {"nodes": node}}),
+        ],
+    );
+    let quiet = json!({"partition": {"groups": [{"parts": ["people"]}, {"parts": ["store"]}]}});
+    json!({
+        "version": 1, "name": "drawn", "title": "Drawn", "seed": seed, "duration_ms": 20_000, "zones": ["a", "b"],
+        "workload": {"rate_per_s": 50 + dice.below(500), "reads": 0.1, "keys": 1, "counts": true},
+        "clusters": [{"design": {"parts": {"people": {"users": {}}, "store": {"ring": ring}}, "wires": [["people", "store"]]}}],
+        "faults": [{"at_ms": 2_000, "for_ms": one_of(dice, [json!(20), json!(3_000)]), "do": fault}, {"at_ms": QUIET_FROM_MS, "do": quiet}],
+    })
+}
+
 /// A design without faults, with a second service beside the first, and copies that one of them or the database feeds.
 pub fn with_copies(seed: u64) -> Value {
     let (mut tree, dice) = (design(seed), &mut Dice(Stream::named(seed, Purpose::Protocol, "copies")));
@@ -166,6 +201,11 @@ pub fn with_copies(seed: u64) -> Value {
         parts["mail"] =
             json!({"third_party": {"errors": 0, "calls_per_s": 1000, "latency": {"constant_ms": 20}}});
         wires.push(json!(["app", "mail"]));
+    }
+    if is_direct && parts["store"].get("cache").is_none() && dice.one_in(2) {
+        parts["second"] =
+            one_of(dice, [json!({"database": {}}), json!({"ring": {}}), json!({"object_store": {}})]);
+        wires.push(json!({"from": "app", "to": "second", "as": "ask"}));
     }
     design["wires"] = json!(wires);
     tree

@@ -16,8 +16,8 @@ fn lost(session: &Session) -> u64 {
 }
 
 /// Compares the ledger with the oracle, and returns how many writes were lost.
-fn compare(seed: u64) -> Result<u64, String> {
-    let tree = drawn::with_faults(seed);
+fn compare(tree: Value) -> Result<u64, String> {
+    let seed = &tree["seed"];
     let whole = run(&tree);
     let history: Vec<_> = whole.clusters()[0].history().collect();
     let (mut session, mut oracle) =
@@ -25,6 +25,7 @@ fn compare(seed: u64) -> Result<u64, String> {
     while session.step() {
         oracle.look(&session.clusters()[0]);
     }
+    oracle.look(&session.clusters()[0]);
     assert_eq!(
         (session.trace_hash(), lost(&session)),
         (whole.trace_hash(), lost(&whole)),
@@ -60,7 +61,11 @@ fn compare(seed: u64) -> Result<u64, String> {
 }
 
 fn agree_with_the_oracle(seeds: impl IntoIterator<Item = u64>) {
-    let (agreed, differed): (Vec<_>, Vec<_>) = seeds.into_iter().map(compare).partition(Result::is_ok);
+    agree_in(seeds.into_iter().map(drawn::with_faults));
+}
+
+fn agree_in(runs: impl Iterator<Item = Value>) {
+    let (agreed, differed): (Vec<_>, Vec<_>) = runs.map(compare).partition(Result::is_ok);
     let runs = agreed.len() as u64;
     let differed: Vec<String> = differed.into_iter().filter_map(Result::err).collect();
     assert!(differed.is_empty(), "{} runs differ:\n{}", differed.len(), differed.join("\n"));
@@ -83,10 +88,27 @@ fn a_log_that_drops_events_without_a_leader_or_just_before_a_crash_is_counted_ri
 
 #[test]
 fn a_loss_at_the_very_end_is_counted_also_step_by_step() {
-    let tree = drawn::with_faults(916);
-    let mut stepped = open(&tree);
-    while stepped.step() {}
-    assert_eq!((lost(&stepped), lost(&run(&tree))), (361, 361));
+    agree_with_the_oracle([916]);
+}
+
+#[test]
+fn a_write_that_is_sent_after_a_loss_does_not_take_it_back() {
+    agree_with_the_oracle([479]);
+}
+
+#[test]
+fn a_write_that_is_delivered_again_still_supersedes_what_it_superseded_the_first_time() {
+    agree_with_the_oracle([705, 866]);
+}
+
+#[test]
+fn writes_that_a_paused_ring_takes_all_at_once_are_counted_right() {
+    agree_with_the_oracle([1243, 1459, 2172]);
+}
+
+#[test]
+fn a_write_that_returns_with_a_former_primary_stays_lost() {
+    agree_with_the_oracle([824, 2014]);
 }
 
 #[test]
@@ -104,6 +126,13 @@ fn a_write_that_is_overtaken_is_lost_only_if_no_worker_has_it_until_the_next_wri
 fn the_ledger_counts_what_the_oracle_counts_in_thousands_of_runs() {
     let asked = seeds_asked_for();
     agree_with_the_oracle(asked.start..asked.start + (asked.end - asked.start) * 10);
+}
+
+#[test]
+#[ignore = "cargo xtask test --long seeds"]
+fn the_ledger_counts_what_the_oracle_counts_also_when_it_forgets_old_writes() {
+    let asked = seeds_asked_for();
+    agree_in((asked.start..asked.start + (asked.end - asked.start) / 2).map(drawn::busy));
 }
 
 /// What the ledger says of a run up to a time, without names.
@@ -189,6 +218,55 @@ fn lost_updates_of_a_ring_are_what_its_counter_lacks() {
         assert!((surviving..=surviving + 3).contains(&counted), "{versions}: {counted} for {balance:?}");
         assert_eq!(balance.lost > 100, versions == "last_write_wins", "{balance:?}");
     }
+}
+
+/// A counter includes exactly the additions that are not lost, and perhaps some whose outcome their clients never learned.
+fn lost_updates_are_what_the_counter_lacks(seeds: impl IntoIterator<Item = u64>) {
+    for seed in seeds {
+        let session = run(&drawn::counting_ring(seed));
+        let run = &session.clusters()[0];
+        let (balance, counted) =
+            (run.balance().unwrap(), run.row_left(0).unwrap().shown().content.number.unwrap() as u64);
+        let before_the_cut =
+            run.history().filter(|done| done.invoked < SimTime::from_ms(drawn::QUIET_FROM_MS));
+        let unknown =
+            before_the_cut.filter(|done| done.kind.is_write() && !done.outcome.is_ok()).count() as u64;
+        let surviving = balance.acknowledged - balance.lost;
+        assert!(
+            (surviving..=surviving + unknown).contains(&counted),
+            "seed {seed}: {counted} for {balance:?}, {unknown} unknown"
+        );
+        assert!(balance.lost > 0 && balance.waiting == 0, "seed {seed}: {balance:?}");
+    }
+}
+
+#[test]
+fn a_value_that_a_client_has_read_keeps_all_updates_that_it_includes() {
+    lost_updates_are_what_the_counter_lacks([7, 40]);
+}
+
+#[test]
+#[ignore = "cargo xtask test --long seeds"]
+fn lost_updates_are_what_the_counter_lacks_many() {
+    lost_updates_are_what_the_counter_lacks(seeds_asked_for());
+}
+
+#[test]
+fn forgetting_old_writes_does_not_change_which_were_overtaken() {
+    // Workers take the backlog of an unordered queue, so that late writes overtake some of those that the ledger could forget.
+    let parts = json!({
+        "people": {"users": {}}, "app": {"service": {}}, "queue": {"queue": {"ordered": false, "visibility_ms": 2_000}},
+        "workers": {"workers": {"nodes": 2, "start_ms": 200}}, "db": {"database": {}},
+    });
+    let wires =
+        json!([["people", "app"], ["app", "db"], ["app", "queue"], ["workers", "queue"], ["workers", "db"]]);
+    let kill = json!({"kill": {"nodes": {"parts": ["workers"]}}});
+    let faults =
+        json!([{"at_ms": 500, "for_ms": 1_000, "do": kill}, {"at_ms": 1_720, "for_ms": 100, "do": kill}]);
+    let mut tree =
+        of_design(parts, wires, json!({"rate_per_s": 400, "reads": 0, "keys": 30, "zipf_theta": 0}), faults);
+    (tree["duration_ms"], tree["seed"]) = (json!(4_500), json!(1));
+    assert!(compare(tree).unwrap() > 100);
 }
 
 #[test]

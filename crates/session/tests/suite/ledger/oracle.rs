@@ -5,12 +5,13 @@
 //! write that nobody has at that moment is left out for good, unless it turns up again itself. What is not alive at the end is lost.
 
 use faultline_check::history::Operation;
-use faultline_cluster::message::Image;
+use faultline_cluster::message::{Image, Record};
 use faultline_cluster::role::Role;
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::{NodeId, SimTime, World};
 use faultline_event_log::entries::{Entries, Offsets};
-use faultline_workload::operation::{KeyId, Versioned};
+use faultline_ring::commit_log::{Content, RingRecord};
+use faultline_workload::operation::{Cell, KeyId, Versioned};
 use std::collections::{BTreeMap, BTreeSet};
 
 type Writes = BTreeSet<u64>;
@@ -20,12 +21,24 @@ type Writes = BTreeSet<u64>;
 struct Sight {
     /// The states of the row that a store has, or would have after a failover.
     states: Vec<Versioned>,
+    /// Those of them that are only in a server's log, and may never be committed.
+    unapplied: Vec<Versioned>,
     /// Writes that a primary has applied since the last look, in order.
     applied: Vec<u64>,
+    /// What the nodes of a ring have appended to their commit logs last.
+    logged: Vec<Versioned>,
     /// Writes in logs, queues and workers, and the one in a cache that writes behind.
     buffered: Vec<u64>,
     merged: Option<u64>,
     is_ring: bool,
+}
+
+impl Sight {
+    fn in_tables(&self) -> impl Iterator<Item = &Versioned> {
+        let copies =
+            |states: &[Versioned], state: &Versioned| states.iter().filter(|other| *other == state).count();
+        self.states.iter().filter(move |state| copies(&self.states, state) > copies(&self.unapplied, state))
+    }
 }
 
 #[derive(Default)]
@@ -33,6 +46,8 @@ struct Row {
     last: Sight,
     stands_for: BTreeMap<u64, Writes>,
     merges: BTreeMap<u64, Writes>,
+    /// The writes that have been in a table.
+    committed: Writes,
     /// The order in which writes were first seen anywhere, and the versions that a ring gave them.
     rank: BTreeMap<u64, usize>,
     versions: BTreeMap<u64, u64>,
@@ -49,6 +64,9 @@ pub struct Oracle {
     /// By shard or partition: the highest epoch that anybody has led in, and who that was.
     leaders: BTreeMap<(&'static str, usize), (u64, NodeId)>,
     executed: BTreeMap<NodeId, u64>,
+    /// Writes that were lost, although they may have turned up again.
+    gone: Writes,
+    has_memory_primary: bool,
 }
 
 impl Oracle {
@@ -63,13 +81,21 @@ impl Oracle {
             coming,
             leaders: BTreeMap::new(),
             executed: BTreeMap::new(),
+            gone: Writes::new(),
+            has_memory_primary: false,
         }
     }
 
     pub fn look(&mut self, run: &ClusterRun) {
         let sights = self.sights(run.world());
+        let has_memory_primary = self.has_memory_primary;
         for (row, sight) in self.rows.iter_mut().zip(sights).filter(|(row, sight)| row.last != *sight) {
+            let before = if has_memory_primary { row.alive(&row.last) } else { Writes::new() };
             row.update(sight, &self.acknowledged, self.are_additions);
+            // Nothing brings a write to the primary of a memory store. It can only turn up again at another primary.
+            if has_memory_primary {
+                self.gone.extend(&before - &row.alive(&row.last));
+            }
         }
         // A ring acknowledges a write that no replica shows, if all had a later timestamp already.
         while let Some(write) = self.coming.pop_if(|write| write.completed <= Some(run.world().now())) {
@@ -85,7 +111,9 @@ impl Oracle {
         let alive: Vec<Writes> = self.rows.iter().map(|row| row.alive(&row.last)).collect();
         self.acknowledged
             .values()
-            .filter(|write| !alive[write.key as usize].contains(&write.id.0))
+            .filter(|write| {
+                !alive[write.key as usize].contains(&write.id.0) || self.gone.contains(&write.id.0)
+            })
             .copied()
             .collect()
     }
@@ -151,10 +179,12 @@ impl Oracle {
         }
         let leaders: BTreeMap<_, _> =
             leading.into_iter().map(|(group, nodes)| (group, self.leader(group, &nodes))).collect();
+        self.has_memory_primary = leaders.get(&("memory", 0)).is_some_and(Option::is_some);
         for node in world.node_ids() {
             let (body, leader) = (world.body(node), |group| leaders.get(&group).copied().flatten());
             let (disk, is_up) = (body.disk().image(), body.is_running());
             let counts = |group| leader(group).is_none_or(|leader| leader == node);
+            let mut unapplied: Vec<(KeyId, Cell)> = Vec::new();
             let mut show = |key: KeyId, state: Versioned| {
                 sights[key as usize].states.extend((state.value != 0).then_some(state))
             };
@@ -162,15 +192,15 @@ impl Oracle {
                 (Role::MySql(server), _) if is_up && counts(("sql", server.shard())) => {
                     keys.clone().for_each(|key| show(key, server.row(key).content));
                     let relayed = server.pending().filter(|_| !server.is_primary());
-                    relayed.flat_map(|entry| entry.rows()).for_each(|(key, cell)| show(key, cell.content));
+                    unapplied.extend(relayed.flat_map(|entry| entry.rows()));
                 }
                 (Role::MySql(server), Image::MySql(disk)) if !is_up && counts(("sql", server.shard())) => {
                     keys.clone().for_each(|key| show(key, disk.tables.row(key).content));
-                    let unapplied = disk
+                    let logged = disk
                         .raft
                         .iter()
                         .flat_map(|raft| raft.log.between(disk.position().sequence, u64::MAX));
-                    unapplied.flat_map(|entry| entry.rows()).for_each(|(key, cell)| show(key, cell.content));
+                    unapplied.extend(logged.flat_map(|entry| entry.rows()));
                 }
                 (Role::Ring(ring), _) if is_up => {
                     keys.clone().for_each(|key| show(key, ring.known(key).shown().content))
@@ -242,8 +272,20 @@ impl Oracle {
                 }
                 _ => {}
             }
+            for (key, cell) in unapplied {
+                sights[key as usize].states.push(cell.content);
+                sights[key as usize].unapplied.push(cell.content);
+            }
             match world.process(node) {
-                Role::Ring(_) => sights.iter_mut().for_each(|sight| sight.is_ring = true),
+                Role::Ring(_) => {
+                    sights.iter_mut().for_each(|sight| sight.is_ring = true);
+                    // A write that arrives after one with a later timestamp shows only in the commit log.
+                    if let Some(Record::Ring(RingRecord { key, content: Content::Row(row) })) =
+                        body.disk().records().last()
+                    {
+                        sights[*key as usize].logged.push(row.shown().content);
+                    }
+                }
                 // One event can commit several writes to a row, of which the table shows only the last.
                 Role::MySql(server) => {
                     let before = self.executed.insert(node, server.executed().sequence).unwrap_or(0);
@@ -285,7 +327,7 @@ impl Row {
         let stood_for = |write: &u64| {
             self.stands_for
                 .get(write)
-                .filter(|_| !self.are_additions)
+                .filter(|_| !self.are_additions && self.committed.contains(write))
                 .into_iter()
                 .flatten()
                 .copied()
@@ -337,7 +379,8 @@ impl Row {
                     && self.versions.get(&state.value).is_none_or(|version| *version < state.version)
             }
         };
-        let shown: Vec<Versioned> = sight.states.iter().filter(is_new).copied().collect();
+        let shown: Vec<Versioned> =
+            sight.states.iter().chain(&sight.logged).filter(is_new).copied().collect();
         let unseen = sight.applied.iter().filter(|write| {
             shown.iter().all(|state| state.value != **write) && !self.stands_for.contains_key(write)
         });
@@ -354,7 +397,9 @@ impl Row {
                         .get(other)
                         .is_none_or(|version| (*version, **other) < (state.version, state.value))
             };
-            let waiting = in_buffers.iter().filter(|other| !are_additions && self.rank[other] < rank);
+            let is_earlier =
+                |other: &&u64| self.rank[other] < rank || !sight.is_ring && self.versions.contains_key(other);
+            let waiting = in_buffers.iter().filter(|other| !are_additions && is_earlier(other));
             let merged = self.merges.get(&state.value).into_iter().flatten();
             let superseded = in_store.iter().filter(is_older).chain(waiting).chain(merged);
             let superseded =
@@ -367,6 +412,8 @@ impl Row {
             }
             in_store = if sight.is_ring { &in_store | &superseded } else { superseded };
         }
+        self.committed
+            .extend(sight.in_tables().map(|state| state.value).chain(sight.applied.iter().copied()));
         self.last = sight;
     }
 }
