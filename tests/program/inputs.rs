@@ -158,7 +158,7 @@ fn the_story_and_the_explanation_follow_the_promise_that_broke() {
     let cause = "The cause: the machine of db-mysql-1-1 is dead. Requests wait for it at app-service-";
     assert!(story.contains(cause), "{story}");
     let explained = out(&faultline(&["explain", &found]));
-    assert!(explained.starts_with("Shop broke its promise. At least 99 %"), "{explained}");
+    assert!(explained.starts_with("Shop broke its promise “At least 99 %"), "{explained}");
     assert_eq!(explained.matches(cause).count(), 1, "{explained}");
 }
 

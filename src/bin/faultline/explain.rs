@@ -156,7 +156,7 @@ fn list(out: &mut String, session: &Session, marks: &[Rc<Mark>], explained: usiz
         let run = &session.clusters()[usize::from(mark.cluster)];
         let _ = writeln!(
             out,
-            "{} {:>3}  {:>10}  {}: {} of {}",
+            "{} {:>3}  {:>10}  {}: {} (row {})",
             if at == explained { ">" } else { " " },
             at + 1,
             svg::seconds(mark.at_ns, 3),
