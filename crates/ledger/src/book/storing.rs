@@ -102,7 +102,7 @@ impl Book {
         let is_repeated = entry.version > 0 && entry.effect != Effect::Add && !entry.is_gone();
         let rescues =
             is_repeated || entry.doubt().is_some() && (entry.version > 0 || entry.marks.has(Marks::MERGED));
-        let rescues = rescues.then_some(entry.turn);
+        let rescues = rescues.then_some(if entry.version > 0 { entry.turn } else { 0 });
         record(entry, accounts, applied, is_of_copy);
         match home.order {
             Order::Timestamp if stamp < row.winner => {
@@ -188,7 +188,8 @@ fn record(entry: &mut Entry, accounts: &mut Accounts, applied: Applied, is_of_co
 }
 
 /// Makes a write the newest in its store. It supersedes those that wait before it. Writes that were sent after it was
-/// acknowledged are overtaken. If it comes again or was in doubt, `rescues` has its turn before: the writes that it stood for then are safe again.
+/// acknowledged are overtaken. If it comes again or was in doubt, `rescues` has its former turn, and the writes that it stood for
+/// then are safe again.
 #[inline]
 fn advance(row: &mut Row, accounts: &mut Accounts, place: usize, rescues: Option<Turn>, applied: Applied) {
     let overtakes = row.entries[place].acknowledged < row.last_invoked;
@@ -200,15 +201,18 @@ fn advance(row: &mut Row, accounts: &mut Accounts, place: usize, rescues: Option
     }
     let Some((head, earlier)) = row.entries[..row.stored].split_last_mut() else { return };
     row.has_exposed &= from > 0;
-    for entry in earlier.iter_mut().skip(from).filter(|entry| !entry.is_gone()) {
+    for (index, entry) in earlier.iter_mut().enumerate().skip(from).filter(|(_, entry)| !entry.is_gone()) {
         if entry.turn == 0 {
             entry.turn = head.turn;
         }
-        if entry.effect == Effect::Add && !entry.is_safe && rescues.is_none() {
+        // A buffer has merged it only with the writes that came before it.
+        let is_included =
+            rescues.is_some_and(|turn| (turn > 0 || index < place) && entry.was_superseded_in(turn));
+        if entry.effect == Effect::Add && !entry.is_safe && !is_included {
             entry.marks.set(Marks::PASSED_OVER, true);
         }
         match (head.supersedes(entry), entry.doubt()) {
-            (true, Some(_)) if rescues.is_some_and(|turn| entry.was_superseded_in(turn)) => {
+            (true, Some(_)) if is_included => {
                 accounts.clear(entry);
                 accounts.set_safe(entry, true);
             }

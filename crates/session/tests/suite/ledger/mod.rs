@@ -107,6 +107,11 @@ fn writes_that_a_paused_ring_takes_all_at_once_are_counted_right() {
 }
 
 #[test]
+fn a_merged_write_that_arrives_after_a_later_one_brings_those_that_it_includes() {
+    agree_with_the_oracle([2506]);
+}
+
+#[test]
 fn a_write_that_returns_with_a_former_primary_stays_lost() {
     agree_with_the_oracle([824, 2014]);
 }
