@@ -94,6 +94,12 @@ pub enum Report {
     Purged {
         key: Option<u32>,
     },
+    /// A service is about to write a sum that includes the value of the write `basis`. That is zero if the row had none.
+    Adds {
+        key: u32,
+        id: u64,
+        basis: u64,
+    },
     /// A service works on a write as a part of a request.
     Handles {
         request: u64,

@@ -135,11 +135,11 @@ fn misfit_under(
         Promise::Serializable | Promise::SnapshotIsolation if design.has_counters() => {
             Some(NoChecker(text!("promise.misfit.counters")))
         }
-        Promise::Serializable | Promise::SnapshotIsolation => workload
-            .requests
-            .values()
-            .all(|request| request.steps.len() < 2)
-            .then(|| CoversNothing(text!("promise.misfit.no-steps"))),
+        Promise::Serializable | Promise::SnapshotIsolation => {
+            let has_steps = workload.requests.values().any(|request| request.steps.len() > 1)
+                || design.kinds(workload).any(|data| design.adds_by_overwriting(data, workload));
+            (!has_steps).then(|| CoversNothing(text!("promise.misfit.no-steps")))
+        }
         Promise::TotalUnchanged => (!workload.data.values().any(|data| data.keeps_total))
             .then(|| CoversNothing(text!("promise.misfit.no-total"))),
         Promise::EachEffectOnce if design.parts_of(Kind::ThirdParty).next().is_some() => None,
@@ -236,7 +236,10 @@ impl Standing {
                 if lost == 0 && has_none {
                     return covers_nothing(text!("promise.found.no-write"));
                 }
-                counted(lost, |count| text!("promise.found.lost", count))
+                match run.writes_waiting().filter(|waiting| lost == 0 && *waiting > 0) {
+                    Some(count) => measured(0.0, false, text!("promise.found.lost-none-waiting", count)),
+                    None => counted(lost, |count| text!("promise.found.lost", count)),
+                }
             }
             Promise::Linearizable => linearizable(run),
             Promise::NeverOlderThan { ms } => {
@@ -269,6 +272,7 @@ impl Standing {
                 (CopiesReport { missing: missing @ 1.., .. }, _) => {
                     counted(missing, |count| text!("promise.found.copies-lack", count))
                 }
+                (_, 0) => measured(0.0, false, text!("promise.found.copies-complete").to_string()),
                 (_, diverged) => counted(diverged, |count| text!("promise.found.diverged", count)),
             },
             Promise::Serializable => isolated(run, Level::Serializable),

@@ -1,9 +1,11 @@
 //! Where each kind of data goes in a design: who is asked for it, which store has the last word on it, and who has derived copies.
 
-use crate::design::{Design, Wire};
+use crate::design::{Content, Design, Wire};
 use crate::kind::Kind;
 use crate::meaning::Meaning;
-use crate::schema::WorkloadSection;
+use crate::requests::programs;
+use crate::schema::{VersionsMode, WorkloadSection};
+use faultline_workload::program::{Instruction, Verb};
 use std::collections::BTreeSet;
 
 impl Design {
@@ -194,6 +196,21 @@ impl Design {
         let record = self.record_of(data).filter(|_| self.service().is_none());
         record.is_some_and(|record| self.callers_of(record).any(writes_behind))
             || (0..self.parts.len()).any(|part| self.published_to(part, data).is_some())
+    }
+
+    /// Whether requests add to rows of a kind in a store that cannot add. A service then reads the row and writes the sum, so
+    /// that additions can overwrite each other.
+    pub fn adds_by_overwriting(&self, data: &str, workload: &WorkloadSection) -> bool {
+        let overwrites = |store: usize| match &self.parts[store].content {
+            Content::Ring(ring) => ring.versions == VersionsMode::LastWriteWins,
+            content => matches!(content, Content::ObjectStore(_)),
+        };
+        let is_added_to = |instruction: &Instruction| {
+            let kind = instruction.row.and_then(|row| workload.kinds_of_data().nth(row.data));
+            instruction.verb == Verb::Add && (kind == Some(data) || self.has_own_kinds())
+        };
+        (self.is_written_later(data) || self.record_of(data).is_some_and(overwrites))
+            && programs(workload).any(|program| program.instructions.iter().any(is_added_to))
     }
 
     // The source of truth.

@@ -4,9 +4,11 @@ use super::Session;
 use faultline_cluster::resolve::Directory;
 use faultline_cluster::run::Bypass;
 use faultline_engine::FaultKind;
-use faultline_scenario::design::Design;
+use faultline_scenario::design::{Design, Wire};
 use faultline_scenario::error::UnknownName;
 use faultline_scenario::fault::FaultSpec;
+use faultline_scenario::kind::Kind;
+use faultline_scenario::meaning::Meaning;
 use faultline_scenario::names::Post;
 use faultline_scenario::script::Action;
 use faultline_texts::text;
@@ -51,6 +53,10 @@ pub fn warnings(session: &Session) -> Vec<String> {
             let is_of_raft = matches!(fault, FaultSpec::RemoveVoter { .. });
             warnings.push(text!("said.useless_fault.order", fault = fault.describe(), is_of_raft));
         }
+        let mut designs = session.clusters().iter().map(|run| &run.blueprint().design);
+        if matches!(fault, FaultSpec::Poison { .. }) && designs.all(has_only_captured_events) {
+            warnings.push(text!("said.useless_fault.poison", fault = fault.describe()));
+        }
         let named = fault.selectors().into_iter().flat_map(|selector| &selector.nodes);
         for name in named.filter(|name| !known.contains(name)) {
             let mut unknown = UnknownName::new("node", name, servers.iter().copied().cloned().collect());
@@ -65,17 +71,71 @@ pub fn warnings(session: &Session) -> Vec<String> {
     for run in session.clusters().iter().filter(|_| workload.reads < 1.0 || !workload.requests.is_empty()) {
         let design = &run.blueprint().design;
         for Bypass { copy, takers, is_complete, .. } in run.bypasses(workload) {
+            let is_shared = |queue: usize| design.readers(queue).count() > 1;
+            let competes = design.parts_of(Kind::Queue).any(is_shared);
             let takers: Vec<&str> = takers.iter().map(|part| design.parts[*part].key.as_str()).collect();
             let (copy, takers) = (&design.parts[copy].key, takers.join(", "));
-            warnings.push(text!("said.bypassed", design = design.name, copy, takers, is_complete));
+            warnings.push(match competes && !is_complete {
+                true => text!("said.bypassed.queue", design = design.name, copy, takers),
+                false => text!("said.bypassed", design = design.name, copy, takers, is_complete),
+            });
         }
+        warnings.extend(not_passed_on(design));
     }
     warnings
 }
 
+/// Names the parts behind a connector that miss writes, because their database gets these from another one or from workers.
+fn not_passed_on(design: &Design) -> Vec<String> {
+    let is_made = |wire: &&Wire| matches!(wire.meaning, Meaning::Replicates | Meaning::Derives);
+    let warning = |made: &Wire| {
+        let key = |part: usize| design.parts[part].key.as_str();
+        let is_fed_too =
+            |part: usize| part == made.from || design.called_by(made.from).any(|wire| wire.to == part);
+        let behind = design
+            .called_by(made.to)
+            .filter(|wire| wire.meaning != Meaning::Invalidates && !is_fed_too(wire.to));
+        let parts = Vec::from_iter(behind.map(|wire| key(wire.to))).join(", ");
+        (!parts.is_empty()).then(|| {
+            text!(
+                "said.not-passed-on",
+                design = design.name,
+                parts,
+                store = key(made.to),
+                writer = key(made.from)
+            )
+        })
+    };
+    design
+        .wires
+        .iter()
+        .filter(is_made)
+        .filter(|wire| design.has_connector(wire.to))
+        .filter_map(warning)
+        .collect()
+}
+
+/// Whether all events of a design are made of committed rows, so that no user can send a malformed one.
+fn has_only_captured_events(design: &Design) -> bool {
+    let mut writers = design.wires.iter().filter(|wire| design.kind_of(wire.to).is_channel());
+    design.service().is_none() && !writers.any(|wire| design.kind_of(wire.from) == Kind::Service)
+}
+
 /// Names the parts that are wired, and that no request can get to.
 fn unreached(design: &Design) -> Option<String> {
-    let reached = design.reached();
+    let mut reached = design.reached();
+    // What a connector does not pass on has a warning of its own.
+    let behind_connectors: Vec<usize> = design
+        .wires
+        .iter()
+        .filter(|wire| {
+            design.has_connector(wire.from)
+                && reached.contains(&wire.from)
+                && wire.meaning != Meaning::Invalidates
+        })
+        .map(|wire| wire.to)
+        .collect();
+    reached.extend(behind_connectors);
     let is_wired = |part: &usize| design.wires.iter().any(|wire| wire.from == *part || wire.to == *part);
     let idle = (0..design.parts.len()).filter(|part| !reached.contains(part)).filter(is_wired);
     let parts: Vec<&str> = idle.map(|part| design.parts[part].key.as_str()).collect();

@@ -43,7 +43,11 @@ pub(crate) fn ledger_plan(scenario: &Scenario, blueprint: &Blueprint, world: &Wo
     let home = |flow: &Flow| {
         let stores = design.sources_of(flow.data);
         let route = flow.route_to(stores.iter().fold(0, |places, store| places | place_of_part(*store)));
-        home(design, stores, route, reads_before_writing)
+        let home = home(design, stores, route, reads_before_writing);
+        match design.adds_by_overwriting(flow.data, &scenario.workload) {
+            true => Home { order: Order::ReadModifyWrite, ..home },
+            false => home,
+        }
     };
     let copies = derived_copies(&flows);
     let owed = |part: usize| {

@@ -259,8 +259,8 @@ impl Watcher {
             }
             Output::Front(FrontEvent::Taken { key, content }) => self.recorder.taken(key, content),
             Output::Front(FrontEvent::Logged { key, content }) => self.recorder.logged(key, content),
-            Output::Front(FrontEvent::BuildsUpon { id, seen, .. }) => {
-                self.writes.iter_mut().for_each(|writes| writes.ledger.has_seen(id.0, seen, now));
+            Output::Front(FrontEvent::BuildsUpon { id, key, seen }) => {
+                self.writes.iter_mut().for_each(|writes| writes.ledger.has_seen(key, id.0, seen, now));
             }
             // The ledger hears of these by reports.
             Output::Front(FrontEvent::Stored { .. } | FrontEvent::Captured { .. }) => {}

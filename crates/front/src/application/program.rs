@@ -11,6 +11,7 @@ use super::{Application, Step};
 use crate::message::{FrontEvent, FrontHost, FrontTimer};
 use crate::settings::Semantics;
 use faultline_call::retry::{Verdict, backoff, judge};
+use faultline_engine::custody::Report;
 use faultline_engine::{Context, NodeId, SimDuration};
 use faultline_workload::operation::{
     Cause, KeyId, Number, Operand, OperationId, OperationKind, Outcome, Precondition, Request, Response,
@@ -277,6 +278,10 @@ impl Application {
         if execution.program.is_saga && request.is_write() && !execution.saga.is_logged {
             self.log_saga(id, ctx);
             return true;
+        }
+        let is_addition = execution.instruction().is_some_and(|instruction| instruction.verb == Verb::Add);
+        if is_addition && request.kind == OperationKind::Write && semantics == Semantics::Overwrites {
+            ctx.report(Report::Adds { key: request.key, id: request.value, basis: request.after });
         }
         let request = match &mut execution.open {
             Some(open) if semantics == Semantics::Database => open.enlist(request),

@@ -15,6 +15,8 @@ impl Book {
     /// A client is about to write a value that builds upon one that it has read: the first of these, or a further sibling.
     pub fn builds_upon(&mut self, key: KeyId, id: u64, basis: u64, is_first: bool, now: SimTime) {
         let known = self.row(key).and_then(|row| row.position(id));
+        // A batch that adds to a row twice builds upon its own first write, which no store has yet.
+        let inherited = self.intents.get(&basis).map(|intent| intent.bases.clone()).unwrap_or_default();
         let bases = match known.zip(self.rows.get_mut(key as usize).and_then(Option::as_mut)) {
             // An earlier attempt was refused after a replica had seen it.
             Some((place, row)) => &mut std::rc::Rc::make_mut(row).entries[place].extra_mut().bases,
@@ -24,6 +26,7 @@ impl Book {
             bases.clear();
         }
         bases.push(basis);
+        bases.extend(inherited);
     }
 
     /// A request is about to write a row in which it has seen this.

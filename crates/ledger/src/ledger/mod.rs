@@ -89,8 +89,11 @@ impl WriteLedger {
     }
 
     /// A request is about to write a row in which it has seen this.
-    pub fn has_seen(&mut self, id: u64, seen: Versioned, now: SimTime) {
-        self.sources.has_seen(id, seen, now);
+    pub fn has_seen(&mut self, key: KeyId, id: u64, seen: Versioned, now: SimTime) {
+        match self.plan.home_of(key).order.builds_upon_reads() {
+            true => self.sources.builds_upon(key, id, seen.value, true, now),
+            false => self.sources.has_seen(id, seen, now),
+        }
     }
 
     /// A write has taken effect in a part, as that part or the one that wrote it says.

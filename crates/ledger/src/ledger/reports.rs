@@ -70,6 +70,10 @@ impl WriteLedger {
                     .iter_mut()
                     .for_each(|deliveries| deliveries.release(&self.plan, id & !DERIVED, places));
             }
+            Report::Adds { key, id, basis } if self.plan.home_of(key).order.builds_upon_reads() => {
+                self.sources.builds_upon(key, id, basis, true, now);
+            }
+            Report::Adds { .. } => {}
             Report::Handles { request, write } => {
                 if let Some(deliveries) = &mut self.deliveries {
                     deliveries.handle(node, request, write.id & !DERIVED);

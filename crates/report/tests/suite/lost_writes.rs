@@ -220,3 +220,62 @@ fn a_kept_promise_about_effects_names_the_writes_that_still_wait() {
     let said = report.checks[0].to_string();
     assert!(waiting > 50 && said.contains(&format!("{waiting} are still on their way")), "{said}");
 }
+
+#[test]
+fn a_single_addition_that_takes_a_read_and_a_write_can_break_serializability() {
+    let judged = |store: Value| {
+        verdicts(&report(&json!({
+            "version": 1, "name": "likes", "title": "Likes", "duration_ms": 2_000,
+            "checks": {"promises": ["no-acknowledged-write-lost", "serializable"]},
+            "workload": {"rate_per_s": 200, "keys": 1, "data": {"likes": {"initial": 0}}, "requests": {"like": {"steps": ["add 1 to likes"]}}},
+            "clusters": [{"design": {"parts": {"people": {"users": {}}, "app": {"service": {}}, "store": store}, "wires": [["people", "app"], ["app", "store"]]}}],
+        })))
+    };
+    assert_eq!(judged(json!({"ring": {}})), [Verdict::Broken; 2]);
+    assert_eq!(judged(json!({"database": {}})), [Verdict::Kept; 2]);
+}
+
+#[test]
+fn a_copy_or_a_fault_that_the_wires_leave_out_gets_a_warning_with_the_reason() {
+    let warned = |more_parts: Value, more_wires: Value, faults: Value| {
+        let mut parts = json!({"people": {"users": {}}, "app": {"service": {}}, "db": {"database": {}}, "second": {"database": {}}});
+        parts.as_object_mut().unwrap().extend(more_parts.as_object().unwrap().clone());
+        let wires =
+            [&[json!(["people", "app"]), json!(["app", "db"])], &more_wires.as_array().unwrap()[..]].concat();
+        let tree = json!({
+            "version": 1, "name": "own", "title": "Own", "duration_ms": 100, "workload": {}, "faults": faults,
+            "clusters": [{"design": {"parts": parts, "wires": wires}}],
+        });
+        warnings(&runs::run(runs::scenario(&tree)))
+    };
+    let is_only = |warnings: Vec<String>, words: &str| {
+        assert!(matches!(&warnings[..], [only] if only.contains(words)), "{warnings:?}")
+    };
+    let index = json!({"index": {"search_index": {}}});
+    is_only(
+        warned(index.clone(), json!([["db", "second"], ["second", "index"]]), json!([])),
+        "the rows that db writes to second do not get to index",
+    );
+    assert_eq!(warned(index, json!([["db", "second"], ["db", "index"]]), json!([])), [""; 0]);
+    let readers = json!({"queue": {"queue": {}}, "one": {"workers": {}}, "other": {"workers": {}}, "mail": {"third_party": {}}});
+    let competing =
+        json!([["db", "queue"], ["one", "queue"], ["one", "second"], ["other", "queue"], ["other", "mail"]]);
+    is_only(warned(readers, competing, json!([])), "A queue gives each write to only one");
+    let poison = json!([{"at_ms": 10, "do": {"poison": {"share": 1}}}]);
+    let captured = json!([["db", "log"], ["workers", "log"], ["workers", "second"]]);
+    is_only(
+        warned(json!({"log": {"event_log": {}}, "workers": {"workers": {}}}), captured, poison),
+        "never malformed",
+    );
+}
+
+#[test]
+fn a_kept_promise_about_lost_writes_names_those_that_still_wait() {
+    let mut tree = file("later-write");
+    tree["duration_ms"] = json!(4_000);
+    let report = report(&tree);
+    let waiting = report.clusters[0].ledger.as_ref().expect("it has a ledger").waiting;
+    assert!(waiting > 10 && report.checks[0].kept, "{waiting} wait");
+    let said = serde_json::to_string(&report.checks[0]).unwrap();
+    assert!(said.contains(&format!("and {waiting} are not in the store")), "{said}");
+}

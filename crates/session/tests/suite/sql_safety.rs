@@ -108,7 +108,7 @@ fn check_moment(run: &ClusterRun) -> Result<(), String> {
 
 /// The proxies here repeat writes of unknown outcome. A delayed attempt can then overwrite later writes, which no replication
 /// prevents. Such a loss is left out only if a binlog has the repeated write twice.
-fn lost_by_replication(run: &ClusterRun) -> Vec<Loss> {
+pub fn lost_by_replication(run: &ClusterRun) -> Vec<Loss> {
     let is_logged_twice = |id: u64| {
         run.world().node_ids().filter_map(|node| run.world().process(node).as_mysql()).any(|server| {
             let entries = (1..=server.executed().sequence).filter_map(|sequence| server.logged(sequence));

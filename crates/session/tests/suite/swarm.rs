@@ -484,9 +484,9 @@ fn run_scenario(seed: u64, scenario: Scenario, groups: &mut Groups) -> Result<u6
         match run.kind() {
             "sharded_sql" => {
                 replicas_hold_what_the_primary_holds(run, keys)?;
-                let lost = run.lost_acknowledged_writes();
-                if lost > 0 && run.blueprint().design.sql().is_some_and(SqlSection::has_raft) {
-                    return Err(format!("{lost} acknowledged writes are lost"));
+                let lost = crate::sql_safety::lost_by_replication(run);
+                if !lost.is_empty() && run.blueprint().design.sql().is_some_and(SqlSection::has_raft) {
+                    return Err(format!("acknowledged writes are lost: {lost:?}"));
                 }
             }
             _ => {

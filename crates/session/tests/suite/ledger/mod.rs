@@ -331,3 +331,40 @@ fn the_memory_of_the_ledger_does_not_grow_with_the_length_of_a_run() {
         );
     }
 }
+
+#[test]
+fn additions_that_a_service_works_out_are_lost_if_the_row_lacks_them() {
+    let direct = json!([["people", "app"], ["app", "store"]]);
+    let queued = json!([
+        ["people", "app"],
+        ["app", "store"],
+        ["app", "queue"],
+        ["workers", "queue"],
+        ["workers", "store"]
+    ]);
+    let (alone, batched) = (json!(["add 1 to likes"]), json!(["begin", "add 1 to likes", "commit"]));
+    for (store, wires, steps, loses) in [
+        (json!({"ring": {}}), &direct, &alone, true),
+        (json!({"ring": {}}), &direct, &batched, true),
+        (json!({"object_store": {}}), &direct, &alone, true),
+        (json!({"database": {}}), &queued, &alone, true),
+        (json!({"database": {}}), &direct, &alone, false),
+        (json!({"cache": {}}), &direct, &alone, false),
+    ] {
+        let mut parts = json!({"people": {"users": {}}, "app": {"service": {}}, "store": store});
+        if wires == &queued {
+            (parts["queue"], parts["workers"]) = (json!({"queue": {}}), json!({"workers": {}}));
+        }
+        let workload = json!({"rate_per_s": 150, "keys": 1, "data": {"likes": {"initial": 0}}, "requests": {"like": {"steps": steps}}});
+        let quiet = json!([{"at_ms": 9_000, "do": {"partition": {"groups": [{"parts": ["people"]}, {"parts": ["app"]}]}}}]);
+        let mut tree = of_design(parts, wires.clone(), workload, quiet);
+        tree["duration_ms"] = json!(12_000);
+        let session = run(&tree);
+        let run = &session.clusters()[0];
+        let (balance, counted) = (run.balance().unwrap(), run.final_value(0).unwrap() as u64);
+        // The cut leaves the outcome of the last few additions unknown.
+        let surviving = balance.acknowledged - balance.lost;
+        assert!((surviving..=surviving + 3).contains(&counted), "{store} {steps}: {counted} for {balance:?}");
+        assert_eq!(balance.lost > 50, loses, "{store} {steps}: {balance:?}");
+    }
+}
