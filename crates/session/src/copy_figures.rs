@@ -17,13 +17,15 @@ pub struct CopyFigures {
     /// Writes that took effect in a copy, and that the source of truth has lost.
     pub orphaned: u64,
     pub conflicts: u64,
+    /// Rows whose value in a copy differs from the source of truth. They are compared only when the run is over.
+    #[serde(default)]
+    pub diverged_rows: u64,
     /// Of the slowest copy.
     pub age_ms_p99: Option<f64>,
 }
 
 impl CopyFigures {
-    /// While a run goes on, what is missing is as old as the last audit.
-    pub(super) fn of(run: &ClusterRun) -> Option<CopyFigures> {
+    pub(super) fn of(run: &ClusterRun, is_over: bool) -> Option<CopyFigures> {
         let copies = run.copies();
         let providers =
             || copies.iter().filter(|copy| run.blueprint().design.kind_of(copy.part) == Kind::ThirdParty);
@@ -34,46 +36,53 @@ impl CopyFigures {
             repeated: providers().map(|copy| copy.repeated).sum(),
             orphaned: copies.iter().map(|copy| copy.orphaned).sum(),
             conflicts: run.conflicts(),
+            diverged_rows: is_over.then(|| run.diverged_rows()).flatten().unwrap_or(0),
             age_ms_p99: copies.iter().filter_map(|copy| copy.age_ms_p99).reduce(f64::max),
         })
     }
 
     /// The gravest that is wrong: in a few words, as a sentence, and what helps.
     pub fn wrong(&self) -> Option<(String, String, &'static str)> {
-        Some(match *self {
-            CopyFigures { repeated: count @ 1.., effects_twice, .. } => {
-                let count = whole(count);
-                (
-                    text!("copies.twice", count),
-                    text!("copies.twice.ending", count, extra = whole(effects_twice)),
-                    text!("copies.twice.remedy"),
-                )
-            }
-            CopyFigures { conflicts: count @ 1.., .. } => {
-                let count = whole(count);
-                (
-                    text!("copies.conflicts", count),
-                    text!("copies.conflicts.ending", count),
-                    text!("copies.conflicts.remedy"),
-                )
-            }
-            CopyFigures { orphaned: count @ 1.., .. } => {
-                let count = whole(count);
-                (
-                    text!("copies.orphaned", count),
-                    text!("copies.orphaned.ending", count),
-                    text!("copies.orphaned.remedy"),
-                )
-            }
-            CopyFigures { missing: count @ 1.., .. } => {
-                let count = whole(count);
-                (
-                    text!("copies.missing", count),
-                    text!("copies.missing.ending", count),
-                    text!("copies.missing.remedy"),
-                )
-            }
-            _ => return None,
-        })
+        self.all_wrong().next()
+    }
+
+    /// The same for all that is wrong, the gravest first.
+    pub(super) fn all_wrong(&self) -> impl Iterator<Item = (String, String, &'static str)> {
+        let shown = |count: u64| (count > 0).then(|| whole(count));
+        let repeated = shown(self.repeated).map(|count| {
+            let sentence = text!("copies.twice.ending", count, extra = whole(self.effects_twice));
+            (text!("copies.twice", count), sentence, text!("copies.twice.remedy"))
+        });
+        let conflicts = shown(self.conflicts).map(|count| {
+            (
+                text!("copies.conflicts", count),
+                text!("copies.conflicts.ending", count),
+                text!("copies.conflicts.remedy"),
+            )
+        });
+        let orphaned = shown(self.orphaned).map(|count| {
+            (
+                text!("copies.orphaned", count),
+                text!("copies.orphaned.ending", count),
+                text!("copies.orphaned.remedy"),
+            )
+        });
+        let missing = shown(self.missing).map(|count| {
+            (
+                text!("copies.missing", count),
+                text!("copies.missing.ending", count),
+                text!("copies.missing.remedy"),
+            )
+        });
+        // Rows also differ as a consequence of each of these.
+        let is_explained = self.conflicts + self.orphaned + self.missing > 0;
+        let diverged = shown(self.diverged_rows).filter(|_| !is_explained).map(|count| {
+            (
+                text!("copies.diverged", count),
+                text!("copies.diverged.ending", count),
+                text!("copies.diverged.remedy"),
+            )
+        });
+        [repeated, conflicts, orphaned, missing, diverged].into_iter().flatten()
     }
 }

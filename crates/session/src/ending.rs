@@ -150,6 +150,13 @@ pub fn inconsistency(figures: &Figures) -> Option<(String, String, &'static str)
     figures.transactions.and_then(|transactions| transactions.wrong()).or_else(|| figures.copies?.wrong())
 }
 
+/// A sentence for what is wrong with its transactions, and one for each thing that is wrong with its copies.
+fn inconsistencies(figures: &Figures) -> impl Iterator<Item = String> + '_ {
+    let of_transactions = figures.transactions.and_then(|transactions| transactions.wrong());
+    let of_copies = figures.copies.iter().flat_map(|copies| copies.all_wrong());
+    of_transactions.into_iter().chain(of_copies).map(|(_, sentence, _)| sentence)
+}
+
 fn wrong(figures: &Figures) -> Wrong {
     match () {
         () if lost(figures) > 0 => Wrong::Lost,
@@ -177,11 +184,12 @@ fn sentence(figures: &Figures, wrong: Wrong) -> String {
                 Some(views) => views.sentences(),
                 None => text!("ending.lost-writes", writes = whole(lost(figures))),
             };
-            lost + &failed_too()
+            Vec::from_iter([lost].into_iter().chain(inconsistencies(figures))).join(" ") + &failed_too()
         }
-        Wrong::Inconsistent => {
+        Wrong::Inconsistent if figures.views.is_some() => {
             inconsistency(figures).map(|(_, sentence, _)| sentence).unwrap_or_default() + &failed_too()
         }
+        Wrong::Inconsistent => Vec::from_iter(inconsistencies(figures)).join(" ") + &failed_too(),
         Wrong::Failed if figures.checked == Checked::Nothing => failed_too().trim_start().to_string(),
         Wrong::Failed => text!("ending.failed", share),
         _ if figures.checked == Checked::Nothing => match failed {
@@ -192,7 +200,10 @@ fn sentence(figures: &Figures, wrong: Wrong) -> String {
         Wrong::Old | Wrong::Behind | Wrong::Rejected | Wrong::Nothing => good(failed),
     };
     if let Some((cause, _)) = figures.root_cause.as_ref().filter(|_| !is_answered(figures)) {
-        said += &text!("ending.cause", cause);
+        said += &match wrong {
+            Wrong::Lost | Wrong::Inconsistent => text!("ending.cause-of-failures", cause),
+            _ => text!("ending.cause", cause),
+        };
     }
     if figures.checked != Checked::All {
         said += &text!("ending.unchecked", is_part = figures.checked == Checked::Part);
@@ -200,8 +211,12 @@ fn sentence(figures: &Figures, wrong: Wrong) -> String {
     if figures.rejected > 0 {
         said += &text!("ending.rejected", share = self::share(figures.rejected, ended(figures)));
     }
-    if let Some(writes) = figures.writes_waiting.filter(|_| figures.has_backlog) {
-        said += &text!("ending.waiting", writes = whole(writes));
+    let if_behind =
+        |waiting: Option<u64>| waiting.filter(|waiting| figures.has_backlog && *waiting > 0).map(whole);
+    if let Some(writes) = if_behind(figures.writes_waiting) {
+        said += &text!("ending.waiting", writes);
+    } else if let Some(writes) = if_behind(figures.copies.map(|copies| copies.waiting)) {
+        said += &text!("ending.waiting-for-copies", writes);
     }
     said
 }

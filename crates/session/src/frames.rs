@@ -154,7 +154,7 @@ fn figures(session: &Session, run: &ClusterRun) -> Figures {
         lost_acknowledged_writes: summary.lost_acknowledged_writes,
         transactions: TransactionFigures::of(run, over),
         overwritten_unseen: run.recorder().lost_at_birth.last_write_wins,
-        copies: CopyFigures::of(run),
+        copies: CopyFigures::of(run, over),
         writes_waiting: run.writes_waiting(),
         loss_advice: super::loss_words::advice(run).map(String::from),
         has_backlog: !run.backlogs(now).is_empty(),

@@ -243,7 +243,7 @@ fn a_copy_or_a_fault_that_the_wires_leave_out_gets_a_warning_with_the_reason() {
         let wires =
             [&[json!(["people", "app"]), json!(["app", "db"])], &more_wires.as_array().unwrap()[..]].concat();
         let tree = json!({
-            "version": 1, "name": "own", "title": "Own", "duration_ms": 100, "workload": {}, "faults": faults,
+            "version": 1, "name": "own", "title": "Own", "duration_ms": 100, "workload": {"rate_per_s": 10}, "faults": faults,
             "clusters": [{"design": {"parts": parts, "wires": wires}}],
         });
         warnings(&runs::run(runs::scenario(&tree)))
@@ -276,6 +276,6 @@ fn a_kept_promise_about_lost_writes_names_those_that_still_wait() {
     let report = report(&tree);
     let waiting = report.clusters[0].ledger.as_ref().expect("it has a ledger").waiting;
     assert!(waiting > 10 && report.checks[0].kept, "{waiting} wait");
-    let said = serde_json::to_string(&report.checks[0]).unwrap();
+    let said = report.checks[0].to_string();
     assert!(said.contains(&format!("and {waiting} are not in the store")), "{said}");
 }

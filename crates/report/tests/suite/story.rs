@@ -3,6 +3,7 @@
 use faultline_content::presets;
 use faultline_engine::SimTime;
 use faultline_session::Session;
+use faultline_session::copy_figures::CopyFigures;
 use faultline_session::ending::ending;
 use faultline_session::frame::{Figures, Line, NARRATION_MAX, Severity};
 use faultline_session::frames::ending_of;
@@ -192,14 +193,36 @@ fn a_run_ends_with_what_it_lost_and_one_thing_to_try() {
 
     let twice = Figures {
         lost_acknowledged_writes: 0,
-        copies: Some(faultline_session::copy_figures::CopyFigures { effects_twice: 5, ..Default::default() }),
+        copies: Some(CopyFigures {
+            repeated: 3,
+            effects_twice: 5,
+            missing: 77,
+            diverged_rows: 9,
+            ..Default::default()
+        }),
         root_cause: Some(("It is full.".to_string(), String::new())),
         ..worse.clone()
     };
     let said = &ending([("A", "design", &twice)].into_iter()).designs[0].sentence;
     assert!(
-        said.ends_with("failed or got no answer. The cause: It is full."),
+        said.ends_with("failed or got no answer. The cause of these failures: It is full."),
         "it is the cause of the failures: {said}"
+    );
+    assert!(said.contains("on 3 writes") && said.contains("lack 77") && !said.contains("9 rows"), "{said}");
+
+    let of_copies = |copies: CopyFigures, has_backlog: bool| {
+        let figures = Figures { copies: Some(copies), has_backlog, ..all_well.clone() };
+        let came = ending([("A", "design", &figures)].into_iter()).designs.remove(0);
+        assert!(!came.is_good, "{came:?}");
+        came.sentence
+    };
+    assert!(
+        of_copies(CopyFigures { diverged_rows: 1, ..Default::default() }, false)
+            .contains("1 row has another value")
+    );
+    assert!(
+        of_copies(CopyFigures { waiting: 330, ..Default::default() }, true)
+            .contains("**330** writes are still waiting")
     );
 
     let unasked = ending([("A", "design", &Figures::default())].into_iter());
