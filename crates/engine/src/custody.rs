@@ -100,6 +100,11 @@ pub enum Report {
         id: u64,
         basis: u64,
     },
+    /// A batch has dropped a later write to a row, because this earlier one wins the tie of their timestamps.
+    WinsTie {
+        id: u64,
+        is_delete: bool,
+    },
     /// A service works on a write as a part of a request.
     Handles {
         request: u64,

@@ -287,6 +287,9 @@ impl Application {
             Some(open) if semantics == Semantics::Database => open.enlist(request),
             Some(open) if request.is_write() => {
                 let written = open.buffer(request);
+                if written.value != request.value {
+                    ctx.report(Report::WinsTie { id: written.value, is_delete: written.number.is_none() });
+                }
                 execution.seen.push((request.key, written));
                 return false;
             }

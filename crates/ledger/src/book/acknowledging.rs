@@ -16,7 +16,9 @@ impl Book {
     pub fn builds_upon(&mut self, key: KeyId, id: u64, basis: u64, is_first: bool, now: SimTime) {
         let known = self.row(key).and_then(|row| row.position(id));
         // A batch that adds to a row twice builds upon its own first write, which no store has yet.
-        let inherited = self.intents.get(&basis).map(|intent| intent.bases.clone()).unwrap_or_default();
+        let Intent { bases: inherited, displaces, .. } =
+            self.intents.get(&basis).cloned().unwrap_or_default();
+        displaces.into_iter().for_each(|cause| self.wins_tie(id, cause, now));
         let bases = match known.zip(self.rows.get_mut(key as usize).and_then(Option::as_mut)) {
             // An earlier attempt was refused after a replica had seen it.
             Some((place, row)) => &mut std::rc::Rc::make_mut(row).entries[place].extra_mut().bases,
@@ -31,7 +33,12 @@ impl Book {
 
     /// A request is about to write a row in which it has seen this.
     pub fn has_seen(&mut self, id: u64, seen: Versioned, now: SimTime) {
-        self.intents.insert(id, Intent { at: now, bases: Vec::new(), seen: Some(seen) });
+        self.intents.insert(id, Intent { at: now, seen: Some(seen), ..Intent::default() });
+    }
+
+    /// A write that is about to be sent has taken the place of a later one in its batch.
+    pub fn wins_tie(&mut self, id: u64, cause: LossCause, now: SimTime) {
+        self.intents.entry(id).or_insert(Intent { at: now, ..Intent::default() }).displaces = Some(cause);
     }
 
     /// A client was told that a write is done. Says so if the write is lost already.
@@ -82,6 +89,9 @@ impl Book {
             None => {}
         }
         accounts.weigh(entry);
+        if let Some(cause) = entry.extra.as_ref().and_then(|extra| extra.displaces) {
+            accounts.write_off(key, entry, Incident { at: now, node, cause }, None);
+        }
         if home.order.is_total() {
             if place < row.stored {
                 row.last_invoked = row.last_invoked.max(invoked);

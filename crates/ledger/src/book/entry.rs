@@ -1,6 +1,6 @@
 //! One write in the history of its row.
 
-use crate::loss::{Evidence, Incident};
+use crate::loss::{Evidence, Incident, LossCause};
 use crate::plan::{Copies, Places};
 use faultline_engine::SimTime;
 use faultline_engine::custody::{Effect, Write};
@@ -31,6 +31,8 @@ pub(super) struct Extra {
     pub bases: Vec<u64>,
     /// What its request had read in the row before.
     pub seen: Option<Versioned>,
+    /// It has taken the place of a later write of its own batch, which is lost by this cause when the batch is acknowledged.
+    pub displaces: Option<LossCause>,
     /// The copies that it is owed to, and those at which it has taken effect.
     pub owed: Copies,
     pub marked: Copies,

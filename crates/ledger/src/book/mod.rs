@@ -14,6 +14,7 @@ mod entry;
 mod row;
 mod storing;
 
+use crate::loss::LossCause;
 use crate::plan::{Copies, Home, Order};
 pub(crate) use accounts::{Accounts, Change};
 pub(crate) use compacting::Pins;
@@ -52,6 +53,7 @@ struct Intent {
     at: SimTime,
     bases: Vec<u64>,
     seen: Option<Versioned>,
+    displaces: Option<LossCause>,
 }
 
 #[derive(Clone)]
@@ -106,8 +108,9 @@ impl Book {
         if place.is_none() {
             self.written.push(key);
         }
-        if let Some(Intent { bases, seen, .. }) = self.intents.remove(&entry.id) {
-            (entry.extra_mut().bases, entry.extra_mut().seen) = (bases, seen);
+        if let Some(Intent { bases, seen, displaces, .. }) = self.intents.remove(&entry.id) {
+            let extra = entry.extra_mut();
+            (extra.bases, extra.seen, extra.displaces) = (bases, seen, displaces);
         }
         let row = Rc::make_mut(place.get_or_insert_default());
         let position = row.push(entry);

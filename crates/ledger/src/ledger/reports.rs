@@ -74,6 +74,13 @@ impl WriteLedger {
                 self.sources.builds_upon(key, id, basis, true, now);
             }
             Report::Adds { .. } => {}
+            Report::WinsTie { id, is_delete } => {
+                self.sources.wins_tie(
+                    id,
+                    if is_delete { LossCause::Tombstone } else { LossCause::Overtaken },
+                    now,
+                );
+            }
             Report::Handles { request, write } => {
                 if let Some(deliveries) = &mut self.deliveries {
                     deliveries.handle(node, request, write.id & !DERIVED);

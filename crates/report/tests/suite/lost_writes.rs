@@ -279,3 +279,28 @@ fn a_kept_promise_about_lost_writes_names_those_that_still_wait() {
     let said = report.checks[0].to_string();
     assert!(said.contains(&format!("and {waiting} are not in the store")), "{said}");
 }
+
+#[test]
+fn the_last_write_of_a_batch_to_a_row_is_lost_if_an_earlier_one_wins_the_tie() {
+    let lost = |store: &str, steps: [&str; 2]| {
+        let report = report(&json!({
+            "version": 1, "name": "batch", "title": "Batch", "duration_ms": 3_000,
+            "workload": {
+                "rate_per_s": 3, "keys": 10_000, "zipf_theta": 0, "data": {"a": {"initial": 0}},
+                "requests": {"both": {"steps": ["begin", steps[0], steps[1], "commit"]}},
+            },
+            "clusters": [{"design": {"parts": {"people": {"users": {}}, "app": {"service": {}}, "store": {store: {}}}, "wires": [["people", "app"], ["app", "store"]]}}],
+        }));
+        let cluster = &report.clusters[0];
+        let acknowledged = cluster.ledger.as_ref().expect("it has a ledger").acknowledged;
+        assert!(
+            acknowledged > 3 && [0, acknowledged].contains(&cluster.lost_acknowledged_writes),
+            "{steps:?}"
+        );
+        cluster.losses.first().map(|loss| loss.cause)
+    };
+    assert_eq!(lost("ring", ["add 10 to a", "subtract 10 from a"]), Some(LossCause::Overtaken));
+    assert_eq!(lost("ring", ["delete a", "write a = 5"]), Some(LossCause::Tombstone));
+    assert_eq!(lost("ring", ["add 1 to a", "add 1 to a"]), None);
+    assert_eq!(lost("database", ["add 10 to a", "subtract 10 from a"]), None);
+}
