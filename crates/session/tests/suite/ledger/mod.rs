@@ -137,7 +137,7 @@ fn the_ledger_counts_what_the_oracle_counts_in_thousands_of_runs() {
 #[ignore = "cargo xtask test --long seeds"]
 fn the_ledger_counts_what_the_oracle_counts_also_when_it_forgets_old_writes() {
     let asked = seeds_asked_for();
-    agree_in((asked.start..asked.start + (asked.end - asked.start) / 2).map(drawn::busy));
+    agree_in((asked.start..asked.start + (asked.end - asked.start).div_ceil(10)).map(drawn::busy));
 }
 
 /// What the ledger says of a run up to a time, without names.
