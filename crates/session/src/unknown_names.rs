@@ -1,4 +1,5 @@
-//! Names in a scenario's faults that no design has. Such a fault touches nothing, and the run looks better than it should.
+//! Warnings about a run that looks better than it should: faults that touch nothing, such as those with a name that no design has,
+//! and parts that requests or writes never reach.
 
 use super::Session;
 use faultline_cluster::resolve::Directory;
