@@ -10,6 +10,7 @@ use crate::view_promises::unjudged_views;
 use faultline_cluster::run::ClusterRun;
 use faultline_scenario::design::Design;
 use faultline_scenario::kind::Kind;
+use faultline_scenario::schema::VersionsMode;
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -64,6 +65,8 @@ enum Cause {
     Replicated,
     /// Workers write these rows, so users' writes do not determine them.
     WrittenByWorkers,
+    /// A second store has counters, for which the ledger keeps no book.
+    CounterCopy,
 }
 
 /// The acknowledged writes of these kinds of data whose loss would go unnoticed.
@@ -99,6 +102,16 @@ pub fn unjudged_transactions(design: &Design, kinds: &[&str]) -> Option<Unjudged
     summarize(design, replicated.map(|part| (Cause::Replicated, part)))
 }
 
+/// The second stores whose losses would go unnoticed while their rows are being written: rings of counters.
+pub(crate) fn unjudged_copies(run: &ClusterRun) -> Option<Unjudged> {
+    let design = &run.blueprint().design;
+    let copies: Vec<usize> = run.copies().iter().map(|copy| copy.part).collect();
+    let counters = design.rings().filter(|(part, ring)| {
+        copies.contains(part) && matches!(ring.versions, VersionsMode::GCounter | VersionsMode::PnCounter)
+    });
+    summarize(design, counters.map(|(part, _)| (Cause::CounterCopy, part)))
+}
+
 /// The parts at which users' requests for a kind of data end: stores, and services that have none.
 fn ends(design: &Design, data: &str) -> BTreeSet<usize> {
     design.parts_of(Kind::Users).flat_map(|users| design.asked_first(users, data)).collect()
@@ -132,6 +145,7 @@ fn summarize(design: &Design, causes: impl Iterator<Item = (Cause, usize)>) -> O
             Cause::NoStore => text!("promise.unjudged.no-store", parts),
             Cause::Replicated => text!("promise.unjudged.replicated", parts),
             Cause::WrittenByWorkers => text!("promise.unjudged.workers", parts),
+            Cause::CounterCopy => text!("promise.unjudged.counter-copy", parts),
         }
     };
     let reason = by_cause.iter().map(clause).reduce(|all, next| format!("{all}; {next}"))?;

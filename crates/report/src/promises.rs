@@ -21,7 +21,7 @@
 
 use crate::copies::CopiesReport;
 use crate::coverage::{
-    Unjudged, unjudged_reads, unjudged_transactions, unjudged_writes, unrecorded_operations,
+    Unjudged, unjudged_copies, unjudged_reads, unjudged_transactions, unjudged_writes, unrecorded_operations,
 };
 use crate::verdict::Verdict;
 use crate::view_promises::{Exceptions, lost_views, miscounted_views};
@@ -176,8 +176,9 @@ pub(crate) fn checked(
 }
 
 /// The operations that a promise covers and that no checker has seen. Checkers of histories report their own limits.
-fn unjudged(promise: Promise, run: &ClusterRun) -> Option<Unjudged> {
+fn unjudged(promise: Promise, run: &ClusterRun, script: &Script) -> Option<Unjudged> {
     match promise {
+        Promise::StoresAgree if !script.faults().is_empty() => unjudged_copies(run),
         Promise::EachEffectOnce if run.has_dropped_effects() => {
             Some(Unjudged::because(text!("promise.unjudged.too-long")))
         }
@@ -206,7 +207,7 @@ impl Standing {
         if standing.is_broken {
             return standing;
         }
-        unjudged(promise, run).map_or(standing, undecided)
+        unjudged(promise, run, script).map_or(standing, undecided)
     }
 
     pub fn verdict(&self) -> Verdict {

@@ -78,6 +78,24 @@ fn counters_without_a_stale_read_are_not_called_linearizable() {
 }
 
 #[test]
+fn a_second_copy_in_counters_is_not_called_complete_after_a_fault() {
+    let verdict = |faults: Value| {
+        let parts = json!({"people": {"users": {}}, "app": {"service": {}}, "db": {"database": {}},
+            "ring": {"ring": {"versions": "pn_counter"}}});
+        let tree = json!({
+            "version": 1, "name": "verdicts", "title": "Verdicts", "duration_ms": 3000,
+            "workload": {"rate_per_s": 100, "reads": 0.5, "keys": 100, "counts": true},
+            "clusters": [{"design": {"parts": parts, "wires": [["people", "app"], ["app", "db"], ["app", "ring"]]}}],
+            "faults": faults, "checks": {"promises": ["stores-agree"]},
+        });
+        verdicts(&RunReport::of(&run(scenario(&tree)), None, None))
+    };
+    assert_eq!(verdict(json!([])), [Verdict::Kept]);
+    let slow = json!([{"at_ms": 1000, "do": {"slow_disk": {"nodes": {"parts": ["ring"]}, "factor": 2}}}]);
+    assert_eq!(verdict(slow), [Verdict::Undecided]);
+}
+
+#[test]
 fn a_condition_is_undecided_only_if_unjudged_operations_could_falsify_it() {
     let is_undecided = |design: Value, condition: &str| {
         let facts = json!({"it": report(design, 0.5, json!([]), json!({})).clusters[0]});
