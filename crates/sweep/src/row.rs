@@ -117,6 +117,8 @@ fn figures(report: &ClusterReport) -> Vec<(String, Value)> {
     // What a cluster is made of is no figure, and is called as somebody chose.
     if let Some(fields) = tree.as_object_mut() {
         fields.remove("parts");
+        // One cell names the figures that are only lower bounds.
+        fields.insert("unjudged".into(), Vec::from_iter(report.unjudged.keys().cloned()).join(" ").into());
     }
     let mut figures = Vec::new();
     flatten(String::new(), tree, &mut figures);
