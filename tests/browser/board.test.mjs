@@ -5,7 +5,7 @@ import { readFile } from "node:fs/promises";
 import { after, afterEach, before, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 
-import { addParts, drag, fromDesignMenu, middle, partIn } from "./controls.mjs";
+import { addParts, drag, fromDesignMenu, middle, partIn, showsCount } from "./controls.mjs";
 import { launchBrowser, long, openPage, screens, settings } from "./harness.mjs";
 
 let browser;
@@ -112,9 +112,9 @@ test("a change says what it did, and is taken back and done again", async () => 
   await side(opened).getByRole("button", { name: "More", exact: true }).click();
   await opened.page.getByText(/^Database has a copy, but only a person can make it the primary \(see Configuration service\): 99 of 100 answers within .* → .*, \+ \$[\d,.]+ a month$/).waitFor();
   await button(opened, "Take back").click();
-  await side(opened).locator("output", { hasText: /^0$/ }).waitFor();
+  await showsCount(opened.page, 0);
   await opened.page.keyboard.press("Control+Shift+Z");
-  await side(opened).locator("output", { hasText: /^1$/ }).waitFor();
+  await showsCount(opened.page, 1);
   opened.assertNoProblems();
   await opened.close();
 });
@@ -151,7 +151,7 @@ test("a copy of a design is changed beside it, and each change is taken back whe
   // The copy's run may not have caught up yet, and then there is nothing to compare with.
   await design(opened, "My design 2").getByText(/^Database has a copy, but only a person .*\)(: 99 of 100 answers|\. It answers)/).waitFor();
   await partOf(opened, "My design", "Database").click();
-  await side(opened).locator("output", { hasText: /^0$/ }).waitFor();
+  await showsCount(opened.page, 0);
   await palette(opened).getByRole("button", { name: "Service", exact: true }).click();
   await partOf(opened, "My design", "Service").waitFor();
   assert.equal(await partOf(opened, "My design 2", "Service").count(), 0, "the copy has it, too");
@@ -159,11 +159,11 @@ test("a copy of a design is changed beside it, and each change is taken back whe
   await button(opened, "Undo").click();
   await partOf(opened, "My design", "Service").waitFor({ state: "detached" });
   await partOf(opened, "My design 2", "Database").click();
-  await side(opened).locator("output", { hasText: /^1$/ }).waitFor();
+  await showsCount(opened.page, 1);
   await button(opened, "Undo").click();
-  await side(opened).locator("output", { hasText: /^0$/ }).waitFor();
+  await showsCount(opened.page, 0);
   await button(opened, "Redo").click();
-  await side(opened).locator("output", { hasText: /^1$/ }).waitFor();
+  await showsCount(opened.page, 1);
   for (let tries = 0; tries < 20 && (await opened.page.evaluate(misplaced)).length > 0; tries += 1) await delay(150);
   assert.deepEqual(await opened.page.evaluate(misplaced), []);
   // A name of its own, and away.
@@ -202,7 +202,7 @@ test("a board is built by keyboard alone", async () => {
   await part(opened, "Service").focus();
   await keyboard.press("+");
   await keyboard.press("Space");
-  await side(opened).locator("output", { hasText: /^2$/ }).waitFor();
+  await showsCount(opened.page, 2);
   await side(opened).getByLabel("Wire to …").waitFor({ state: "detached" });
   opened.assertNoProblems();
   await opened.close();

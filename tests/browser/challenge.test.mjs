@@ -2,7 +2,7 @@
 
 import { after, before, test } from "node:test";
 
-import { partIn } from "./controls.mjs";
+import { partIn, showsCount } from "./controls.mjs";
 import { launchBrowser, openPage, settings } from "./harness.mjs";
 
 let browser;
@@ -18,9 +18,9 @@ test("a challenge is lost as it begins, and won by more processes", async () => 
 
   await partIn(opened.page, "Service").click();
   const side = opened.page.locator(".board-part");
-  for (const processes of ["2", "3"]) {
+  for (const processes of [2, 3]) {
     await side.getByRole("button", { name: "More", exact: true }).click();
-    await side.locator("output", { hasText: processes }).waitFor();
+    await showsCount(opened.page, processes);
     await opened.page.getByText(/^One more for Service(: 99 of 100 answers|\. It answers)/).waitFor();
   }
   await opened.page.getByText("You have changed the design since then").waitFor();

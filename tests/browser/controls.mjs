@@ -12,6 +12,9 @@ const button = (within, name) => within.getByRole("button", { name, exact: true 
  */
 export const partIn = (within, name) => within.locator(`.hold[aria-label^=${JSON.stringify(`${name},`)}]`);
 
+/** @type {(page: Page, count: number) => Promise<unknown>} Waits until the panel of the selected part shows so many nodes or copies. */
+export const showsCount = (page, count) => page.waitForFunction((wanted) => document.querySelector(".board-part .board-number")?.value === wanted, String(count));
+
 /** @type {(page: Page) => Promise<string[]>} The names of all parts, sorted. */
 export const partNames = async (page) => (await page.locator(".grip .hold").evaluateAll((holds) => holds.map((hold) => hold.ariaLabel.split(",")[0]))).sort();
 

@@ -138,8 +138,8 @@ test("a wire is pressed to edit it, a refusal offers its fix, and load is typed 
   await refusal.getByText("“many” is not a number of reads, writes or requests.").waitFor();
   await load.fill("1,000 reads and 250 writes a second");
   await load.press("Enter");
-  await comesTo(() => page.getByRole("spinbutton", { name: "Share of reads" }).inputValue(), "0.8");
-  await page.locator(".board-count output", { hasText: "1250" }).waitFor();
+  await page.getByRole("group", { name: "Requests a second" }).getByRole("button", { name: "More" }).click();
+  await comesTo(() => load.inputValue(), "2,000 reads and 500 writes a second");
   opened.assertNoProblems();
 });
 

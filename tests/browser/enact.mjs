@@ -32,10 +32,7 @@ const KINDS = {
   event_log: ["Event log", "service", "log."],
   workers: ["Workers", "service", "workers."],
   object_store: ["Object store", "service", "object_store."],
-  collectors: ["Collectors", "service", "collectors."],
-  readers: ["Readers", "service", "readers."],
 };
-const COUNTING = ["collectors", "event_log", "workers", "readers", "object_store"];
 
 /** @type {(value: any, wanted: any) => boolean} Whether a value has all that is wanted of it. */
 const fits = (value, wanted) => (wanted && typeof wanted === "object" ? Object.keys(wanted).every((field) => fits(value?.[field], wanted[field])) : value === wanted);
@@ -68,7 +65,6 @@ async function setUp(panel, section, cluster, stem) {
 /** @type {(page: Page, design: Json) => Promise<void>} The board of an interview is open and empty. */
 export async function enact(page, design) {
   const parts = Object.entries(design.parts).map(([key, part]) => ({ key, kind: Object.keys(part)[0], section: Object.values(part)[0] }));
-  const countsViews = parts.some(({ kind }) => kind === "collectors");
   const panel = page.locator(".board-part");
   const close = async () => (await panel.count()) && panel.getByRole("button", { name: "Close", exact: true }).click();
   /** The name on the board, by the key in the file. @type {Record<string, string>} */
@@ -83,10 +79,8 @@ export async function enact(page, design) {
   for (const [place, { key, kind }] of parts.entries()) {
     const number = parts.slice(0, place + 1).filter((other) => other.kind === kind).length;
     names[key] = KINDS[kind][0] + (number > 1 ? ` ${number}` : "");
-    const isCounting = countsViews && COUNTING.includes(kind);
-    if (isCounting && (await partIn(page, "Collectors").count())) continue;
     await close();
-    await page.locator(".board-palette").getByRole("button", { name: isCounting ? "Counting service" : KINDS[kind][0], exact: true }).click();
+    await page.locator(".board-palette").getByRole("button", { name: KINDS[kind][0], exact: true }).click();
     await partIn(page, names[key]).waitFor();
   }
 
@@ -115,7 +109,6 @@ export async function enact(page, design) {
     const regions = (design.regions ?? []).filter((/** @type {Json} */ region) => region.parts.includes(key));
     if (regions.length > 0) await type(panel.getByRole("textbox", { name: "Region", exact: true }), regions.map((/** @type {Json} */ region) => region.name).join(", "));
     await setUp(panel, section, KINDS[kind][1], KINDS[kind][2]);
-    if (kind === "workers" && design.counting) await setUp(panel, design.counting, "service", "");
   }
   await close();
 }

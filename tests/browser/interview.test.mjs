@@ -140,16 +140,15 @@ test("a candidate makes a write conditional on the board, and may change no othe
   await opened.close();
 });
 
-test("a counting service waits for its store, and its workers say what is stored", long, async () => {
+test("views are counted with the parts of the books, and the first setting of the workers is what they do", long, async () => {
   const { opened, page, press } = await begin("Begin a mock interview", {}, "count-video-views");
   await press("Go on to the estimates");
   await goToBoard(page, "count-video-views");
-  for (const name of ["Users", "Counting service"]) await press(name);
-  await page.getByText("add a database or a ring").first().waitFor();
-  await press("Database");
+  for (const name of ["Users", "Load balancer", "Service", "Event log", "Workers", "Database"]) await press(name);
   await partIn(page, "Workers").click();
-  await page.getByLabel("What is stored", { exact: true }).selectOption({ label: "counts, and each view in the object store" });
-  await page.waitForFunction(() => localStorage["faultline-interview-count-video-views"].includes('"both"'));
+  await page.getByLabel("What they do", { exact: true }).selectOption({ label: "add events up" });
+  await page.waitForFunction(() => localStorage["faultline-interview-count-video-views"].includes('"add_up"'));
+  await page.getByLabel("Window", { exact: true }).first().waitFor();
   await press("Hand in the design");
   await page.getByRole("heading", { name: "Count video views: Say why" }).waitFor();
   opened.assertNoProblems();

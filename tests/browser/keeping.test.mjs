@@ -5,7 +5,7 @@ import { after, afterEach, before, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 
-import { addParts, fromDesignMenu, fromMenu, partIn, partNames } from "./controls.mjs";
+import { addParts, fromDesignMenu, fromMenu, partIn, partNames, showsCount } from "./controls.mjs";
 import { goToBoard } from "./enact.mjs";
 import { launchBrowser, long, openPage, screens, settings } from "./harness.mjs";
 
@@ -102,7 +102,7 @@ test("an unfinished drawing comes back after a reload, from its link and from it
   // It is finished where it was opened, and the address follows.
   const link = page.url();
   await partIn(page, "Checkout").press("Space");
-  await page.locator(".board-part output", { hasText: /^2$/ }).waitFor();
+  await showsCount(page, 2);
   await page.getByLabel("Wire to …").selectOption("db");
   await page.waitForURL((url) => url.href !== link);
   await page.reload();

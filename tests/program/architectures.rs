@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use std::fs;
 
 /// Each with the faults that the search may use.
-const BUNDLED: [(&str, &str); 10] = [
+const BUNDLED: [(&str, &str); 16] = [
     ("photo-sharing", "one-crash"),
     ("video-transcoding", "one-crash"),
     ("news-feed", "one-crash"),
@@ -17,6 +17,12 @@ const BUNDLED: [(&str, &str); 10] = [
     ("ticket-queue", "spike"),
     ("payments", "one-crash"),
     ("rate-limited-api", "one-crash"),
+    ("view-counter", "one-crash"),
+    ("short-links", "one-crash"),
+    ("ad-clicks", "disk-lost"),
+    ("web-crawler", "one-crash"),
+    ("ride-hailing", "one-crash"),
+    ("hotel-booking", "one-crash"),
 ];
 
 fn report_of(arguments: &[&str]) -> (Option<i32>, Value) {
@@ -96,7 +102,11 @@ fn a_fault_that_cannot_happen_to_what_it_names_gets_a_warning() {
                 .file("fault.json", example().replace(r#""kill": {"nodes": {"parts": ["workers"]}}"#, fault)),
         ]))
     };
-    assert!(said(r#""kill": {"nodes": {"parts": ["mail"]}}"#).contains("has no machine of yours"));
+    assert!(
+        said(r#""slow_machine": {"nodes": {"parts": ["mail"]}, "factor": 2}"#)
+            .contains("has no machine of yours")
+    );
+    assert!(!said(r#""kill": {"nodes": {"parts": ["mail"]}}"#).contains("warning"));
     assert!(
         said(r#""errors": {"nodes": {"parts": ["db"]}, "share": 1}"#).contains("only services and providers")
     );
@@ -119,5 +129,21 @@ fn the_released_samples_of_architectures_run() {
             json_of(&["run", &sample, "--json"])["clusters"][0]["parts"][part]["handled"].as_u64() > Some(50),
             "{file}"
         );
+    }
+}
+
+#[test]
+fn the_drawings_that_new_users_tried_run_as_drawn() {
+    let Some(folder) = crate::checkout::shared("inputs/drawings") else { return };
+    for name in ["count-views", "crawler", "untrue-refusal", "two-wires"] {
+        let (code, report) =
+            report_of(&["run", folder.join(format!("{name}.json")).to_str().unwrap(), "--json"]);
+        let cluster = &report["clusters"][0];
+        let parts = cluster["parts"].as_object().unwrap();
+        assert!(
+            code == Some(0) && parts.values().all(|part| part["handled"].as_u64() > Some(0)),
+            "{name}: {parts:?}"
+        );
+        assert_eq!(cluster["service"]["views"]["counted"].as_u64() > Some(30_000), name == "count-views");
     }
 }

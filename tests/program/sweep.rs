@@ -281,3 +281,15 @@ fn values_are_json_or_plain_texts_and_objects_are_made_on_the_way() {
     assert_eq!(sql(5).0["retries"]["max"], 1);
     assert_eq!(sql(5).1, 7);
 }
+
+#[test]
+fn a_row_names_the_figures_that_no_checker_covers() {
+    let mut file: Value =
+        serde_json::from_str(include_str!("../../static/scenarios/view-counter.json")).unwrap();
+    file["duration_ms"] = json!(2_000);
+    file["faults"] = json!([]);
+    let plan = Plan::new(&parse(&file.to_string()).unwrap(), &[], Some("1".parse().unwrap())).unwrap();
+    let table = Table::of(&plan);
+    let cells = cells(&table.header(), &table.row(0));
+    assert!(cell(&cells, "Views.unjudged").contains("stale_reads"), "{cells:?}");
+}

@@ -5,7 +5,8 @@
 
 use super::drawing::{Drawing, ends, fields, inner};
 use super::requests::data_of_requests;
-use faultline_scenario::meaning::Meaning;
+use faultline_scenario::meaning::{Meaning, Operations};
+use faultline_texts::text;
 use serde_json::{Map, Value, json};
 
 /// The kind of whatever no wire names.
@@ -44,6 +45,30 @@ impl Drawing {
         if meaning.is_some_and(|meaning| meaning != Meaning::Caches) {
             self.set_caching(wire, None);
         }
+        let Some((meaning, from)) = meaning.zip(self.kind(wire.0)) else { return };
+        if !meaning.takes_operations(from) {
+            set_on_wire(self.design_mut(), wire, "on", None);
+        }
+        if !meaning.takes_share(from) {
+            set_on_wire(self.design_mut(), wire, "share", None);
+        }
+    }
+
+    /// Lets a wire apply to reads, to writes or to both; with none, to the usual ones.
+    pub fn set_operations(&mut self, wire: (&str, &str), operations: Option<Operations>) {
+        set_on_wire(self.design_mut(), wire, "on", operations.map(|operations| operations.name().into()));
+    }
+
+    /// Gives a wire a percentage of the requests, as it was typed: `10` or `2.5 %`. With nothing typed, it gets the usual.
+    /// The error says what would be right; nothing has changed then.
+    pub fn type_share(&mut self, wire: (&str, &str), typed: &str) -> Result<(), String> {
+        let number = typed.trim().trim_end_matches('%').trim_end().replace(',', ".");
+        let percent = number.parse::<f64>().ok().filter(|percent| *percent > 0.0 && *percent <= 100.0);
+        if percent.is_none() && !typed.trim().is_empty() {
+            return Err(text!("board.share-refused").to_string());
+        }
+        set_on_wire(self.design_mut(), wire, "share", percent.map(|percent| (percent / 100.0).into()));
+        Ok(())
     }
 
     /// What a wire says beside its ends: `as`, `fan_out` …

@@ -1,8 +1,8 @@
 //! The `design` section of a scenario, and what people do to its parts and wires.
 
 use super::PARTS_MAX;
-use super::kind::{Kind, is_basic};
-use super::wire::{go_together, is_way_of_events, leads, may_call, why_not};
+use super::kind::Kind;
+use super::wire::why_not;
 use faultline_scenario::meaning::Meaning;
 use faultline_texts::text;
 use serde_json::{Map, Value};
@@ -124,45 +124,6 @@ impl Drawing {
         Ok(Added { key, unwired })
     }
 
-    /// The whole counting service, in front of the store that it is put beside, or of any.
-    fn add_counting(&mut self, wanted: Kind, beside: Option<&str>) -> Result<Added, String> {
-        if self.counts_views() {
-            return Err(text!("board.one-counting-service").to_string());
-        }
-        if let Some(part) = self.parts().into_iter().find(|part| part.kind.is_counting()) {
-            return Err(text!("board.counting-brings-all", part = self.name(part.key)));
-        }
-        if self.parts().len() + Kind::COUNTING.len() > PARTS_MAX {
-            return Err(text!("board.too-many-parts", most = PARTS_MAX));
-        }
-        for kind in Kind::COUNTING {
-            self.put(kind, Value::Object(Map::new()))?;
-        }
-        let key = |kind: Kind| kind.key().to_string();
-        let is_store = |part: &&Part| part.kind.is_store();
-        let store = beside.and_then(|beside| self.part(beside)).filter(|part| is_store(&part));
-        let store = store.or_else(|| self.parts().into_iter().find(|part| is_store(&part)));
-        let store = store.map(|part| part.key.to_string());
-        let mut wires = vec![
-            (key(Kind::Collectors), key(Kind::EventLog)),
-            (key(Kind::Workers), key(Kind::EventLog)),
-            (key(Kind::Workers), key(Kind::ObjectStore)),
-            (key(Kind::Readers), key(Kind::ObjectStore)),
-        ];
-        for caller in [Kind::Workers, Kind::Readers] {
-            wires.extend(store.iter().map(|store| (key(caller), store.clone())));
-        }
-        let users = self.parts().into_iter().filter(|part| part.kind == Kind::Users);
-        let users: Vec<String> = users.map(|part| part.key.to_string()).collect();
-        for users in users {
-            self.keep_wires(|from, _| from != users);
-            wires.push((users.clone(), key(Kind::Collectors)));
-            wires.push((users, key(Kind::Readers)));
-        }
-        wires.iter().for_each(|(from, to)| self.push_wire(from, to));
-        Ok(Added { key: key(wanted), unwired: None })
-    }
-
     /// Takes a part away, with its wires. Whoever called nobody else calls the first that this part called, if it may.
     /// The parts of the counting service go together.
     pub fn remove(&mut self, key: &str) {
@@ -182,7 +143,7 @@ impl Drawing {
         self.list_open(|open| open.retain(|key| !is_gone(key)));
     }
 
-    /// Puts a part like this one on the board. It calls whom this one calls, and load balancers share requests with it.
+    /// Puts a part like this one on the board. It calls and reads what this one does, and load balancers share requests with it.
     /// The error says why there can be no other part; nothing has changed then.
     pub fn duplicate(&mut self, key: &str) -> Result<String, String> {
         let part = self.part(key).ok_or_else(|| text!("board.no-such-part").to_string())?;
@@ -196,7 +157,8 @@ impl Drawing {
         if let Some((x, y)) = self.place(key) {
             self.move_to(&copy, (x, y + BESIDE / 2.0));
         }
-        let is_shared = |from: &str| self.kind(from) == Some(Kind::LoadBalancer);
+        let is_shared =
+            |from: &str| self.kind(from).is_some_and(|from| from == Kind::LoadBalancer || from.is_channel());
         let wires = self.wires().into_iter().filter_map(|(from, to)| match () {
             () if from == key => Some((copy.clone(), to.to_string())),
             () if to == key && is_shared(from) => Some((from.to_string(), copy.clone())),
@@ -212,29 +174,20 @@ impl Drawing {
         self.parts().iter().any(|part| part.kind.counts_views())
     }
 
-    /// Lets one part call another. The error says why it can't; nothing has changed then. Workers fetch events from a log, also
-    /// for whoever draws the way that events go.
+    /// Draws a wire, and changes no other. The error says why it cannot be drawn; nothing has changed then.
     pub fn wire(&mut self, from: &str, to: &str) -> Result<(), String> {
-        let (from, to) = if is_way_of_events(self, from, to) { (to, from) } else { (from, to) };
         if let Some(why) = why_not(self, from, to) {
             return Err(why);
         }
-        if self.kind(from) == Some(Kind::Users) && !self.is_further_entry(from, to) {
-            self.lead_users(from, to);
-        } else {
-            self.push_wire(from, to);
-        }
+        self.push_wire(from, to);
         Ok(())
     }
 
-    /// Whether users are to choose between a part and those that they ask already. A part that calls nobody yet, or that leads to
-    /// those or from them, takes their place instead.
-    fn is_further_entry(&self, users: &str, to: &str) -> bool {
-        let can_be_chosen =
-            |key: &str| matches!(self.kind(key), Some(Kind::Cdn | Kind::LoadBalancer | Kind::Service));
-        let is_beside =
-            |asked: &&str| can_be_chosen(asked) && !leads(self, to, asked) && !leads(self, asked, to);
-        can_be_chosen(to) && !self.called(to).is_empty() && self.called(users).iter().all(is_beside)
+    /// The logs and queues that workers read: those with a wire to them, or else the first that they have a wire to.
+    pub fn sources_of(&self, workers: &str) -> Vec<String> {
+        let drawn = self.callers(workers, Kind::is_channel);
+        let called = self.called(workers).into_iter().find(|to| self.kind(to).is_some_and(Kind::is_channel));
+        if drawn.is_empty() { called.into_iter().map(str::to_string).collect() } else { drawn }
     }
 
     pub fn unwire(&mut self, from: &str, to: &str) {
@@ -259,6 +212,13 @@ impl Drawing {
         }
         self.set(key, count.field, Value::from(wanted));
         Ok(())
+    }
+
+    /// The same with a number as it was typed.
+    pub fn count_as_typed(&mut self, key: &str, typed: &str) -> Result<(), String> {
+        let (number, least, most) = self.count(key).ok_or_else(|| text!("board.no-count").to_string())?;
+        let wanted = typed.trim().parse::<u32>().map_err(|_| text!("board.count-refused", least, most))?;
+        self.count_by(key, i64::from(wanted) - number as i64)
     }
 
     /// Whether a database has copies, and nobody but a person who could make one the primary.
@@ -339,220 +299,13 @@ impl Drawing {
         });
     }
 
-    // -----------------------------------------------------------------------
-
-    /// Joins a new part to one that is there: between that and its callers or whom it calls, where this can be.
-    fn join(&mut self, new: &str, there: &str) -> Result<(), String> {
-        let (Some(kind), Some(other)) = (self.kind(new), self.kind(there)) else { return Ok(()) };
-        if matches!(kind, Kind::Cdn | Kind::Queue | Kind::SearchIndex | Kind::ThirdParty) {
-            return self.join_further(new, there);
-        }
-        if other == Kind::Users
-            && let Some(asked) = self.called(there).first().map(|asked| asked.to_string())
-        {
-            return self.join_users(new, there, &asked);
-        }
-        // A cache writes to a store only if somebody draws that wire.
-        let keeps = |kind: Kind| kind.is_store() || kind == Kind::ObjectStore;
-        let is_pair = kind == Kind::Cache && keeps(other) || keeps(kind) && other == Kind::Cache;
-        if other == Kind::Workers && keeps(kind) {
-            self.push_wire(there, new);
-            self.lead_readers(there, new);
-            return Ok(());
-        }
-        if other == Kind::Workers && kind == Kind::Cache {
-            return self.wire(there, new);
-        }
-        if (is_basic(other, kind)
-            || other == Kind::Cdn && may_call(other, kind) && self.called(there).is_empty())
-            && !is_pair
-        {
-            return self.wire(there, new);
-        }
-        if kind == Kind::Workers {
-            self.join_workers(new, there);
-            return Ok(());
-        }
-        if is_basic(kind, other) && !is_pair {
-            let callers = self.callers(there, |caller| match caller {
-                Kind::Cdn => may_call(caller, kind),
-                _ => caller.is_router() && is_basic(caller, kind),
-            });
-            self.push_wire(new, there);
-            if callers.is_empty() && kind == Kind::Service && self.callers(there, |_| true).len() > 1 {
-                return Err(text!("board.second-service", service = self.name(new)));
-            }
-            for caller in callers {
-                self.unwire(&caller, there);
-                self.push_wire(&caller, new);
-            }
-            return Ok(());
-        }
-        // A cache stands beside the store that it spares: whoever calls one of them calls the other. So does an event log, which
-        // takes the writes. A second store is a decision of its own.
-        let has_store = |caller: &String| {
-            self.called(caller).iter().filter_map(|called| self.kind(called)).any(Kind::is_store)
-        };
-        let takes_writes = kind == Kind::EventLog && keeps(other);
-        let mut callers = self.callers(there, |_| is_pair || takes_writes);
-        callers.retain(|caller| {
-            self.kind(caller).is_some_and(|caller| is_basic(caller, kind))
-                && why_not(self, caller, new).is_none()
-                && (!kind.is_store() || !has_store(caller))
-        });
-        if callers.is_empty() {
-            if keeps(kind) && keeps(other) {
-                return Err(text!("board.second-store", store = self.name(new)));
-            }
-            let why = why_not(self, there, new).filter(|_| !is_pair);
-            return Err(why.unwrap_or_else(|| text!("board.cache-alone").to_string()));
-        }
-        callers.iter().for_each(|caller| self.push_wire(caller, new));
-        Ok(())
-    }
-
-    /// A CDN goes between users and whom they ask. A queue, an index and a provider are called by the part that they are put beside, or else
-    /// by the service that is nearest to it.
-    fn join_further(&mut self, new: &str, there: &str) -> Result<(), String> {
-        let first = |kind: Kind| {
-            self.parts().into_iter().find(|part| part.kind == kind).map(|part| part.key.to_string())
-        };
-        if self.kind(new) == Some(Kind::Cdn) {
-            let users = Some(there.to_string())
-                .filter(|_| self.kind(there) == Some(Kind::Users))
-                .or_else(|| first(Kind::Users));
-            if self.kind(there) == Some(Kind::ObjectStore)
-                && users.as_ref().is_some_and(|users| !self.has_wire(users, there))
-            {
-                self.push_wire(new, there);
-            }
-            let users = users.ok_or_else(|| text!("board.cdn-alone").to_string())?;
-            let can_be_origin = |asked: &&str| {
-                self.kind(asked)
-                    .is_some_and(|asked| may_call(Kind::Cdn, asked) || go_together(asked, Kind::Cdn))
-            };
-            return if self.called(&users).iter().all(can_be_origin) {
-                self.wire(&users, new)
-            } else {
-                Err(text!("board.cdn-alone").to_string())
-            };
-        }
-        let is_caller = |kind: Kind| matches!(kind, Kind::Service | Kind::Workers);
-        let beside = Some(there.to_string()).filter(|_| self.kind(there).is_some_and(is_caller));
-        let caller = beside
-            .or_else(|| self.callers(there, is_caller).into_iter().next())
-            .or_else(|| first(Kind::Service));
-        let caller = caller.ok_or_else(|| text!("board.no-caller", part = self.name(new)))?;
-        // Workers read their first queue, so somebody else has to fill it.
-        let is_channel = |key: &str| self.kind(key).is_some_and(Kind::is_channel);
-        let is_read = is_channel(new)
-            && self.kind(&caller) == Some(Kind::Workers)
-            && !self.called(&caller).into_iter().any(is_channel);
-        if let Some(service) = first(Kind::Service).filter(|_| is_read) {
-            self.push_wire(&service, new);
-        }
-        self.wire(&caller, new)
-    }
-
-    /// Workers read the log or the queue that they are put beside, or one that nobody reads. They write to the store that they are put beside,
-    /// and where those read who write to the log.
-    fn join_workers(&mut self, workers: &str, there: &str) {
-        let is_store = |key: &&str| self.keeps_rows(key);
-        let is_unread = |part: &Part| {
-            part.kind.is_channel() && self.callers(part.key, |caller| caller == Kind::Workers).is_empty()
-        };
-        let log = Some(there).filter(|there| self.kind(there).is_some_and(Kind::is_channel));
-        let log = log.or_else(|| self.parts().into_iter().find(is_unread).map(|part| part.key));
-        let writers = log.map_or_else(Vec::new, |log| self.callers(log, |caller| caller == Kind::Service));
-        // A second group would write the same rows again.
-        let is_first = log.is_none_or(|log| self.callers(log, |caller| caller == Kind::Workers).is_empty());
-        let stores =
-            writers.iter().filter(|_| is_first).flat_map(|writer| self.called(writer)).filter(is_store);
-        let is_written = |key: &&str| {
-            is_store(key) || matches!(self.kind(key), Some(Kind::SearchIndex | Kind::ThirdParty))
-        };
-        let stores = stores.chain(Some(there).filter(is_written));
-        let called: Vec<String> = log.into_iter().chain(stores).map(str::to_string).collect();
-        called.iter().for_each(|called| self.push_wire(workers, called));
-    }
-
-    /// Whoever writes to the log of some workers, and has no store to read from, reads where they write.
-    fn lead_readers(&mut self, workers: &str, store: &str) {
-        let logs: Vec<String> = self.called(workers).into_iter().map(str::to_string).collect();
-        let writers = logs.iter().flat_map(|log| self.callers(log, |caller| caller == Kind::Service));
-        let has_store =
-            |writer: &String| self.called(writer).into_iter().any(|called| self.keeps_rows(called));
-        let readers: Vec<String> = writers.filter(|writer| !has_store(writer)).collect();
-        readers.iter().for_each(|reader| self.push_wire(reader, store));
-    }
-
-    fn keeps_rows(&self, key: &str) -> bool {
-        self.kind(key).is_some_and(|kind| kind.is_store() || kind == Kind::ObjectStore)
-    }
-
-    /// The same beside users who ask somebody already: between the two, or behind whom they ask.
-    fn join_users(&mut self, new: &str, users: &str, asked: &str) -> Result<(), String> {
-        let (Some(kind), Some(other)) = (self.kind(new), self.kind(asked)) else { return Ok(()) };
-        if kind == Kind::Users {
-            self.push_wire(new, asked);
-        } else if is_basic(Kind::Users, kind) && is_basic(kind, other) {
-            self.lead_users(users, new);
-        } else if is_basic(other, kind) {
-            self.push_wire(asked, new);
-        } else {
-            return Err(text!("board.one-place", users = self.name(users), asked = self.name(asked)));
-        }
-        Ok(())
-    }
-
-    /// Lets users ask another part. It calls whom they asked before, if it calls nobody yet; so a service is put between
-    /// users and a database.
-    fn lead_users(&mut self, users: &str, to: &str) {
-        let Some(kind) = self.kind(to) else { return };
-        let is_left = |asked: &str| !self.kind(asked).is_some_and(|asked| go_together(asked, kind));
-        let before: Vec<String> =
-            self.called(users).into_iter().filter(|asked| is_left(asked)).map(str::to_string).collect();
-        let calls_nobody = self.called(to).is_empty();
-        self.keep_wires(|from, called| from != users || !before.iter().any(|before| before == called));
-        self.push_wire(users, to);
-        for before in before.iter().filter(|_| calls_nobody) {
-            if why_not(self, to, before).is_none() {
-                self.push_wire(to, before);
-            }
-        }
-    }
-
-    /// Lets those that call nobody but parts that go call the first whom these call, if they may.
-    fn bridge(&mut self, gone: &[String]) {
-        let stays = |key: &&str| !gone.iter().any(|gone| gone == key);
-        let mut wires: Vec<(String, String)> = Vec::new();
-        for key in gone {
-            for caller in self.callers(key, |_| true).into_iter().filter(|caller| stays(&caller.as_str())) {
-                let serves_instead =
-                    |other: &&str| stays(other) && self.kind(other) != Some(Kind::Collectors);
-                let is_left = !self.called(&caller).iter().any(serves_instead);
-                let may = |next: &&str| {
-                    self.kind(&caller).zip(self.kind(next)).is_some_and(|(caller, next)| {
-                        is_basic(caller, next) || caller == Kind::Cdn && may_call(caller, next)
-                    })
-                };
-                let next = self.called(key).into_iter().filter(stays).find(may);
-                if let Some(next) = next.filter(|_| is_left && !wires.iter().any(|(from, _)| *from == caller))
-                {
-                    wires.push((caller.clone(), next.to_string()));
-                }
-            }
-        }
-        wires.iter().for_each(|(from, to)| self.push_wire(from, to));
-    }
-
     /// Whom a part calls, in the order of its wires.
     pub fn called(&self, key: &str) -> Vec<&str> {
         self.wires().into_iter().filter(|(from, _)| *from == key).map(|(_, to)| to).collect()
     }
 
     /// Those of some kinds that call a part.
-    fn callers(&self, key: &str, is_wanted: impl Fn(Kind) -> bool) -> Vec<String> {
+    pub(super) fn callers(&self, key: &str, is_wanted: impl Fn(Kind) -> bool) -> Vec<String> {
         let callers = self.wires().into_iter().filter(|(_, to)| *to == key).map(|(from, _)| from);
         callers.filter(|from| self.kind(from).is_some_and(&is_wanted)).map(str::to_string).collect()
     }
@@ -579,7 +332,7 @@ impl Drawing {
         Ok(key)
     }
 
-    fn push_wire(&mut self, from: &str, to: &str) {
+    pub(super) fn push_wire(&mut self, from: &str, to: &str) {
         // A counting service reaches a database through a query proxy.
         if self.kind(from) == Some(Kind::Readers)
             && self.part(to).is_some_and(|part| {
@@ -616,7 +369,7 @@ impl Drawing {
         }
     }
 
-    fn keep_wires(&mut self, is_kept: impl Fn(&str, &str) -> bool) {
+    pub(super) fn keep_wires(&mut self, is_kept: impl Fn(&str, &str) -> bool) {
         let wires = list(inner(&mut self.design, "wires"));
         wires.retain(|wire| ends(wire).is_some_and(|(from, to)| is_kept(from, to)));
     }

@@ -14,6 +14,7 @@ mod designs;
 mod drawing;
 mod fitting;
 mod history;
+mod joining;
 pub mod layout;
 pub mod load;
 mod notes;
@@ -23,6 +24,8 @@ pub mod regions;
 pub mod replication;
 pub mod requests;
 pub mod routes;
+#[doc(hidden)]
+pub mod user_groups;
 pub mod wire;
 
 pub use clipping::Clipping;

@@ -5,6 +5,7 @@
 
 use super::drawing::Drawing;
 use super::kind::Kind;
+use faultline_scenario::meaning::{Meaning, meanings};
 use faultline_scenario::parse::from_tree;
 use serde_json::Value;
 
@@ -14,8 +15,8 @@ const FIXES_MAX: usize = 2;
 const TRIED: [Kind; 6] =
     [Kind::Database, Kind::Service, Kind::Workers, Kind::EventLog, Kind::Cache, Kind::LoadBalancer];
 /// Behind these, a word such as `cache` is an ordinary word, and no key of a part.
-const ARTICLES: [&str; 11] =
-    ["a", "an", "the", "one", "no", "each", "event", "its", "second", "shared", "other"];
+const ARTICLES: [&str; 12] =
+    ["a", "an", "the", "one", "no", "each", "event", "its", "second", "shared", "other", "add"];
 
 /// The same sentence without the syntax of files. `label` gives what the page calls a setting, if it has one of that path.
 pub fn in_words(problem: &str, drawing: &Drawing, mut label: impl FnMut(&str) -> Option<String>) -> String {
@@ -84,6 +85,12 @@ pub enum Fix {
         from: String,
         to: String,
     },
+    /// Another meaning for a wire.
+    Mean {
+        from: String,
+        to: String,
+        meaning: Meaning,
+    },
 }
 
 impl Fix {
@@ -98,6 +105,10 @@ impl Fix {
             }
             Fix::Unwire { from, to } => {
                 drawing.unwire(from, to);
+                Ok(())
+            }
+            Fix::Mean { from, to, meaning } => {
+                drawing.set_meaning((from, to), Some(*meaning));
                 Ok(())
             }
             Fix::Remove(key) => {
@@ -121,31 +132,61 @@ pub fn fixes(scenario: &Value, cluster: usize, key: &str) -> Vec<Fix> {
         is_alike(other) || wired.iter().any(|(from, to)| to == other && is_alike(from))
     });
     let wire = |from: &str, to: &str| Fix::Wire { from: from.to_string(), to: to.to_string() };
-    let wires = others.into_iter().flat_map(|other| [wire(key, other), wire(other, key)]);
-    // Workers that store what they read make a queue the way of writes. Without that wire it only tells of them.
-    let reads =
-        |workers: &str| drawing.kind(workers) == Some(Kind::Workers) && drawing.has_wire(workers, key);
-    let stored =
-        wired.iter().filter(|(from, to)| reads(from) && drawing.kind(to).is_some_and(Kind::is_store));
-    let is_channel = drawing.kind(key).is_some_and(Kind::is_channel);
-    let unwired = stored
-        .filter(|_| is_channel)
-        .map(|(from, to)| Fix::Unwire { from: from.to_string(), to: to.to_string() });
+    // Workers without a source get a wire from it, as the books draw that.
+    let would_read = |(from, to): &(&str, &str)| {
+        drawing.kind(from) == Some(Kind::Workers)
+            && drawing.kind(to).is_some_and(Kind::is_channel)
+            && drawing.sources_of(from).is_empty()
+    };
+    let pairs = others.into_iter().flat_map(|other| [(key, other), (other, key)]);
+    let wires = pairs.filter(|pair| !would_read(pair)).map(|(from, to)| wire(from, to));
+    // A log or a queue that cannot take the writes can still be told of them.
+    let is_published = |(from, to): &&(&str, &str)| {
+        drawing.kind(from) == Some(Kind::Service) && drawing.kind(to).is_some_and(Kind::is_channel)
+    };
+    let notifying = wired.iter().filter(is_published).map(|(from, to)| Fix::Mean {
+        from: from.to_string(),
+        to: to.to_string(),
+        meaning: Meaning::Notifies,
+    });
     let added = TRIED.map(|kind| Fix::Add { kind, beside: key.to_string() });
     let blamed = format!("clusters[{cluster}].design.parts.{key}");
-    let rank = |fix: Fix| {
-        let (mut changed, mut scenario) = (drawing.clone(), scenario.clone());
-        fix.make(&mut changed).ok()?;
-        *scenario.pointer_mut(&format!("/clusters/{cluster}/design"))? = changed.design().clone();
-        let Err(error) = from_tree(&scenario, None) else { return Some((0, fix)) };
-        let rest = error.field().and_then(|field| field.strip_prefix(&blamed));
-        rest.is_none_or(|rest| !rest.is_empty() && !rest.starts_with('.')).then_some((1, fix))
-    };
     let proxy = (drawing.kind(key) == Some(Kind::Database)).then(|| Fix::QueryProxy(key.to_string()));
-    let mut helping: Vec<(u8, Fix)> =
-        proxy.into_iter().chain(unwired).chain(wires).chain(added).filter_map(rank).collect();
+    let mut helping: Vec<(u8, Fix)> = proxy
+        .into_iter()
+        .chain(notifying)
+        .chain(wires)
+        .chain(added)
+        .filter_map(|fix| ranked(scenario, cluster, &blamed, fix))
+        .collect();
     let best = helping.iter().map(|(rank, _)| *rank).min();
     helping.retain(|(rank, _)| Some(*rank) == best);
     let removal = drawing.kind(key).map(|_| Fix::Remove(key.to_string()));
     helping.into_iter().map(|(_, fix)| fix).chain(removal).take(FIXES_MAX).collect()
+}
+
+/// The same for a wire that keeps a scenario from running: other meanings that let it run, and then taking it away.
+pub fn wire_fixes(scenario: &Value, cluster: usize, (from, to): (&str, &str)) -> Vec<Fix> {
+    let drawing = Drawing::new(scenario["clusters"][cluster]["design"].clone());
+    let possible = drawing.kind(from).zip(drawing.kind(to)).map_or(&[][..], |(from, to)| meanings(from, to));
+    let other =
+        |meaning: &Meaning| Fix::Mean { from: from.to_string(), to: to.to_string(), meaning: *meaning };
+    let helping = possible.iter().filter_map(|meaning| ranked(scenario, cluster, "", other(meaning)));
+    let running = helping.filter(|(rank, _)| *rank == 0).map(|(_, fix)| fix).take(FIXES_MAX - 1);
+    running.chain([Fix::Unwire { from: from.to_string(), to: to.to_string() }]).collect()
+}
+
+/// Ranks a fix 0 if the scenario runs after it, and 1 if another field than the `blamed` one is in the way then.
+fn ranked(scenario: &Value, cluster: usize, blamed: &str, fix: Fix) -> Option<(u8, Fix)> {
+    let mut scenario = scenario.clone();
+    let design = scenario.pointer_mut(&format!("/clusters/{cluster}/design"))?;
+    let mut changed = Drawing::new(design.clone());
+    fix.make(&mut changed).ok()?;
+    *design = changed.design().clone();
+    let Err(error) = from_tree(&scenario, None) else { return Some((0, fix)) };
+    let rest = error.field().and_then(|field| field.strip_prefix(blamed));
+    // A meaning is changed only if that is all it takes.
+    let helps = !matches!(fix, Fix::Mean { .. })
+        && rest.is_none_or(|rest| !rest.is_empty() && !rest.starts_with('.'));
+    helps.then_some((1, fix))
 }

@@ -5,23 +5,20 @@ use super::kind::Kind;
 pub use faultline_scenario::kind::may_call;
 use faultline_texts::text;
 
-/// Whether users may have both of these wires. They ask in one place, but for a counting service: there they report views to
-/// collectors, and ask readers or a CDN before them.
+/// Whether users of a counting service have both of these wires: to collectors, and to readers or a CDN before them.
+#[deprecated = "users can have any number of wires"]
 pub fn go_together(one: Kind, other: Kind) -> bool {
     use Kind::{Cdn, Collectors, Readers};
     matches!((one, other), (Collectors, Readers | Cdn) | (Readers | Cdn, Collectors))
 }
 
-/// Whether a wire is drawn from an event log or a queue to workers, as events go: it is the workers that ask.
+/// Whether a wire is drawn from an event log or a queue to workers, which means that they read it.
 pub fn is_way_of_events(drawing: &Drawing, from: &str, to: &str) -> bool {
     drawing.kind(from).is_some_and(Kind::is_channel) && drawing.kind(to) == Some(Kind::Workers)
 }
 
 /// Why there can be no wire from one part to another, in a sentence; none if there can be one.
 pub fn why_not(drawing: &Drawing, from: &str, to: &str) -> Option<String> {
-    if is_way_of_events(drawing, from, to) {
-        return why_not(drawing, to, from);
-    }
     let (Some(caller), Some(called)) = (drawing.kind(from), drawing.kind(to)) else {
         return Some(text!("board.no-such-part").to_string());
     };
@@ -35,9 +32,7 @@ pub fn why_not(drawing: &Drawing, from: &str, to: &str) -> Option<String> {
     if drawing.has_wire(from, to) {
         return Some(text!("board.wired-already", from = caller_name, to = called_name));
     }
-    // Databases may send each other their writes, and workers that read a log lead nowhere by that.
-    let is_call = caller != Kind::Database && !called.is_channel() && !called.is_store();
-    (is_call && leads(drawing, to, from))
+    is_circle_of_calls(drawing, from, to)
         .then(|| text!("board.no-circle", from = caller_name, to = called_name))
 }
 
@@ -55,24 +50,26 @@ fn why_never(from: Kind, to: Kind, caller: &str) -> String {
         (Cache, _) => text!("board.no-wire-cache"),
         (Collectors, _) => text!("board.no-wire-collectors"),
         (Workers, _) => text!("board.no-wire-workers"),
+        (EventLog | Queue, _) => return text!("board.no-wire-channel", part = caller),
         (Readers, _) => text!("board.no-wire-readers"),
         _ => return text!("board.no-wire-from-store", part = caller),
     };
     why.to_string()
 }
 
-/// Whether wires lead from one part to another, whichever way round.
-pub(super) fn leads(drawing: &Drawing, from: &str, to: &str) -> bool {
+/// Whether a wire would let a request wait for itself. A loop through a log, a queue or a connector does not.
+fn is_circle_of_calls(drawing: &Drawing, from: &str, to: &str) -> bool {
+    let waits = |part: &str| drawing.kind(part).is_some_and(|kind| kind == Kind::Service || kind.is_router());
     let wires = drawing.wires();
-    let mut reached = vec![from];
+    let mut reached = vec![to];
     let mut next = 0;
     while let Some(part) = reached.get(next).copied() {
         next += 1;
-        for (_, called) in wires.iter().filter(|(caller, _)| *caller == part) {
+        for (_, called) in wires.iter().filter(|(caller, _)| *caller == part && waits(caller)) {
             if !reached.contains(called) {
                 reached.push(called);
             }
         }
     }
-    reached.contains(&to)
+    waits(from) && reached.contains(&from)
 }

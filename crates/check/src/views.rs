@@ -67,9 +67,14 @@ impl ViewLedger {
 
     /// And is told what became of it.
     pub fn ended(&mut self, done: &Completed) {
-        let is_taken = done.outcome.is_ok() && !done.is_malformed;
-        let cannot_count = done.is_malformed || matches!(done.outcome, Outcome::Failed(_));
-        let cell = self.cell(done.key, done.invoked);
+        let outcome = if done.is_malformed { Outcome::REFUSED } else { done.outcome };
+        self.concluded(done.key, done.invoked, outcome);
+    }
+
+    /// The same for whoever has published it.
+    pub fn concluded(&mut self, video: KeyId, at: SimTime, outcome: Outcome) {
+        let (is_taken, cannot_count) = (outcome.is_ok(), matches!(outcome, Outcome::Failed(_)));
+        let cell = self.cell(video, at);
         cell.taken += u32::from(is_taken);
         cell.possible -= u32::from(cannot_count);
         self.taken += u64::from(is_taken);

@@ -27,3 +27,5 @@ pub use measuring::{
     flows, incidents, message_labels as errand, tap, transactions, trouble as root_cause,
     view_counts as counted, watcher,
 };
+#[doc(hidden)]
+pub use {building::faults::effective_faults, measuring::user_figures::UserFigures};

@@ -71,6 +71,8 @@ pub trait Process: Clone {
 
     /// At the start, and after each crash (on a fresh value, with what the disk kept).
     fn on_start(&mut self, disk: &Self::Disk, ctx: &mut Context<Self>);
+    /// Takes over from the value that a crash or a kill has ended. It is only for a managed service whose storage is not simulated.
+    fn inherit(&mut self, _ended: Self) {}
     /// A message was served.
     fn on_message(&mut self, from: NodeId, message: Self::Message, ctx: &mut Context<Self>);
     fn on_timer(&mut self, timer: Self::Timer, ctx: &mut Context<Self>);

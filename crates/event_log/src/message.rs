@@ -166,6 +166,28 @@ pub enum LogTimer {
     Retry,
     /// Broker: time to look at elections, heartbeats and waiting fetches of all partitions.
     Tick,
+    /// A timer of a process's second or later producer.
+    OfProducer { slot: u8, timer: ProducerTimer },
+}
+
+/// The timers of a producer, as [`LogTimer`] has them for the first one of a process.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub enum ProducerTimer {
+    Linger { partition: u16, number: u32 },
+    TimeOut,
+    Retry,
+}
+
+impl ProducerTimer {
+    pub(crate) fn in_slot(self, slot: u8) -> LogTimer {
+        match (slot, self) {
+            (0, ProducerTimer::Linger { partition, number }) => LogTimer::Linger { partition, number },
+            (0, ProducerTimer::TimeOut) => LogTimer::TimeOut,
+            (0, ProducerTimer::Retry) => LogTimer::Retry,
+            (slot, timer) => LogTimer::OfProducer { slot, timer },
+        }
+    }
 }
 
 /// What comes back when a broker's fsync is done.

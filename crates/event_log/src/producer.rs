@@ -24,7 +24,7 @@
 //! broken connections, and sooner).
 
 use super::batch::Batch;
-use super::message::{LogEvent, LogHost, LogMessage, LogRefusal, LogTimer};
+use super::message::{LogEvent, LogHost, LogMessage, LogRefusal, LogTimer, ProducerTimer};
 use super::replicas_of;
 use super::settings::{Acks, Log, Producing};
 use crate::holding::visit_batch;
@@ -122,6 +122,8 @@ pub struct Producer {
     /// Numbers that it had so far.
     producers: u32,
     is_retry_armed: bool,
+    /// Its place among the producers of its process.
+    slot: u8,
 }
 
 impl Producer {
@@ -137,7 +139,24 @@ impl Producer {
             held: 0,
             producers: 0,
             is_retry_armed: false,
+            slot: 0,
         }
+    }
+
+    /// The same as a further producer of a process. Its timers and tickets differ from those of the other slots, and from the
+    /// tickets of a consumer of the same log.
+    pub fn in_slot(self, slot: u8) -> Producer {
+        Producer { slot, ..self }
+    }
+
+    /// Whether a node is a broker of its log.
+    pub fn writes_to(&self, broker: NodeId) -> bool {
+        self.log.brokers.contains(&broker)
+    }
+
+    /// Whether it has set this timer.
+    pub fn owns(&self, timer: LogTimer) -> bool {
+        self.slot == if let LogTimer::OfProducer { slot, .. } = timer { slot } else { 0 }
     }
 
     /// Events that it has taken and not answered.
@@ -153,6 +172,10 @@ impl Producer {
         self.lanes.iter().flat_map(move |lane| std::iter::repeat_n(lane.leader, held(lane)))
     }
 
+    pub fn partitions(&self) -> u16 {
+        self.log.partitions
+    }
+
     /// The partition of all events about one thing.
     pub fn partition_of(&self, thing: u64) -> u16 {
         self.log.partition_of(thing)
@@ -163,7 +186,7 @@ impl Producer {
     }
 
     pub fn on_start<P: LogHost>(&mut self, ctx: &mut Context<P>) {
-        self.requests.restarted(ctx.incarnation());
+        self.requests.restarted(ctx.incarnation() ^ u32::from(self.slot) << 24);
         if self.is_idempotent() {
             for partition in 0..self.lanes.len() {
                 self.renew(partition, ctx);
@@ -209,7 +232,10 @@ impl Producer {
         let due = lane.waiting.front().map(|first| first.since + self.settings.linger);
         lane.is_due = due.is_some_and(|due| due <= ctx.monotonic());
         if let Some(due) = due.filter(|_| !lane.is_due) {
-            ctx.set_timer_at(due, LogTimer::Linger { partition, number: lane.lingers });
+            ctx.set_timer_at(
+                due,
+                ProducerTimer::Linger { partition, number: lane.lingers }.in_slot(self.slot),
+            );
         }
     }
 
@@ -238,7 +264,7 @@ impl Producer {
             self.send(partition, number, ctx);
         }
         if let Some(at) = self.requests.arm() {
-            ctx.set_timer_at(at, LogTimer::TimeOut);
+            ctx.set_timer_at(at, ProducerTimer::TimeOut.in_slot(self.slot));
         }
     }
 
@@ -429,6 +455,7 @@ impl Producer {
                     self.pump(partition, ctx);
                 }
             }
+            LogTimer::OfProducer { timer, .. } => self.on_timer(timer.in_slot(0), told, ctx),
             LogTimer::Tick => {}
         }
     }
@@ -436,7 +463,7 @@ impl Producer {
     fn arm_retry<P: LogHost>(&mut self, after: SimDuration, ctx: &mut Context<P>) {
         if !self.is_retry_armed {
             self.is_retry_armed = true;
-            ctx.set_timer(after, LogTimer::Retry);
+            ctx.set_timer(after, ProducerTimer::Retry.in_slot(self.slot));
         }
     }
 
@@ -451,7 +478,7 @@ impl Producer {
             }
         }
         if let Some(at) = self.requests.arm() {
-            ctx.set_timer_at(at, LogTimer::TimeOut);
+            ctx.set_timer_at(at, ProducerTimer::TimeOut.in_slot(self.slot));
         }
     }
 

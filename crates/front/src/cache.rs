@@ -15,18 +15,24 @@
 //! single writes, not as one transaction. Queries over several rows ask the store, which may not have the latest writes
 //! yet.
 //!
-//! A cache can also hold the counters of a rate limit.
+//! A read-through cache, such as Amazon DAX, stands between a service and its store. It fetches the rows that it lacks, passes
+//! writes on, and keeps what the store answers. While one of its nodes is down, requests for that node's keys fail.
+//!
+//! A cache can also hold the counters of a rate limit, and the identities of the events that workers have done.
 //!
 //! Left out: replicas and persistence, which a cache has only where it is the store itself, and Redis' other data types.
 
+use super::application::Application;
 use super::gate::Counters;
 use super::message::{FrontHost, FrontMessage, FrontTimer};
+use super::read_through::ReadThrough;
+use super::seen_events::SeenEvents;
 use super::settings::{CacheSettings, Callee};
 use super::write_behind::WriteBehind;
 use faultline_call::row_cache::RowCache;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime, Stream};
 use faultline_workload::holding::{Custody, Held, Holder, Inspection, Keeping, Medium, Visit};
-use faultline_workload::operation::{Cell, KeyId, Request, Response};
+use faultline_workload::operation::{Cell, KeyId, OperationId, Request, Response, Selected};
 use faultline_workload::route::Topology;
 use std::rc::Rc;
 
@@ -37,7 +43,9 @@ pub struct CacheNode {
     rows: RowCache,
     /// What it has for its store, if it writes behind.
     behind: Option<WriteBehind>,
+    through: Option<Box<ReadThrough>>,
     counters: Counters,
+    pub(crate) seen: SeenEvents,
 }
 
 impl CacheNode {
@@ -48,7 +56,12 @@ impl CacheNode {
             rows: RowCache::new(settings.room),
             behind: behind
                 .map(|behind| WriteBehind::new(Rc::clone(behind), settings.keys, seed, (name, region))),
+            // Only a producer needs the number of its node, and a cache has none.
+            through: settings.through.clone().map(|client| {
+                Box::new(ReadThrough::new(Application::new(client, seed, (NodeId(0), name), region)))
+            }),
             counters: Counters::default(),
+            seen: SeenEvents::default(),
             settings,
         }
     }
@@ -66,6 +79,17 @@ impl CacheNode {
         self.behind.as_mut()
     }
 
+    /// The client of its store, if it reads through.
+    pub(crate) fn store_client(&self) -> Option<&Application> {
+        self.through.as_ref().map(|through| &through.client)
+    }
+
+    fn with_store_client(&mut self, act: impl FnOnce(&mut Application)) {
+        if let Some(through) = &mut self.through {
+            through.with_client(act);
+        }
+    }
+
     /// Core time for one message.
     pub fn service_time(&self, stream: &mut Stream) -> SimDuration {
         self.settings.service.sample(stream)
@@ -75,6 +99,7 @@ impl CacheNode {
         if let Some(behind) = &mut self.behind {
             behind.on_start(ctx);
         }
+        self.with_store_client(|client| client.on_start(ctx));
     }
 
     pub fn on_message<P: FrontHost>(&mut self, from: NodeId, message: FrontMessage, ctx: &mut Context<P>) {
@@ -98,6 +123,14 @@ impl CacheNode {
             FrontMessage::Count { ticket, client, limit } => {
                 self.counters.answer(from, (ticket, client, limit), ctx)
             }
+            FrontMessage::HasSeen { id, event } => {
+                let is_seen = self.seen.contains(event, self.settings.room, now);
+                ctx.send(from, FrontMessage::Seen { id, is_seen });
+            }
+            FrontMessage::Remember { id, event } => {
+                self.seen.insert(event, self.settings.room, now);
+                ctx.send(from, FrontMessage::Done { id });
+            }
             _ => {}
         }
     }
@@ -111,19 +144,42 @@ impl CacheNode {
         self.rows.get(key, now)
     }
 
-    /// A write for the store.
+    /// A write for the store, or any request if it reads through.
     pub fn on_request<P: FrontHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
         if let Some(behind) = &mut self.behind {
             behind.on_request(from, request, ctx);
+        } else if let Some(through) = &mut self.through {
+            through.on_request(from, request, &mut self.rows, ctx);
         }
     }
 
     /// The store has answered.
     pub fn on_response<P: FrontHost>(&mut self, from: NodeId, response: Response, ctx: &mut Context<P>) {
         let written = self.behind.as_mut().and_then(|behind| behind.on_response(from, response, ctx));
-        if let Some((key, cell)) = written {
+        if let Some((key, cell)) = written.or_else(|| self.through.as_mut()?.on_response(from, response, ctx))
+        {
             self.rows.put(key, cell, ctx.monotonic());
         }
+    }
+
+    /// The store has answered with the rows of a range.
+    pub fn on_selected<P: FrontHost>(&mut self, from: NodeId, selected: Selected, ctx: &mut Context<P>) {
+        match self.through.as_ref().and_then(|through| through.client.total(&selected)) {
+            Some(total) => self.on_response(from, total, ctx),
+            None => self.with_store_client(|client| client.on_selected(from, selected, ctx)),
+        }
+    }
+
+    /// No process listens where a call to the store went.
+    pub fn on_refused<P: FrontHost>(&mut self, from: NodeId, id: OperationId, ctx: &mut Context<P>) {
+        self.behind.iter_mut().for_each(|behind| behind.on_refused(from, id, ctx));
+        self.with_store_client(|client| client.on_refused(from, id, ctx));
+    }
+
+    /// A process of the store is gone.
+    pub fn on_reset<P: FrontHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
+        self.behind.iter_mut().for_each(|behind| behind.on_reset(from, ctx));
+        self.with_store_client(|client| client.on_reset(from, ctx));
     }
 
     /// A person has pointed callers to another primary.
@@ -131,6 +187,7 @@ impl CacheNode {
         if let Some(behind) = &mut self.behind {
             behind.on_arranged(primary, servers);
         }
+        self.with_store_client(|client| client.on_arranged(primary, servers));
     }
 
     /// A node has answered a heartbeat.
@@ -138,14 +195,18 @@ impl CacheNode {
         if let Some(behind) = &mut self.behind {
             behind.on_heartbeat(from);
         }
+        self.with_store_client(|client| client.on_heartbeat(from));
     }
 
-    /// The store that it writes to, if it writes behind.
+    /// Its store, if it writes behind or reads through.
     pub fn callee(&self) -> Option<&Callee> {
-        self.behind.as_ref().map(|behind| behind.callee())
+        self.behind.as_ref().map(|behind| behind.callee()).or_else(|| self.store_client()?.callees().first())
     }
 
     pub fn on_topology(&mut self, topology: Rc<Topology>) {
+        if let Some(sender) = self.callee().and_then(|store| store.told_by.first().copied()) {
+            self.with_store_client(|client| client.on_topology(sender, &topology));
+        }
         if let Some(behind) = &mut self.behind {
             behind.on_topology(topology);
         }
@@ -155,6 +216,7 @@ impl CacheNode {
         if let Some(behind) = &mut self.behind {
             behind.on_timer(timer, ctx);
         }
+        self.with_store_client(|client| client.on_timer(timer, ctx));
     }
 }
 
@@ -169,6 +231,7 @@ impl Holder for CacheNode {
 
     fn pending(&self, medium: Medium<()>, visit: Visit) {
         self.behind().into_iter().for_each(|behind| behind.pending(medium, visit));
+        self.store_client().into_iter().for_each(|client| client.pending(medium, visit));
     }
 
     fn show(&self, at: &mut Inspection) -> bool {

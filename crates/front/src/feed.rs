@@ -21,6 +21,10 @@ pub enum FeedMessage {
     Delete {
         number: u64,
     },
+    /// The same for many at once, as RabbitMQ's acknowledgement with `multiple`.
+    DeleteAll {
+        numbers: Rc<[u64]>,
+    },
     /// Connector to a server of a database: what was written after this version.
     Tail {
         ticket: Ticket,
@@ -66,6 +70,7 @@ impl FeedMessage {
         match self {
             FeedMessage::Receive { .. }
             | FeedMessage::Delete { .. }
+            | FeedMessage::DeleteAll { .. }
             | FeedMessage::Tail { .. }
             | FeedMessage::Resync => CLASS_FEED_ASKED,
             FeedMessage::Beat { .. } => CLASS_CHECK,
@@ -77,6 +82,7 @@ impl FeedMessage {
         let payload = match self {
             FeedMessage::Received { message: Some((_, event)), .. } => event.bytes,
             FeedMessage::Row { cell, .. } => cell.bytes,
+            FeedMessage::DeleteAll { numbers } => 8 * numbers.len() as u32,
             FeedMessage::Changes { rows, .. } | FeedMessage::Snapshot { rows, .. } => {
                 rows.iter().fold(0u32, |sum, (_, cell)| sum.saturating_add(20 + cell.bytes))
             }
@@ -113,6 +119,7 @@ impl Carrier for FeedMessage {
             }
             FeedMessage::Receive { .. }
             | FeedMessage::Delete { .. }
+            | FeedMessage::DeleteAll { .. }
             | FeedMessage::Tail { .. }
             | FeedMessage::Beat { .. }
             | FeedMessage::Resync => {}

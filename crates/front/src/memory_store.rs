@@ -154,6 +154,9 @@ impl MemoryStore {
         let has_changed = request.kind == OperationKind::Replace && request.after != before.content.value;
         let refusal = match () {
             () if !self.is_primary => Some(Cause::NotPrimary),
+            () if request.kind == OperationKind::Select => {
+                return ctx.send(from, request.selected(ServedBy::Cache, |key| self.row(key, now)));
+            }
             () if !request.is_write() => {
                 return ctx.send(from, answer(&request, before.content, before.bytes));
             }
@@ -165,7 +168,8 @@ impl MemoryStore {
             return ctx.send(from, Response::failed(id, cause));
         }
         self.last_version = now.0.max(self.last_version + 1);
-        let content = request.written(before.content.number, self.last_version);
+        let value = request.value_after(before.content.value);
+        let content = Versioned { value, ..request.written(before.content.number, self.last_version) };
         let cell = Cell { content, bytes: request.bytes, count: 0 };
         self.keep(key, cell, ctx);
         self.report_leading(ctx);

@@ -8,7 +8,7 @@ use faultline_engine::{DiskImage, NodeId, Process, SimTime, Ticket, Transport};
 use faultline_event_log::message::LogHost;
 use faultline_workload::heartbeat::Heartbeat;
 use faultline_workload::operation::{
-    Cell, HEADER_BYTES, KeyId, OperationId, Request, Response, Selected, Versioned,
+    Cell, HEADER_BYTES, KeyId, OperationId, Outcome, Request, Response, Selected, Versioned,
 };
 use faultline_workload::steps::{Stepped, Steps};
 use faultline_workload::transaction::TransactionEvent;
@@ -89,6 +89,21 @@ pub enum FrontMessage {
     Primary {
         pair: (NodeId, NodeId),
     },
+    /// Worker to cache: have you seen the event with this identity?
+    HasSeen {
+        id: OperationId,
+        event: u64,
+    },
+    /// And back.
+    Seen {
+        id: OperationId,
+        is_seen: bool,
+    },
+    /// Worker to cache: this event is done. The answer is `Done`.
+    Remember {
+        id: OperationId,
+        event: u64,
+    },
 }
 
 /// Message classes of this module.
@@ -106,8 +121,14 @@ impl FrontMessage {
     pub fn class(&self) -> u8 {
         use FrontMessage::*;
         match self {
-            Get { .. } | Put { .. } | Remove { .. } | Count { .. } | Query { .. } => CLASS_LOOK_UP,
-            Found { .. } | Done { .. } | Counted { .. } | Hits { .. } => CLASS_LOOKED_UP,
+            Get { .. }
+            | Put { .. }
+            | Remove { .. }
+            | Count { .. }
+            | Query { .. }
+            | HasSeen { .. }
+            | Remember { .. } => CLASS_LOOK_UP,
+            Found { .. } | Done { .. } | Counted { .. } | Hits { .. } | Seen { .. } => CLASS_LOOKED_UP,
             Check { .. }
             | Connect { .. }
             | Healthy { .. }
@@ -264,6 +285,19 @@ pub enum FrontEvent {
         key: KeyId,
         write: u64,
     },
+    /// An event with this time is about to be sent to the [counted](crate::counted) log or queue of this node.
+    Offered {
+        channel: NodeId,
+        key: KeyId,
+        at: SimTime,
+    },
+    /// What has become of it.
+    Published {
+        channel: NodeId,
+        key: KeyId,
+        at: SimTime,
+        outcome: Outcome,
+    },
     /// A rate limit has let a request of a client through.
     Admitted {
         client: u32,
@@ -321,6 +355,8 @@ impl FrontEvent {
             FrontEvent::Stored { write, .. } => 12 << 40 ^ write,
             FrontEvent::Captured { write, .. } => 13 << 40 ^ write,
             FrontEvent::Applied { node, write, .. } => word(14, node, node, write),
+            FrontEvent::Offered { key, .. } => 21 << 40 ^ u64::from(key),
+            FrontEvent::Published { key, outcome, .. } => 22 << 40 ^ u64::from(key) ^ outcome.word() << 56,
             FrontEvent::Admitted { client } => 15 << 40 ^ u64::from(client),
             FrontEvent::LeaseOver { service, late_ms } => word(19, service, service, late_ms.into()),
             FrontEvent::TokenRefused { service, token } => word(20, service, service, token),

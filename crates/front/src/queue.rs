@@ -128,6 +128,9 @@ impl Queue {
 
     /// Somebody sends a message.
     pub fn on_request<P: FrontHost>(&mut self, from: NodeId, event: Request, ctx: &mut Context<P>) {
+        if !event.is_write() {
+            return ctx.send(from, Response::failed(event.id, Cause::NoBackend));
+        }
         if self.is_full() || self.unsynced.len() >= UNSYNCED_MAX || ctx.disk_falls_behind() {
             return ctx.send(from, Response::failed(event.id, Cause::Overloaded));
         }
@@ -193,6 +196,11 @@ impl Queue {
                 self.receivers.push_back((from, ticket, ctx.monotonic() + RECEIVE_WAIT))
             }
             FeedMessage::Delete { number } => self.remove(number, JournalRecord::Message(number, None), ctx),
+            FeedMessage::DeleteAll { ref numbers } => {
+                numbers
+                    .iter()
+                    .for_each(|number| self.remove(*number, JournalRecord::Message(*number, None), ctx));
+            }
             _ => {}
         }
         self.deliver(ctx);

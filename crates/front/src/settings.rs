@@ -1,5 +1,6 @@
 //! What load balancers, services, caches and workers are set up with.
 
+use crate::counted::CountedChannel;
 use crate::gate::Limiting;
 use faultline_call::breaker::Breaker;
 use faultline_call::pool::Pool;
@@ -12,6 +13,7 @@ use faultline_workload::data::{Carried, Kinds};
 use faultline_workload::keys::KeySpace;
 use faultline_workload::operation::KeyId;
 use faultline_workload::route::{Owners, Topology, Way};
+use faultline_workload::sampling::{Sample, Split};
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
 use std::rc::Rc;
@@ -74,6 +76,8 @@ pub struct BalancerSettings {
     pub backends: Vec<NodeId>,
     /// Which kinds of data each of them is read for, and which it is written for; and of which kind each row is.
     pub carried: Vec<[Carried; 2]>,
+    /// The shares of the wires to them.
+    pub split: Split,
     /// Those that an autoscaler has not started yet.
     pub standing_by: Vec<NodeId>,
     pub limiting: Option<Rc<Limiting>>,
@@ -118,13 +122,22 @@ pub struct AppSettings {
     pub calls_at_once: bool,
     /// A search index, by its place among `callees`, and the share of the reads that are searches.
     pub searches: Option<(usize, f64)>,
+    /// The same for its other indexes.
+    pub further_searches: Vec<(usize, f64)>,
+    /// The shares of the wires to those `callees` that are asked.
+    pub split: Split,
     pub limiting: Option<Rc<Limiting>>,
     pub shedding: Option<Shedding>,
     /// An event log that takes writes in place of the stores, or is told of them afterwards.
     pub publishing: Option<Publishing>,
+    pub further_publishing: Vec<Publishing>,
+    /// Those of its logs and queues whose events are added up.
+    pub counted: Vec<CountedChannel>,
     /// Of which kind each row is.
     pub data: Kinds,
     pub cache: Option<CacheWay>,
+    /// The caches that it looks into after the first one.
+    pub further_caches: Vec<CacheWay>,
     pub in_flight_max: usize,
     /// Requests that wait until fewer are under way.
     pub queue_max: usize,
@@ -138,6 +151,16 @@ pub struct AppSettings {
     pub service: Distribution,
 }
 
+impl AppSettings {
+    pub(crate) fn logs(&self) -> impl Iterator<Item = &Publishing> {
+        self.publishing.iter().chain(&self.further_publishing)
+    }
+
+    pub(crate) fn caches(&self) -> impl Iterator<Item = &CacheWay> {
+        self.cache.iter().chain(&self.further_caches)
+    }
+}
+
 /// How a service writes to an event log.
 pub struct Publishing {
     pub log: Rc<Log>,
@@ -145,6 +168,12 @@ pub struct Publishing {
     /// Kinds of data that go there in place of the stores, and those that go there after them.
     pub carried: Carried,
     pub notified: Carried,
+    /// Kinds of data whose source of truth gets its writes in the order of this log.
+    pub ordered: Carried,
+    /// Kinds of data for whose reads it gets an event.
+    pub notified_of_reads: Carried,
+    /// The share of the notifications that it gets.
+    pub sample: Sample,
 }
 
 /// What a part is called for that has not the last word on a row.
@@ -178,6 +207,10 @@ pub struct Callee {
     /// Whether those are a configuration service, which a process that starts again asks for the primaries.
     pub is_asked_at_start: bool,
     pub semantics: Semantics,
+    /// If it is notified: the kinds of data for whose reads it gets an event.
+    pub notified_of_reads: Carried,
+    /// If it is called beside the stores, or by workers: the share of the requests or events that it gets.
+    pub sample: Sample,
 }
 
 /// What a store does with a write, as far as a program has to know.
@@ -275,6 +308,8 @@ pub struct CacheSettings {
     pub keys: usize,
     /// Its store, if it writes behind.
     pub behind: Option<Rc<Behind>>,
+    /// How it calls its store, if it reads through.
+    pub through: Option<Rc<AppSettings>>,
     pub service: Distribution,
 }
 
@@ -314,6 +349,8 @@ pub enum Source {
     },
     /// The servers of each shard of a database.
     Binlog(Vec<Vec<NodeId>>),
+    /// The sums of an [aggregator](crate::aggregator) in the same process.
+    Sums,
 }
 
 /// What a consumer does with an event at one of its stores.
@@ -333,17 +370,36 @@ pub enum Delivery {
     /// It removes the row from a cache.
     Invalidate,
     Publish,
+    /// It reads the row, and goes on when it has an answer.
+    Consult,
+    /// It asks a cache whether the event was done before, and drops it if so. Workers of different parts have different salts.
+    DropIfSeen {
+        salt: u64,
+    },
+    /// It tells that cache that the event is done.
+    Remember {
+        salt: u64,
+    },
+    /// It sends a follow-up event about one of these rows, unless the event has been round the loop too often.
+    Requeue {
+        among: Rc<[KeyId]>,
+    },
 }
 
 /// All workers of one part, or the connector of a database.
 pub struct ConsumerSettings {
     pub source: Source,
+    /// The queues that it reads besides its source, each with as many threads.
+    pub further_queues: Vec<NodeId>,
     /// Where events are written: to all that are for their kind of data, one after the other.
     pub stores: Vec<Callee>,
     /// For each of them, what is made of an event there.
     pub deliveries: Vec<Delivery>,
-    /// The event log that one of them is.
+    /// The event logs among them, in the same order.
     pub publishing: Option<Publishing>,
+    pub further_publishing: Vec<Publishing>,
+    /// The logs and queues among them whose events are added up.
+    pub counted: Vec<CountedChannel>,
     /// Kinds of data whose writes have their order from its log, which took them in place of the stores.
     pub ordered: Carried,
     /// Whether calls have the names of the requests that they are for. Those of several groups must not.
@@ -361,4 +417,24 @@ pub struct ConsumerSettings {
     /// Whether one thread does the events of all partitions.
     pub has_one_thread: bool,
     pub service: Distribution,
+}
+
+impl ConsumerSettings {
+    pub(crate) fn logs(&self) -> impl Iterator<Item = &Publishing> {
+        self.publishing.iter().chain(&self.further_publishing)
+    }
+
+    /// The place of a store among the [logs](Self::logs), if it is one.
+    pub(crate) fn log_at(&self, store: usize) -> Option<usize> {
+        let node = self.stores.get(store)?.way.endpoints.first()?;
+        self.logs().position(|to| to.log.brokers.contains(node))
+    }
+
+    /// The queue that a thread reads, if it reads queues.
+    pub(crate) fn queue_of(&self, thread: u16) -> Option<NodeId> {
+        let Source::Queue { node, threads } = self.source else { return None };
+        usize::from(thread / threads)
+            .checked_sub(1)
+            .map_or(Some(node), |further| self.further_queues.get(further).copied())
+    }
 }

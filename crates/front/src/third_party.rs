@@ -7,8 +7,10 @@
 //! With idempotency keys, the provider remembers each write that has had its effect. It confirms a second call for the same write,
 //! and does nothing.
 //!
-//! Simplified: the provider cannot crash, but it can be cut off or answer with errors. A call that fails has no effect. The
-//! newest 100,000 keys are remembered, where real providers remember them for a day. Its fees are a price for each call.
+//! The provider can be down, be cut off or answer with errors. It keeps its idempotency keys through an outage.
+//!
+//! Simplified: a call that fails has no effect. The newest
+//! 100,000 keys are remembered, where real providers remember them for a day. Its fees are a price for each call.
 //!
 //! Left out: webhooks, refunds.
 
@@ -59,6 +61,15 @@ impl ThirdParty {
             effects: 0,
             throttled_at: None,
         }
+    }
+
+    /// What the provider has done survives its outage.
+    pub fn inherit(&mut self, ended: ThirdParty) {
+        (self.keys, self.keys_in_order, self.effects) = (ended.keys, ended.keys_in_order, ended.effects);
+    }
+
+    pub fn on_start<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+        self.calls.restarted(ctx.incarnation());
     }
 
     pub fn effects(&self) -> u64 {

@@ -178,7 +178,10 @@ impl Checker<'_> {
                     "makes a run of {requests} requests; at most {REQUESTS_MAX} are allowed: use `cells`"
                 ),
             );
-            let counts_views = super::brief::has_part(strong, "collectors");
+            let counts_views = scenario
+                .clusters
+                .iter()
+                .any(|cluster| faultline_scenario::design::Design::of(cluster).counts_events());
             let kinds: Vec<&str> = if counts_views {
                 vec!["events", "counts"]
             } else {

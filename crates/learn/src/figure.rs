@@ -303,7 +303,7 @@ impl Figure {
             .clusters
             .iter()
             .filter(|cluster| takes_all || self.clusters.iter().any(|name| name == cluster.name()));
-        let counts: Vec<bool> = shown.map(|cluster| Design::of(cluster).service().is_some()).collect();
+        let counts: Vec<bool> = shown.map(|cluster| Design::of(cluster).counts_events()).collect();
         let words = words_of(&counts, scenario.workload.probes.is_some());
         let charts =
             Measure::ALL.into_iter().filter(|chart| counts.contains(&true) || !chart.is_of_service());

@@ -2,6 +2,7 @@
 
 use faultline_engine::{NodeId, SimDuration};
 use faultline_workload::data::{Carried, Kinds};
+use faultline_workload::sampling::Sample;
 
 /// A set of places where a write can wait. Bit `n` is part `n`, and bit `32 + n` is the [`Feed`] that part `n` reads.
 pub type Places = u64;
@@ -102,6 +103,30 @@ pub struct DerivedCopy {
     pub route: Places,
     /// How it keeps rows, unless it keeps none or is a source of truth too.
     pub home: Option<Home>,
+    /// Whether it also gets events about reads, so that its rows are not those of the source of truth.
+    pub has_read_events: bool,
+}
+
+/// The copies that are owed a write from some part on.
+#[derive(Clone, Debug, Default)]
+pub struct Owed {
+    pub always: Copies,
+    /// Behind wires that carry only a share: the samples of those wires, and the copies that are owed a write which is in all.
+    pub sampled: Vec<(Vec<Sample>, Copies)>,
+}
+
+impl Owed {
+    #[inline]
+    pub fn of(&self, write: u64) -> Copies {
+        let taken =
+            self.sampled.iter().filter(|(samples, _)| samples.iter().all(|sample| sample.contains(write)));
+        taken.fold(self.always, |all, (_, copies)| all | copies)
+    }
+
+    /// The copies that are owed at least some writes.
+    pub fn of_any(&self) -> Copies {
+        self.sampled.iter().fold(self.always, |all, (_, copies)| all | copies)
+    }
 }
 
 /// What a node belongs to.
@@ -115,6 +140,7 @@ pub struct Seat {
 /// The design, as the ledger sees it.
 #[derive(Clone)]
 pub struct Plan {
+    /// The number of rows that it follows. Rows of sums come after them.
     pub keys: usize,
     pub data: Kinds,
     /// By kind of data.
@@ -126,9 +152,11 @@ pub struct Plan {
     pub feeds: Vec<Feed>,
     pub copies: Vec<DerivedCopy>,
     /// By part and kind of data: the copies that are owed a write once the part has it.
-    pub owed: Vec<Vec<Copies>>,
+    pub owed: Vec<Vec<Owed>>,
     /// The nodes that cache rows, if requests read a row before they write it.
     pub caches: Vec<NodeId>,
+    /// The parts whose rows are counters.
+    pub counters: Vec<usize>,
 }
 
 impl Plan {

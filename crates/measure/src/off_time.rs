@@ -3,6 +3,7 @@
 
 use faultline_engine::table::Table;
 use faultline_engine::{NodeId, SimDuration, SimTime};
+use faultline_service::message::ServiceEvent;
 use faultline_service::settings::{ServiceSettings, Trigger};
 
 #[derive(Clone, Default)]
@@ -17,12 +18,28 @@ impl OffTime {
     /// As it is at the start.
     pub fn new(service: &ServiceSettings) -> OffTime {
         let mut time = OffTime::default();
+        time.include(service);
+        time
+    }
+
+    /// Follows these workers too, from the start.
+    pub fn include(&mut self, service: &ServiceSettings) {
         let is_job = service.processing.trigger != Trigger::Stream;
         let on = if is_job { 0 } else { service.processing.workers };
         for worker in service.nodes.workers.iter().skip(on) {
-            time.switched(*worker, false, SimTime::ZERO);
+            self.switched(*worker, false, SimTime::ZERO);
         }
-        time
+    }
+
+    /// Takes in what a worker reports.
+    pub fn hear(&mut self, event: &ServiceEvent, now: SimTime) {
+        match *event {
+            ServiceEvent::Job { node, begins: is_on }
+            | ServiceEvent::Added { node, is_on }
+            | ServiceEvent::Restarted { node, is_on } => self.switched(node, is_on, now),
+            ServiceEvent::TakenAway { node } => self.switched(node, false, now),
+            _ => {}
+        }
     }
 
     /// What it was already, it stays.

@@ -4,6 +4,7 @@ mod compat;
 
 pub use super::counts::Counts;
 use super::latency::Latencies;
+use super::off_time::OffTime;
 use super::recent::Recent;
 use super::restores::Restores;
 use super::service::ServiceRecorder;
@@ -96,8 +97,12 @@ pub struct Recorder {
     /// Some rows are a ring's nevertheless.
     has_rings_too: bool,
     history: Option<PagedVec<Operation>>,
-    /// A counting service in front of the cluster.
+    /// The events that a counting service, or a part of workers, adds up.
     pub service: Option<ServiceRecorder>,
+    /// Whether all writes are views for a counting service.
+    has_only_views: bool,
+    /// Of the workers that add up and that `service` does not follow.
+    pub further_off_time: OffTime,
     /// Where a run has transactions, or a promise about them.
     pub transactions: Option<Box<TransactionLedger>>,
     /// Always `None` in a run, whose write ledger follows derived copies.
@@ -171,6 +176,8 @@ impl Recorder {
             behind,
             history: None,
             service: None,
+            has_only_views: rows == Rows::Views,
+            further_off_time: OffTime::default(),
             transactions: None,
             copies: None,
             limits: Vec::new(),
@@ -218,7 +225,7 @@ impl Recorder {
     pub fn invoked(&mut self, kind: OperationKind, key: KeyId, now: SimTime) {
         self.counts.invoked += 1;
         self.sessions.invoked(kind);
-        if let Some(service) = self.service.as_mut().filter(|_| kind.is_write()) {
+        if let Some(service) = self.service.as_mut().filter(|_| self.has_only_views && kind.is_write()) {
             service.asked(key, now);
         }
     }
@@ -252,7 +259,7 @@ impl Recorder {
         let ordered = self.is_behind(done.key).then(|| self.ordered(done));
         let done = ordered.as_ref().unwrap_or(done);
         self.remember(done, now);
-        if let Some(service) = self.service.as_mut().filter(|_| done.kind.is_write()) {
+        if let Some(service) = self.service.as_mut().filter(|_| self.has_only_views && done.kind.is_write()) {
             service.ended(done);
         }
         self.has_reads |= done.kind == OperationKind::Read;
@@ -363,7 +370,7 @@ impl Recorder {
     }
 
     fn judge_read(&mut self, read: &Completed, now: SimTime) -> Option<Finding> {
-        if self.service.is_some() {
+        if self.has_only_views {
             return None;
         }
         if let Some(probe) = &read.probe {
@@ -389,7 +396,7 @@ impl Recorder {
     }
 
     fn judge_write(&mut self, write: &Completed, now: SimTime) -> Option<Finding> {
-        if self.service.is_some() {
+        if self.has_only_views {
             return None;
         }
         let is_of_shards = self.is_of_shards(write);

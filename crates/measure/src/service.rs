@@ -101,6 +101,7 @@ impl ServiceRecorder {
 
     /// Takes in what a part of the service reports.
     pub fn event(&mut self, event: &ServiceEvent, now: SimTime) {
+        self.off_time.hear(event, now);
         let counts = &mut self.counts;
         match *event {
             ServiceEvent::Followed { after } => self.stored.record(after),
@@ -123,14 +124,7 @@ impl ServiceRecorder {
             ServiceEvent::Log(LogEvent::BatchLost { .. }) => counts.batches_given_up += 1,
             ServiceEvent::HoldsBack { .. } => counts.times_held_back += 1,
             ServiceEvent::Spills { .. } => counts.times_spilled += 1,
-            ServiceEvent::Job { node, begins } => {
-                counts.jobs += u64::from(begins);
-                self.off_time.switched(node, begins, now);
-            }
-            ServiceEvent::Added { node, is_on } | ServiceEvent::Restarted { node, is_on } => {
-                self.off_time.switched(node, is_on, now);
-            }
-            ServiceEvent::TakenAway { node } => self.off_time.switched(node, false, now),
+            ServiceEvent::Job { begins, .. } => counts.jobs += u64::from(begins),
             ServiceEvent::Renamed { rows, .. } => counts.rows_renamed += u64::from(rows),
             ServiceEvent::Page { channel, name, queries, joined } => {
                 counts.pages += 1;

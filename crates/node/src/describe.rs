@@ -25,6 +25,7 @@ pub fn node(role: &Role) -> &dyn Describe {
         Role::Collector(role) => &**role,
         Role::Broker(role) => &**role,
         Role::Worker(role) => &**role,
+        Role::Aggregator(role) => &role.worker,
         Role::Reader(role) => &**role,
         Role::ObjectStore(role) => &**role,
         Role::LoadBalancer(role) => &**role,

@@ -118,7 +118,8 @@ impl EngineMessage for Message {
                 FrontMessage::Get { .. }
                 | FrontMessage::Put { .. }
                 | FrontMessage::Remove { .. }
-                | FrontMessage::Count { .. },
+                | FrontMessage::Count { .. }
+                | FrontMessage::HasSeen { .. },
             )
             | Message::Service(ServiceMessage::Put { .. } | ServiceMessage::Get { .. }) => requests(1),
             Message::Feed(message) => requests(message.events()),

@@ -125,6 +125,7 @@ impl<'w> Part<'w> {
                     Box::new(move |key| row_in_memory(world, &nodes, key).map(plain))
                 }
                 Role::Client(_)
+                | Role::Aggregator(_)
                 | Role::QueryProxy(_)
                 | Role::Config(_)
                 | Role::ShardProxy(_)

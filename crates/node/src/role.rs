@@ -2,6 +2,7 @@
 //!
 //! Dispatch is static. `dispatch` names the receivers of every message. A timer or a job that its own node cannot take is a bug.
 
+mod aggregator;
 mod connection;
 mod dispatch;
 mod holding;
@@ -11,6 +12,7 @@ use dispatch::deliver;
 use faultline_engine::{Context, Message as EngineMessage, NodeId, Process, SimDuration, Stream};
 use faultline_event_log::broker::Broker;
 use faultline_event_log::record::LogDisk;
+use faultline_front::aggregator::Aggregator;
 use faultline_front::application::Application;
 use faultline_front::autoscaler::Autoscaler;
 use faultline_front::balancer::Balancer;
@@ -71,6 +73,8 @@ pub enum Role {
     ThirdParty(Box<ThirdParty>),
     MemoryStore(Box<MemoryStore>),
     Autoscaler(Box<Autoscaler>),
+    /// A worker that adds events up, outside of a counting service.
+    Aggregator(Box<Aggregator>),
 }
 
 impl Role {
@@ -89,6 +93,7 @@ impl Role {
     pub fn as_worker(&self) -> Option<&Worker> {
         match self {
             Role::Worker(worker) => Some(worker),
+            Role::Aggregator(node) => Some(&node.worker),
             _ => None,
         }
     }
@@ -209,17 +214,31 @@ impl Process for Role {
                 consumer.on_start(disk.journal(), ctx);
                 ask_for_primaries(consumer.callees(), ctx);
             }
+            Role::Aggregator(node) => {
+                node.on_start(ctx);
+                ask_for_primaries(node.writer.callees(), ctx);
+            }
             Role::Edge(edge) => edge.on_start(ctx),
             Role::Queue(queue) => queue.on_start(disk.journal(), ctx),
             Role::Index(index) => index.on_start(disk.journal(), ctx),
             Role::MemoryStore(store) => store.on_start(disk.journal(), ctx),
             Role::Autoscaler(autoscaler) => autoscaler.on_start(ctx),
-            Role::ObjectStore(_) | Role::ThirdParty(_) => {}
+            Role::ThirdParty(provider) => provider.on_start(ctx),
+            Role::ObjectStore(_) => {}
+        }
+    }
+
+    fn inherit(&mut self, ended: Role) {
+        if let (Role::ThirdParty(provider), Role::ThirdParty(ended)) = (self, ended) {
+            provider.inherit(*ended);
         }
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Context<Self>) {
-        deliver(self, from, message, ctx);
+        match self {
+            Role::Aggregator(node) => aggregator::on_message(node, from, message, ctx),
+            role => deliver(role, from, message, ctx),
+        }
     }
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Self>) {
@@ -248,6 +267,7 @@ impl Process for Role {
             (Role::ThirdParty(provider), Timer::Front(timer)) => provider.on_timer(timer, ctx),
             (Role::MemoryStore(store), Timer::Front(_)) => store.on_tick(ctx),
             (Role::Autoscaler(autoscaler), Timer::Front(_)) => autoscaler.on_tick(ctx),
+            (Role::Aggregator(node), timer) => aggregator::on_timer(node, timer, ctx),
             (_, timer) => unreachable!("a node has set {timer:?}, and its role has no handler for it"),
         }
     }
@@ -264,6 +284,7 @@ impl Process for Role {
             (Role::Queue(queue), Token::Front(_)) => queue.on_journalled(ctx),
             (Role::Index(index), Token::Front(_)) => index.on_journalled(ctx),
             (Role::MemoryStore(store), Token::Front(_)) => store.on_journalled(ctx),
+            (Role::Aggregator(node), token) => aggregator::on_done(node, token, ctx),
             (_, token) => unreachable!("a node has asked for {token:?}, and its role has no handler for it"),
         }
     }
@@ -290,6 +311,7 @@ impl Process for Role {
                 | Role::LoadBalancer(_)
                 | Role::Cache(_)
                 | Role::Consumer(_)
+                | Role::Aggregator(_)
                 | Role::Edge(_)
                 | Role::Index(_)
         );
@@ -357,6 +379,7 @@ impl Process for Role {
             (Role::Config(config), Control::ElectionTimeout) => config.expire_election_timer(ctx),
             (Role::Broker(broker), Control::ElectionTimeout) => broker.expire_election_timers(ctx),
             (Role::Broker(broker), Control::Rebalance) => broker.rebalance(),
+            (Role::Aggregator(node), control) => aggregator::on_control(node, control, ctx),
             (role, Control::Arranged { primary, servers }) => role.arrange(primary, servers, ctx),
             _ => {}
         }
@@ -410,9 +433,10 @@ impl Process for Role {
             }
             (Role::Collector(collector), Message::Request(_)) => collector.service_time(stream),
             (Role::Broker(broker), Message::Log(message)) => broker.service_time(message, stream),
-            (Role::Worker(_), Message::Log(_) | Message::Service(_) | Message::Response(_)) => {
-                Worker::answer_time()
-            }
+            (
+                Role::Worker(_) | Role::Aggregator(_),
+                Message::Log(_) | Message::Service(_) | Message::Feed(_) | Message::Response(_),
+            ) => Worker::answer_time(),
             (Role::Reader(reader), Message::Request(_)) => reader.service_time(stream),
             (Role::Reader(_), Message::Response(_)) => Reader::answer_time(0),
             (Role::Reader(_), Message::Selected(selected)) => Reader::answer_time(selected.rows.len()),

@@ -126,7 +126,11 @@ impl Monitoring {
         };
         if let Some(views) = run.compared_views() {
             let lost = run.audited_views(run.world().now()).map_or(0, |audited| audited.lost);
-            audit(Metric::WritesMissing, lost, text!("on_call.complaint.count"));
+            audit(
+                Metric::WritesMissing,
+                lost + run.lost_acknowledged_writes(),
+                text!("on_call.complaint.count"),
+            );
             audit(Metric::CountedTwice, views.excess, text!("on_call.complaint.count"));
             // Waiting views are no damage, but users see counts that are too low.
             self.complain(run, views.overdue > lost, text!("on_call.complaint.count"));

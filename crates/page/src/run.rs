@@ -83,6 +83,12 @@ pub struct Run {
 }
 
 impl Run {
+    /// The faults of counting that can happen in it; none if no workers count.
+    pub fn faults_of_counting(&self) -> Vec<crate::faults::Kind> {
+        let counts = self.clusters.iter().any(|cluster| !cluster.partitions.is_empty());
+        if counts { crate::faults::Kind::of_counting(&self.layout) } else { Vec::new() }
+    }
+
     pub fn new(layout: Layout) -> Run {
         let clusters = layout.clusters.len();
         Run {

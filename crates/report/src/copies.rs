@@ -27,6 +27,21 @@ pub struct PartReport {
     /// Of a service with autoscaling: the processes that run at the end.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub processes: Option<u32>,
+    /// Of users, where a design has several such parts.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub users: Option<UsersReport>,
+}
+
+/// The requests of one part of users that have ended.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct UsersReport {
+    pub requests: u64,
+    /// Those that failed or got no answer.
+    pub failures: u64,
+    /// The latency of those that succeeded.
+    pub p50_ms: Option<f64>,
+    pub p99_ms: Option<f64>,
 }
 
 /// How far a rate limit has let a client go.
@@ -130,6 +145,12 @@ pub(super) fn parts(run: &ClusterRun) -> BTreeMap<String, PartReport> {
                 limit: ledger.limit,
                 passed_max: ledger.most,
                 excess: ledger.excess(),
+            }),
+            users: run.user_figures(place).map(|[all, _]| UsersReport {
+                requests: all.requests,
+                failures: all.failures,
+                p50_ms: all.p50_ms,
+                p99_ms: all.p99_ms,
             }),
             processes: nodes().find_map(|node| Some(run.node(node).gauges().processes? as u32)),
         }

@@ -8,8 +8,9 @@
 
 use crate::view_promises::unjudged_views;
 use faultline_cluster::run::ClusterRun;
-use faultline_scenario::design::Design;
+use faultline_scenario::design::{Design, Wire};
 use faultline_scenario::kind::Kind;
+use faultline_scenario::meaning::Meaning;
 use faultline_scenario::schema::VersionsMode;
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
@@ -51,7 +52,8 @@ impl Unjudged {
         let kinds = if design.has_own_kinds() { design.own_kinds() } else { &run.blueprint().kinds };
         // Single operations on replicated rows are judged, and their transactions are not.
         let is_replicated = kinds.iter().any(|data| design.is_replicated(data));
-        let has_any = run.recorder().unchecked > 0 || run.derived_reads() > 0 || is_replicated;
+        let has_sums = design.aggregators().next().is_some();
+        let has_any = run.recorder().unchecked > 0 || run.derived_reads() > 0 || is_replicated || has_sums;
         family(design, &Vec::from_iter(kinds.iter().map(String::as_str))).filter(|_| has_any)
     }
 }
@@ -67,6 +69,14 @@ enum Cause {
     WrittenByWorkers,
     /// A second store has counters, for which the ledger keeps no book.
     CounterCopy,
+    /// Reads return totals of sums, and no row that somebody wrote.
+    Totals,
+    /// Of several aggregators, only one is audited.
+    FurtherAggregator,
+    /// A part gets sums besides their main store.
+    SumCopy,
+    /// Workers or a connector publish the events, and may have repeated or dropped some on the way.
+    Republished,
 }
 
 /// The acknowledged writes of these kinds of data whose loss would go unnoticed.
@@ -76,7 +86,12 @@ pub fn unjudged_writes(design: &Design, kinds: &[&str]) -> Option<Unjudged> {
         let ends = ends(design, data).into_iter().filter(|part| !design.is_store(*part));
         ends.filter(|part| passed.contains(part)).map(|part| (Cause::NoStore, part)).collect::<Vec<_>>()
     };
-    summarize(design, kinds.iter().flat_map(|data| [storeless(design, data), unstored(data)].concat()))
+    let further = kinds
+        .iter()
+        .filter_map(|data| design.aggregator_of(data))
+        .filter(|workers| Some(*workers) != design.audited_aggregator());
+    let causes = kinds.iter().flat_map(|data| [storeless(design, data), unstored(data)].concat());
+    summarize(design, causes.chain(further.map(|workers| (Cause::FurtherAggregator, workers))))
 }
 
 /// The reads of these kinds of data whose staleness would go unnoticed. A search in an index is not a read of a row.
@@ -84,14 +99,19 @@ pub fn unjudged_reads(design: &Design, kinds: &[&str]) -> Option<Unjudged> {
     // A store orders the values that workers make among users' writes. A log or a second store does not.
     let is_unordered = |data: &&&str| design.is_written_later(data) || design.is_replicated(data);
     let derived = kinds.iter().filter(is_unordered).flat_map(|data| written_by_workers(design, data));
-    summarize(design, kinds.iter().flat_map(|data| storeless(design, data)).chain(derived))
+    summarize(
+        design,
+        kinds.iter().flat_map(|data| [storeless(design, data), totals(design, data)].concat()).chain(derived),
+    )
 }
 
 /// The operations on these kinds of data that the check of linearizability cannot place in the history.
 pub fn unrecorded_operations(design: &Design, kinds: &[&str]) -> Option<Unjudged> {
     summarize(
         design,
-        kinds.iter().flat_map(|data| [storeless(design, data), written_by_workers(design, data)].concat()),
+        kinds.iter().flat_map(|data| {
+            [storeless(design, data), written_by_workers(design, data), totals(design, data)].concat()
+        }),
     )
 }
 
@@ -99,7 +119,8 @@ pub fn unrecorded_operations(design: &Design, kinds: &[&str]) -> Option<Unjudged
 pub fn unjudged_transactions(design: &Design, kinds: &[&str]) -> Option<Unjudged> {
     let replicated =
         kinds.iter().filter(|data| design.is_replicated(data)).flat_map(|data| ends(design, data));
-    summarize(design, replicated.map(|part| (Cause::Replicated, part)))
+    let totals = kinds.iter().flat_map(|data| totals(design, data));
+    summarize(design, replicated.map(|part| (Cause::Replicated, part)).chain(totals))
 }
 
 /// The second stores whose losses would go unnoticed while their rows are being written: rings of counters.
@@ -110,6 +131,46 @@ pub(crate) fn unjudged_copies(run: &ClusterRun) -> Option<Unjudged> {
         copies.contains(part) && matches!(ring.versions, VersionsMode::GCounter | VersionsMode::PnCounter)
     });
     summarize(design, counters.map(|(part, _)| (Cause::CounterCopy, part)))
+}
+
+/// The stores, indexes and providers that get sums besides the one store whose sums are audited.
+pub(crate) fn unjudged_sums(design: &Design) -> Option<Unjudged> {
+    let audited = design.audited_aggregator().and_then(|workers| design.sum_stores(workers).first().copied());
+    let keeps = |part: &usize| {
+        Some(*part) != audited
+            && (design.is_store(*part)
+                || matches!(design.kind_of(*part), Kind::SearchIndex | Kind::ThirdParty))
+    };
+    let parts = design.aggregators().flat_map(|workers| design.behind_sums(workers)).filter(keeps);
+    summarize(design, parts.map(|part| (Cause::SumCopy, part)))
+}
+
+/// The events that might be counted wrongly without notice.
+pub(crate) fn unjudged_events(design: &Design, has_faults: bool) -> Option<Unjudged> {
+    let audited = design.audited_aggregator()?;
+    let further = design.aggregators().filter(|workers| *workers != audited);
+    let republishes = |wire: &&Wire| {
+        has_faults
+            && matches!(wire.meaning, Meaning::Notifies | Meaning::Captures)
+            && matches!(design.kind_of(wire.from), Kind::Workers | Kind::Database)
+    };
+    let before = design
+        .wires_to(design.source_of(audited)?)
+        .filter(republishes)
+        .map(|wire| (Cause::Republished, wire.from));
+    summarize(design, further.map(|workers| (Cause::FurtherAggregator, workers)).chain(before))
+}
+
+/// The stores in which users read totals in place of rows of a kind of data.
+fn totals(design: &Design, data: &str) -> Vec<(Cause, usize)> {
+    let read = design.passed(design.parts_of(Kind::Users), data, false);
+    let has_totals = |workers: usize, store: usize| {
+        read.contains(&store) && (design.aggregator_of(data) == Some(workers) || design.is_read_model(store))
+    };
+    let stores = design.aggregators().flat_map(|workers| {
+        design.sum_stores(workers).into_iter().filter(move |store| has_totals(workers, *store))
+    });
+    stores.map(|store| (Cause::Totals, store)).collect()
 }
 
 /// The parts at which users' requests for a kind of data end: stores, and services that have none.
@@ -146,6 +207,10 @@ fn summarize(design: &Design, causes: impl Iterator<Item = (Cause, usize)>) -> O
             Cause::Replicated => text!("promise.unjudged.replicated", parts),
             Cause::WrittenByWorkers => text!("promise.unjudged.workers", parts),
             Cause::CounterCopy => text!("promise.unjudged.counter-copy", parts),
+            Cause::Totals => text!("promise.unjudged.totals", parts),
+            Cause::FurtherAggregator => text!("promise.unjudged.further-aggregator", parts),
+            Cause::SumCopy => text!("promise.unjudged.sum-copy", parts),
+            Cause::Republished => text!("promise.unjudged.republished", parts),
         }
     };
     let reason = by_cause.iter().map(clause).reduce(|all, next| format!("{all}; {next}"))?;

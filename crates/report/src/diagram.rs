@@ -77,7 +77,10 @@ fn label(design: &ClusterLayout, wire: usize) -> String {
     let meaning =
         design.wire_meanings.get(wire).copied().flatten().filter(|meaning| *meaning != Meaning::Asks);
     let data = design.wire_data.get(wire).map(String::as_str).filter(|data| !data.is_empty());
-    meaning.map(|meaning| meaning.words().0).into_iter().chain(data).collect::<Vec<&str>>().join(": ")
+    let scope = design.wire_scopes.get(wire).map(String::as_str).filter(|scope| !scope.is_empty());
+    let words = meaning
+        .map(|meaning| meaning.words_from(Kind::of(&design.parts[usize::from(design.wires[wire].0)].kind)).0);
+    words.into_iter().chain(data).chain(scope).collect::<Vec<&str>>().join(": ")
 }
 
 fn mermaid(design: &ClusterLayout) -> String {
@@ -123,9 +126,10 @@ fn drawio(design: &ClusterLayout) -> String {
     let plain = |text: &str| escape(&text.replace(char::is_control, " "));
     let sizes = vec![BOX; design.parts.len()];
     let placed = design.parts.iter().map(|part| part.place.map(|(x, y)| (x * SPREAD, y * SPREAD)));
-    let middles: Vec<(f32, f32)> = placed
-        .collect::<Option<_>>()
-        .unwrap_or_else(|| tidy(&sizes, &design.wires, room_for(&sizes, &design.wires, GAPS)));
+    let middles: Vec<(f32, f32)> = placed.collect::<Option<_>>().unwrap_or_else(|| {
+        let wires = design.leading_wires();
+        tidy(&sizes, &wires, room_for(&sizes, &wires, GAPS))
+    });
     let mut cells = String::new();
     for (part, (x, y)) in middles.into_iter().enumerate() {
         let style = match shape(design, part) {

@@ -54,7 +54,7 @@ impl Plots {
             bucket_ns: session.bucket().0,
             end_ns,
             bands_ns: session.state().begun.iter().filter_map(band).collect(),
-            counts_views: session.clusters().iter().any(|run| run.blueprint().service.is_some()),
+            counts_views: session.clusters().iter().any(|run| run.blueprint().counting().is_some()),
         }
     }
 

@@ -21,7 +21,8 @@
 
 use crate::copies::CopiesReport;
 use crate::coverage::{
-    Unjudged, unjudged_copies, unjudged_reads, unjudged_transactions, unjudged_writes, unrecorded_operations,
+    Unjudged, unjudged_copies, unjudged_events, unjudged_reads, unjudged_sums, unjudged_transactions,
+    unjudged_writes, unrecorded_operations,
 };
 use crate::verdict::Verdict;
 use crate::view_promises::{Exceptions, lost_views, miscounted_views};
@@ -107,12 +108,17 @@ fn misfit_under(
         | Promise::Available { .. }
         | Promise::P99Below { .. }
         | Promise::BackWithin { .. } => None,
-        Promise::EveryViewCountedOnce if !counts_views && design.has_counters() => {
+        Promise::EveryViewCountedOnce if !design.counts_events() && design.aggregators().next().is_some() => {
+            Some(NoChecker(text!("promise.misfit.no-sum-store")))
+        }
+        Promise::EveryViewCountedOnce if !design.counts_events() && design.has_counters() => {
             Some(NoChecker(text!("promise.misfit.no-views")))
         }
-        Promise::EveryViewCountedOnce if !counts_views => {
+        Promise::EveryViewCountedOnce if !design.counts_events() => {
             Some(CoversNothing(text!("promise.misfit.no-views")))
         }
+        // Events can also stand for reads.
+        Promise::EveryViewCountedOnce if !counts_views => None,
         _ if only_reads => Some(NoTraffic(text!("promise.misfit.no-writes"))),
         Promise::EveryViewCountedOnce | Promise::NoAcknowledgedWriteLost => None,
         _ if counts_views => Some(NoChecker(text!("promise.misfit.views"))),
@@ -130,6 +136,7 @@ fn misfit_under(
             (!design.kinds(workload).any(is_answered_by_primary))
                 .then(|| CoversNothing(text!("promise.misfit.no-primary")))
         }
+        Promise::StoresAgree if unjudged_sums(design).is_some() => None,
         Promise::StoresAgree => (!design.kinds(workload).any(writes_twice))
             .then(|| CoversNothing(text!("promise.misfit.one-store"))),
         Promise::Serializable | Promise::SnapshotIsolation if design.has_counters() => {
@@ -178,6 +185,14 @@ pub(crate) fn checked(
 /// The operations that a promise covers and that no checker has seen. Checkers of histories report their own limits.
 fn unjudged(promise: Promise, run: &ClusterRun, script: &Script) -> Option<Unjudged> {
     match promise {
+        Promise::StoresAgree | Promise::EachEffectOnce
+            if let Some(sums) = unjudged_sums(&run.blueprint().design) =>
+        {
+            Some(sums)
+        }
+        Promise::EveryViewCountedOnce => {
+            unjudged_events(&run.blueprint().design, !script.faults().is_empty())
+        }
         Promise::StoresAgree if !script.faults().is_empty() => unjudged_copies(run),
         Promise::EachEffectOnce if run.has_dropped_effects() => {
             Some(Unjudged::because(text!("promise.unjudged.too-long")))
@@ -195,8 +210,7 @@ fn unjudged(promise: Promise, run: &ClusterRun, script: &Script) -> Option<Unjud
         | Promise::P99Below { .. }
         | Promise::BackWithin { .. }
         | Promise::OnePrimary
-        | Promise::StoresAgree
-        | Promise::EveryViewCountedOnce => None,
+        | Promise::StoresAgree => None,
     }
 }
 
@@ -227,7 +241,7 @@ impl Standing {
                 counted(run.conflicts(), |count| text!("promise.found.conflicts", count))
             }
             Promise::NoAcknowledgedWriteLost
-                if recorder.service.as_ref().is_some_and(|service| service.views.taken() > 0) =>
+                if run.lost_acknowledged_writes() == 0 && has_counted_writes(run) =>
             {
                 of_views(lost_views(run))
             }
@@ -317,13 +331,17 @@ impl Standing {
     }
 }
 
+/// Whether users' writes are events that are added up, and some were acknowledged.
+fn has_counted_writes(run: &ClusterRun) -> bool {
+    run.blueprint().counts_writes()
+        && run.recorder().service.as_ref().is_some_and(|service| service.views.taken() > 0)
+}
+
 /// Whether a promise is broken in a way that the rest of the run cannot undo. It costs little to ask.
 pub fn is_broken_for_good(promise: Promise, run: &ClusterRun, script: &Script) -> bool {
     let only_grows = match promise {
-        // A view that is overdue can still be counted.
-        Promise::NoAcknowledgedWriteLost => {
-            run.recorder().counts.lost_writes > 0 && run.recorder().service.is_none()
-        }
+        // Lost events are not among these: one that is overdue can still be counted.
+        Promise::NoAcknowledgedWriteLost => run.recorder().counts.lost_writes > 0,
         Promise::NeverOlderThan { .. } | Promise::OnePrimary | Promise::NeverNegative => true,
         _ => false,
     };

@@ -82,17 +82,14 @@ impl ServiceReport {
         let summary = run.recorder().service.as_ref()?.summary();
         let counts = summary.counts;
         let decided = run.view_outcome().filter(|outcome| !outcome.is_undecided);
-        let service = run.blueprint().service.as_ref()?;
-        let world = run.world();
-        let worked = now.0 as f64 * service.nodes.workers.len() as f64 - run.off_time(now).0 as f64;
+        let service = run.blueprint().counting()?;
+        let worked = now.0 as f64 * service.nodes.workers.len() as f64
+            - run.recorder().service.as_ref()?.off_time.until(now).0 as f64;
         let asked_for = counts.pages - counts.pages_remembered;
         let per_page = |queries: u64| (asked_for > 0).then(|| queries as f64 / asked_for as f64);
         let stored = run.stored_of_service();
-        let object_stores =
-            world.node_ids().map(|node| run.node(node)).filter(|node| node.archive().is_some());
-        let object_store_bytes = object_stores.map(|store| store.billed_bytes());
         let database_mb = stored.database_bytes as f64 / 1e6;
-        let object_store_mb = object_store_bytes.sum::<u64>() as f64 / 1e6;
+        let object_store_mb = run.node(service.nodes.object_store).billed_bytes() as f64 / 1e6;
         let hours = now.0 as f64 / NANOS_PER_HOUR;
         Some(ServiceReport {
             views: ViewsReport {

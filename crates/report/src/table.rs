@@ -311,6 +311,12 @@ pub fn text(report: &RunReport) -> String {
         let _ = writeln!(out, "{}, not ok: {}", cluster.name, causes.join(", "));
     }
     for cluster in &report.clusters {
+        for (part, users) in cluster.parts.iter().filter_map(|(key, part)| Some((key, part.users?))) {
+            let (requests, failures) = (whole(users.requests), whole(users.failures));
+            let p99 =
+                users.p99_ms.map_or_else(String::new, |ms| format!(", p99 {} ms", milliseconds(Some(ms))));
+            let _ = writeln!(out, "{}, {part}: {requests} requests, {failures} failed{p99}", cluster.name);
+        }
         for cycle in cluster.transactions.iter().flat_map(|transactions| &transactions.cycles) {
             let _ = writeln!(
                 out,

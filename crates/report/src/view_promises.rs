@@ -16,7 +16,8 @@ pub(crate) type Exceptions = Result<(u64, String), &'static str>;
 
 /// Why the number of lost views is unknown, if it is.
 pub(crate) fn unjudged_views(run: &ClusterRun) -> Option<Unjudged> {
-    run.view_outcome()?.is_undecided.then(|| Unjudged::because(text!("promise.unjudged.views")))
+    (run.blueprint().counts_writes() && run.view_outcome()?.is_undecided)
+        .then(|| Unjudged::because(text!("promise.unjudged.views")))
 }
 
 pub(crate) fn lost_views(run: &ClusterRun) -> Exceptions {
@@ -40,6 +41,9 @@ pub(crate) fn miscounted_views(run: &ClusterRun) -> Exceptions {
     let count = whole(all);
     let said = match (uncounted, outcome.counted_twice) {
         (0, 0) if outcome.is_undecided => return Err(text!("promise.unjudged.views")),
+        (0, 0) if compared.missing > 0 && !run.has_due_views() && !run.world().active_faults().is_empty() => {
+            return Err(text!("promise.unjudged.none-due"));
+        }
         (1.., 0) if uncounted == outcome.waiting => text!("promise.found.waiting", count),
         (_, 0) => text!("promise.found.missing", count),
         (0, _) => text!("promise.found.twice", count),

@@ -7,7 +7,7 @@ use super::design_schema::{
     AppSection, BalancerSection, BoardSection, CachePartSection, Caching, CountingSection, DesignSection,
     PartSection, UsersSection, WireSection,
 };
-use super::meaning::Meaning;
+use super::meaning::{Meaning, Operations};
 use super::names::Seat;
 use super::schema::{
     CdnSection, ClusterSection, FrameSection, PlacementSection, QueueSection, RateLimitSection, RingSection,
@@ -18,6 +18,9 @@ use super::service_schema::{LogSection, ObjectStoreSection, WorkersSection};
 use crate::kind::Kind;
 use std::collections::BTreeMap;
 use std::ops::Range;
+
+/// The share of the events that goes round a loop again, if its wire states none.
+const REQUEUED_SHARE: f64 = 0.5;
 
 /// A cluster as it is built.
 #[derive(Clone, Debug, PartialEq)]
@@ -34,6 +37,7 @@ pub struct Design {
     pub regions: Vec<FrameSection>,
     /// Where no wire names data and requests reach several stores, each has a kind of its own, which is called after it.
     pub(super) own_kinds: Vec<String>,
+    pub(super) own_shares: Vec<f64>,
     board: BoardSection,
 }
 
@@ -83,9 +87,36 @@ pub struct Wire {
     /// Of workers that write rows of their own: how many for each event, and of which kind of data.
     pub fan_out: Option<u32>,
     pub into: Option<String>,
+    /// The operations that it is for, and the share of them that takes it, if those are not the usual ones.
+    pub on: Option<Operations>,
+    pub share: Option<f64>,
+    /// Whether it is drawn from a log or a queue to workers. The workers are still the ones that call.
+    pub(super) is_reversed: bool,
+    /// Whether its meaning is settled: by the file, by its direction, or by its place in a loop.
+    pub(super) is_fixed: bool,
 }
 
 impl Wire {
+    /// The parts at the tail and at the head of its arrow.
+    pub fn drawn(&self) -> (usize, usize) {
+        if self.is_reversed { (self.to, self.from) } else { (self.from, self.to) }
+    }
+
+    /// Whether it applies to writes, or to reads. Unless it says otherwise, only writes are notified.
+    pub fn applies_to(&self, is_write: bool) -> bool {
+        match self.on {
+            Some(Operations::Reads) => !is_write,
+            Some(Operations::Writes) => is_write,
+            Some(Operations::Both) => true,
+            None => is_write || self.meaning != Meaning::Notifies,
+        }
+    }
+
+    /// The share of the requests or events that it gets, where it is not one of several routes.
+    pub fn sampled_share(&self) -> f64 {
+        self.share.unwrap_or(if self.meaning == Meaning::Requeues { REQUEUED_SHARE } else { 1.0 })
+    }
+
     /// The kinds of data that it names.
     pub fn data(&self) -> &[String] {
         &self.data
@@ -176,16 +207,24 @@ impl Design {
         let place = |key: &str| parts.iter().position(|part| part.key == key);
         let wires = drawn.wires.iter().filter_map(|wire| {
             let (from, to) = (place(&wire.from)?, place(&wire.to)?);
-            let WireSection { cache, data, meaning, fan_out, into, .. } = wire.clone();
+            let is_reversed =
+                parts[from].content.kind().is_channel() && parts[to].content.kind() == Kind::Workers;
+            let (from, to, usual) =
+                if is_reversed { (to, from, Meaning::Reads) } else { (from, to, Meaning::Asks) };
+            let WireSection { cache, data, meaning, fan_out, into, on, share, .. } = wire.clone();
             Some(Wire {
                 from,
                 to,
                 cache,
                 data,
-                meaning: meaning.unwrap_or(Meaning::Asks),
+                meaning: meaning.unwrap_or(usual),
                 is_stated: meaning.is_some(),
                 fan_out,
                 into,
+                on,
+                share,
+                is_reversed,
+                is_fixed: is_reversed || meaning.is_some(),
             })
         });
         let mut design = Design {
@@ -196,12 +235,11 @@ impl Design {
             placement: drawn.placement.clone(),
             regions: drawn.regions,
             own_kinds: Vec::new(),
+            own_shares: Vec::new(),
             board: drawn.board,
             parts,
         };
-        design.find_meanings();
-        design.route_named_data();
-        design.divide_data();
+        design.interpret_wires();
         design
     }
 
@@ -240,7 +278,19 @@ impl Design {
     /// The wire from a cache to its store, if it writes behind.
     pub fn behind(&self, cache: usize) -> Option<&Wire> {
         let is_cache = matches!(self.parts[cache].content, Content::Cache(_));
-        self.called_by(cache).next().filter(|_| is_cache && self.callers_of(cache).next().is_some())
+        let wire = self.called_by(cache).next().filter(|wire| wire.meaning != Meaning::ReadsThrough);
+        wire.filter(|_| is_cache && self.callers_of(cache).next().is_some())
+    }
+
+    /// Whether a part is a cache that fetches rows from its store itself.
+    pub fn reads_through(&self, cache: usize) -> bool {
+        self.called_by(cache).any(|wire| wire.meaning == Meaning::ReadsThrough)
+    }
+
+    /// Whether a part is an event log that users call, which they do through HTTP proxies.
+    pub fn has_ingest_proxies(&self, part: usize) -> bool {
+        self.kind_of(part) == Kind::EventLog
+            && self.callers_of(part).any(|caller| self.kind_of(caller) == Kind::Users)
     }
 
     /// What is done with the cache that a wire leads to. If nothing is said, one that has a wire to a store writes behind.
@@ -294,7 +344,8 @@ impl Design {
             // That of a counting service has what workers put aside.
             Content::ObjectStore(_) => self.counting.is_none(),
             Content::Cache(_) => {
-                self.wires_to(part).any(|wire| wire.meaning.asks() || wire.meaning == Meaning::Derives)
+                !self.reads_through(part)
+                    && self.wires_to(part).any(|wire| wire.meaning.asks() || wire.meaning == Meaning::Derives)
             }
             _ => false,
         }
@@ -504,7 +555,7 @@ fn written_out(
                 ("people", "collectors"),
                 ("people", "readers"),
                 ("collectors", "log"),
-                ("workers", "log"),
+                ("log", "workers"),
                 ("workers", main),
                 ("workers", "objects"),
                 ("readers", main),

@@ -13,7 +13,7 @@ use super::service_schema::{
 use super::sql_schema::{CircuitBreakerSection, RetriesSection, SqlSection};
 use super::traffic_schema::{AutoscalingSection, RateLimitSection};
 use crate::kind::Kind;
-use crate::meaning::Meaning;
+use crate::meaning::{Meaning, Operations};
 use faultline_engine::Distribution;
 pub use faultline_front::settings::{Balancing, Caching, PublishAcks};
 use faultline_setting::{Settings, above_zero, between, characters, entries};
@@ -284,6 +284,16 @@ pub struct AppSection {
     #[setting(label = "Autoscaling")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub autoscaling: Option<AutoscalingSection>,
+    /// Where workers add events up, a read returns the total of this many of the latest windows.
+    #[setting(default = 12, range = 1..=1_000, label = "A count covers", unit = "windows")]
+    pub range_windows: u32,
+    /// Where workers add up the events of a log, those of a very popular (hot) row are spread over this many partitions; 1 means no
+    /// spreading.
+    #[setting(default = 1, range = 1..=64, label = "Sub-counts of hot rows")]
+    pub sub_counts: u32,
+    /// A row is hot if it has more than this share of the events that one process publishes.
+    #[setting(default = 0.05, range = above_zero(1.0), label = "Hot from", unit = "of the events")]
+    pub hot_share: f64,
     /// After a crash, a kill or a restart, a process needs this long until it takes connections.
     #[setting(default = 3_000.0, range = PAUSE_MS, label = "Time to start")]
     pub start_ms: f64,
@@ -406,6 +416,13 @@ pub struct WireSection {
     /// The kind of data that those rows are of. Without it, no user asks for them.
     #[serde(default)]
     pub into: Option<String>,
+    /// Whether it applies to reads, to writes or to both, where that is not the usual for its meaning.
+    #[serde(default)]
+    pub on: Option<Operations>,
+    /// The share of the requests or events that goes along it.
+    #[setting(range = above_zero(1.0))]
+    #[serde(default)]
+    pub share: Option<f64>,
 }
 
 /// As a pair, where nothing else is said of it.
@@ -417,6 +434,8 @@ impl Serialize for WireSection {
             self.meaning.is_some(),
             self.fan_out.is_some(),
             self.into.is_some(),
+            self.on.is_some(),
+            self.share.is_some(),
         ];
         let further = said.into_iter().filter(|is_said| *is_said).count();
         if further == 0 {
@@ -440,6 +459,12 @@ impl Serialize for WireSection {
         if let Some(data) = &self.into {
             wire.serialize_field("into", data)?;
         }
+        if let Some(operations) = self.on {
+            wire.serialize_field("on", &operations)?;
+        }
+        if let Some(share) = self.share {
+            wire.serialize_field("share", &share)?;
+        }
         wire.end()
     }
 }
@@ -453,6 +478,7 @@ impl schemars::JsonSchema for WireSection {
     fn json_schema(generator: &mut schemars::SchemaGenerator) -> schemars::Schema {
         let caching = generator.subschema_for::<Option<Caching>>();
         let meaning = generator.subschema_for::<Option<Meaning>>();
+        let operations = generator.subschema_for::<Option<Operations>>();
         schemars::json_schema!({
             "description": "Who calls whom: a pair of parts, or an object where more is to be said.",
             "anyOf": [
@@ -462,7 +488,8 @@ impl schemars::JsonSchema for WireSection {
                     "properties": {
                         "from": {"type": "string"}, "to": {"type": "string"}, "cache": caching,
                         "data": {"type": "array", "items": {"type": "string"}, "maxItems": DATA_MAX},
-                        "as": meaning, "fan_out": {"type": "integer"}, "into": {"type": "string"}
+                        "as": meaning, "fan_out": {"type": "integer"}, "into": {"type": "string"},
+                        "on": operations, "share": {"type": "number", "exclusiveMinimum": 0, "maximum": 1}
                     },
                     "required": ["from", "to"],
                     "additionalProperties": false

@@ -17,6 +17,12 @@ impl Design {
             .chain(workload.kinds_of_data().filter(|_| self.own_kinds.is_empty()))
     }
 
+    /// The share of the rows that each of its [own kinds](Design::own_kinds) has.
+    #[doc(hidden)]
+    pub fn own_shares(&self) -> &[f64] {
+        &self.own_shares
+    }
+
     /// Whether it has divided the rows among its stores itself.
     pub fn has_own_kinds(&self) -> bool {
         !self.own_kinds.is_empty()
@@ -48,7 +54,8 @@ impl Design {
         // Nothing is passed on of a row that is removed from a cache, or that was made of another write.
         let ends = |wire: &Wire| {
             wire.meaning == Meaning::Invalidates
-                || matches!(wire.meaning, Meaning::Replicates | Meaning::Derives) && self.is_store(wire.to)
+                || matches!(wire.meaning, Meaning::Replicates | Meaning::Derives | Meaning::Consults)
+                    && self.is_store(wire.to)
         };
         let further = |part: usize| {
             self.called_by(part)
@@ -66,8 +73,8 @@ impl Design {
         let names_it = |wire: &Wire| wire.data.iter().any(|named| named == data);
         // What a cache or an event log is for says nothing of where the data is.
         let is_elsewhere = || {
-            wire.meaning.asks()
-                && self.called_by(wire.from).any(|other| other.meaning.asks() && names_it(other))
+            self.is_route(wire)
+                && self.called_by(wire.from).any(|other| self.is_route(other) && names_it(other))
         };
         names_it(wire) || wire.data.is_empty() && !is_elsewhere()
     }
@@ -75,7 +82,7 @@ impl Design {
     /// Those that a part asks for a kind of data, in the order of its wires.
     pub fn asked_for<'d>(&'d self, part: usize, data: &'d str) -> impl Iterator<Item = usize> + 'd {
         self.called_by(part)
-            .filter(move |wire| wire.meaning.asks() && self.carries(wire, data))
+            .filter(move |wire| self.is_route(wire) && self.carries(wire, data))
             .map(|wire| wire.to)
     }
 
@@ -95,107 +102,9 @@ impl Design {
             && self.called_by(service).all(is_for_reads)
     }
 
-    fn leads_to_searches(&self, part: usize, data: &str) -> bool {
+    pub(super) fn leads_to_searches(&self, part: usize, data: &str) -> bool {
         let ends = self.asked_first(part, data);
         !ends.is_empty() && ends.into_iter().all(|end| self.only_searches(end))
-    }
-
-    /// Those among which users, a CDN or a load balancer choose for a read or a write. Reads go where a store or an index answers them, by
-    /// way of a CDN if they can. Writes go where a log or a queue takes them, and past a CDN, a follower and a search service if they can.
-    pub fn routes(&self, router: usize, data: &str, is_write: bool) -> Vec<usize> {
-        let mut routes: Vec<usize> = self.asked_for(router, data).collect();
-        let mut prefer = |is_better: &dyn Fn(usize) -> bool| {
-            if routes.iter().any(|part| is_better(*part)) {
-                routes.retain(|part| is_better(*part));
-            }
-        };
-        let behind = |part: usize| closure([part], |part| self.asked_for(part, data).collect());
-        let serves_files = |part: usize| matches!(self.kind_of(part), Kind::Cdn | Kind::ObjectStore);
-        let is_for_searches = |part: usize| self.leads_to_searches(part, data);
-        if is_write {
-            prefer(&|part| !is_for_searches(part));
-            prefer(&|part| behind(part).into_iter().any(|part| self.published_to(part, data).is_some()));
-            prefer(&|part| !serves_files(part));
-            prefer(&|part| {
-                !self.stores_behind(part, data).into_iter().any(|store| self.is_follower(store, data))
-            });
-        } else {
-            prefer(&|part| !self.stores_behind(part, data).is_empty() || is_for_searches(part));
-            prefer(&serves_files);
-        }
-        prefer(&|part| (self.kind_of(part) == Kind::Cdn) != is_write);
-        routes
-    }
-
-    /// The parts that a read or a write of these users can pass, up to its stores.
-    pub fn passed(
-        &self,
-        users: impl IntoIterator<Item = usize>,
-        data: &str,
-        is_write: bool,
-    ) -> BTreeSet<usize> {
-        closure(users, |part| match self.kind_of(part) {
-            kind if kind.is_router() => self.routes(part, data, is_write),
-            _ if !is_write => self.asked_for(part, data).take(1).collect(),
-            _ => match self.published_to(part, data) {
-                Some(channel) => self.writers(channel).collect(),
-                None => self.asked_for(part, data).collect(),
-            },
-        })
-    }
-
-    // Logs and queues.
-
-    /// The log or the queue to which a service writes a kind of data, in place of its stores. One that nobody asks for it writes nothing.
-    pub fn published_to(&self, service: usize, data: &str) -> Option<usize> {
-        let taking =
-            self.called_by(service).find(|wire| wire.meaning == Meaning::Instead && self.carries(wire, data));
-        let is_asked = |wire: &Wire| !self.has_own_kinds() || self.carries(wire, data);
-        taking.filter(|_| self.wires_to(service).any(is_asked)).map(|wire| wire.to)
-    }
-
-    /// The log or the queue that workers read.
-    pub fn source_of(&self, workers: usize) -> Option<usize> {
-        self.called_by(workers).find(|wire| wire.meaning == Meaning::Reads).map(|wire| wire.to)
-    }
-
-    /// The workers that read a log or a queue, in the order of their wires. Of a log, each is a consumer group.
-    pub fn readers(&self, channel: usize) -> impl Iterator<Item = usize> + '_ {
-        self.wires_to(channel).filter(|wire| wire.meaning == Meaning::Reads).map(|wire| wire.from)
-    }
-
-    /// Those of them that bring the writes to the stores, if it takes writes in place of those. Of a log that is one group.
-    pub fn writers(&self, channel: usize) -> impl Iterator<Item = usize> + '_ {
-        let publishers = self.wires_to(channel).filter(|wire| wire.meaning == Meaning::Instead);
-        let asked: Vec<BTreeSet<usize>> =
-            publishers.map(|wire| self.reach(wire.from, |wire| wire.meaning.asks())).collect();
-        let rank = |workers: &usize| {
-            let written = self
-                .reach(*workers, |wire| wire.meaning.asks())
-                .into_iter()
-                .filter(|part| self.is_store(*part));
-            written
-                .map(|store| 1 + usize::from(asked.iter().any(|asked| asked.contains(&store))))
-                .max()
-                .unwrap_or(0)
-        };
-        let best = self.readers(channel).map(|workers| rank(&workers)).max().filter(|_| !asked.is_empty());
-        let all: Vec<usize> = self.readers(channel).filter(|workers| Some(rank(workers)) == best).collect();
-        all.into_iter().take(if self.kind_of(channel) == Kind::Queue { usize::MAX } else { 1 })
-    }
-
-    pub fn is_writer(&self, workers: usize) -> bool {
-        self.source_of(workers).is_some_and(|source| self.writers(source).any(|writer| writer == workers))
-    }
-
-    /// Whether writes of a kind of data are taken before their store has them: by a cache that writes behind, a log or a queue.
-    pub fn is_written_later(&self, data: &str) -> bool {
-        let writes_behind = |cache: usize| {
-            self.behind(cache).is_some() && self.wires_to(cache).any(|wire| self.carries(wire, data))
-        };
-        let record = self.record_of(data).filter(|_| self.service().is_none());
-        record.is_some_and(|record| self.callers_of(record).any(writes_behind))
-            || (0..self.parts.len()).any(|part| self.published_to(part, data).is_some())
     }
 
     /// Whether requests add to rows of a kind in a store that cannot add. A service then reads the row and writes the sum, so
@@ -229,36 +138,45 @@ impl Design {
     pub fn record_of(&self, data: &str) -> Option<usize> {
         self.parts_of(Kind::Users)
             .flat_map(|users| self.asked_first(users, data))
-            .find(|part| self.is_store(*part))
+            .find(|part| self.is_store(*part) && !self.is_read_model(*part))
     }
 
-    /// Where the ways end on which a part is answered: at the first store of each, or at a service that has none.
+    /// Where the ways end on which a part is answered: at the first store of each, or at a service, a log or a queue that has none.
     pub fn asked_first(&self, part: usize, data: &str) -> BTreeSet<usize> {
-        let further = |part: usize| -> Vec<usize> {
-            let has_own = |asked: &usize| {
-                self.called_by(part).any(|wire| wire.to == *asked && wire.meaning == Meaning::OwnData)
-            };
-            match self.kind_of(part) {
-                _ if self.is_store(part) => Vec::new(),
-                kind if kind.is_router() => self.asked_for(part, data).collect(),
-                _ => {
-                    let (own, shared): (Vec<usize>, Vec<usize>) =
-                        self.answering(part, data).into_iter().partition(has_own);
-                    shared.into_iter().take(1).chain(own).collect()
-                }
-            }
-        };
         let is_end = |part: &usize| {
-            self.is_store(*part) || self.kind_of(*part) == Kind::Service && further(*part).is_empty()
+            let kind = self.kind_of(*part);
+            self.is_store(*part)
+                || (kind == Kind::Service || kind.is_channel()) && self.asked_next(*part, data).is_empty()
         };
-        closure([part], further).into_iter().filter(is_end).collect()
+        closure([part], |part| self.asked_next(part, data)).into_iter().filter(is_end).collect()
+    }
+
+    /// The next parts on those ways.
+    pub(super) fn asked_next(&self, part: usize, data: &str) -> Vec<usize> {
+        let wire = |to: usize| self.called_by(part).find(|wire| wire.to == to);
+        let answers_some = |to: &usize| {
+            wire(*to).is_some_and(|wire| {
+                wire.meaning == Meaning::OwnData || wire.share.is_some() || !wire.applies_to(true)
+            })
+        };
+        match self.kind_of(part) {
+            _ if self.is_store(part) => Vec::new(),
+            kind if kind.is_router() => self.asked_for(part, data).collect(),
+            kind if kind.is_channel() => self.written_from(part, data).into_iter().take(1).collect(),
+            _ => {
+                let (further, shared): (Vec<usize>, Vec<usize>) =
+                    self.answering(part, data).into_iter().partition(answers_some);
+                let is_unread = |to: &usize| wire(*to).is_some_and(|wire| !wire.applies_to(false));
+                shared.into_iter().min_by_key(is_unread).into_iter().chain(further).collect()
+            }
+        }
     }
 
     /// Those that can answer what a part asks of a kind of data. What goes through a log or a queue is where its workers write it.
     fn answering(&self, part: usize, data: &str) -> Vec<usize> {
         let asked: Vec<usize> = self.asked_for(part, data).collect();
-        let workers = self.published_to(part, data).into_iter().flat_map(|channel| self.writers(channel));
-        let written: Vec<usize> = workers.flat_map(|workers| self.asked_for(workers, data)).collect();
+        let channel = self.published_to(part, data);
+        let written = channel.map_or_else(Vec::new, |channel| self.written_from(channel, data));
         if written.is_empty() {
             return asked;
         }
@@ -270,17 +188,17 @@ impl Design {
     }
 
     /// Whether a store repeats the writes of another one, and sends none back.
-    fn is_follower(&self, store: usize, data: &str) -> bool {
+    pub(super) fn is_follower(&self, store: usize, data: &str) -> bool {
         let repeats = |wire: &Wire| wire.meaning == Meaning::Replicates && self.carries(wire, data);
         self.wires_to(store).any(|wire| repeats(wire) && !self.reach(store, repeats).contains(&wire.from))
     }
 
-    /// Whether two stores send each other their writes, or one sends them to the other.
+    /// Whether two stores send each other their writes, or one gets the writes of the other.
     pub fn are_peers(&self, one: usize, other: usize) -> bool {
         let leads = |from: usize, to: usize| {
             self.reach(from, |wire| wire.meaning == Meaning::Replicates).contains(&to)
         };
-        leads(one, other) || leads(other, one)
+        leads(one, other) || leads(other, one) || self.is_read_model(one) || self.is_read_model(other)
     }
 
     /// The sources of truth of a kind of data: the first stores that users' writes reach. There are several where primaries
@@ -294,36 +212,23 @@ impl Design {
         if sources.is_empty() { Vec::from_iter(self.record_of(data)) } else { Vec::from_iter(sources) }
     }
 
-    /// Whether users can read rows of a kind in a store that a connector fills.
+    /// Whether users can read rows of a kind in a store that a connector or workers fill with the writes of another one.
     pub fn is_replicated(&self, data: &str) -> bool {
         let first: BTreeSet<usize> =
             self.parts_of(Kind::Users).flat_map(|users| self.asked_first(users, data)).collect();
         self.wires.iter().any(|wire| {
-            wire.meaning == Meaning::Replicates && first.contains(&wire.to) && self.carries(wire, data)
+            (wire.meaning == Meaning::Replicates
+                || wire.meaning == Meaning::Writes
+                    && self.is_read_model(wire.to)
+                    && !self.sends_sums(wire.from))
+                && first.contains(&wire.to)
+                && self.carries(wire, data)
         })
     }
 
     /// Whether rows of a kind are kept in a store. Checkers judge no others.
     pub fn is_judged(&self, data: &str) -> bool {
         self.record_of(data).is_some()
-    }
-
-    /// A part that is asked for a kind of data, and has wires only for other kinds. What nobody reads can go to a log or a queue alone.
-    pub fn dead_end(&self, part: usize, data: &str, is_read: bool) -> Option<usize> {
-        let ends = |is_write: bool| {
-            let passes_on = |wire: &Wire| {
-                wire.meaning == Meaning::Instead && self.carries(wire, data)
-                    || wire.meaning == Meaning::Notifies && wire.data.iter().any(|named| named == data)
-            };
-            self.passed([part], data, is_write).into_iter().find(|part| {
-                let has_others =
-                    self.called_by(*part).any(|wire| wire.meaning.asks()) && !self.is_store(*part);
-                has_others
-                    && self.asked_for(*part, data).next().is_none()
-                    && !(is_write && self.called_by(*part).any(passes_on))
-            })
-        };
-        is_read.then(|| ends(false)).flatten().or_else(|| ends(true))
     }
 
     /// Where the ways of a router end at different stores for a kind of data, and a wire further down one way names that kind, the
@@ -352,7 +257,8 @@ impl Design {
         self.wires.iter_mut().zip(named).for_each(|(wire, data)| wire.data = data);
     }
 
-    /// Where no wire names data and requests end at several stores, gives each of them an equal share of the rows.
+    /// Where no wire names data and requests end at several stores, gives each of them a share of the rows. The shares are
+    /// equal, unless wires state them.
     pub(super) fn divide_data(&mut self) {
         if self.service().is_some()
             || self.wires.iter().any(|wire| !wire.data.is_empty() || wire.into.is_some())
@@ -361,7 +267,10 @@ impl Design {
         }
         let mut ends: Vec<usize> = Vec::new();
         for end in self.parts_of(Kind::Users).flat_map(|users| self.asked_first(users, "")) {
-            if !self.only_searches(end) && !ends.iter().any(|other| self.are_peers(*other, end)) {
+            if !self.only_searches(end)
+                && !self.is_read_model(end)
+                && !ends.iter().any(|other| self.are_peers(*other, end))
+            {
                 ends.push(end);
             }
         }
@@ -372,6 +281,7 @@ impl Design {
         for place in 0..self.wires.len() {
             let wire = &self.wires[place];
             let is_further = wire.meaning == Meaning::Asks
+                && wire.on.is_none()
                 && self.kind_of(wire.from) == Kind::Service
                 && !self.asked_first(wire.from, "").contains(&wire.to);
             if is_further && ends.contains(&wire.to) {
@@ -379,10 +289,12 @@ impl Design {
             }
         }
         let kinds = |wire: &Wire| -> Vec<String> {
-            let divides = self.kind_of(wire.from).is_router()
-                || self.called_by(wire.from).any(|other| other.meaning == Meaning::OwnData);
+            let divides = self.chooses(wire.from)
+                || self.called_by(wire.from).any(|other| {
+                    other.meaning == Meaning::OwnData || other.meaning.asks() && other.on.is_some()
+                });
             let reached =
-                if divides && wire.meaning.asks() { self.asked_first(wire.to, "") } else { BTreeSet::new() };
+                if divides && self.is_route(wire) { self.asked_first(wire.to, "") } else { BTreeSet::new() };
             let is_for_all = !reached.is_empty() && self.leads_to_searches(wire.to, "");
             let own = ends
                 .iter()
@@ -390,20 +302,34 @@ impl Design {
             own.map(|end| self.parts[*end].key.clone()).collect()
         };
         let named: Vec<Vec<String>> = self.wires.iter().map(kinds).collect();
+        let has_shares = self.wires.iter().any(|wire| self.is_route(wire) && wire.share.is_some());
+        let arriving = if has_shares { self.arriving_shares() } else { vec![1.0; self.parts.len()] };
+        self.own_shares = ends.iter().map(|end| arriving[*end]).collect();
         self.wires.iter_mut().zip(named).for_each(|(wire, data)| wire.data = data);
         self.own_kinds = ends.into_iter().map(|end| self.parts[end].key.clone()).collect();
     }
 
     // Derived copies.
 
+    /// Whether a write, or an event that stands for a read, can go along a wire with its identity.
+    pub fn passes_writes(&self, wire: &Wire) -> bool {
+        match wire.meaning {
+            _ if self.adds_up(wire.from) => false,
+            Meaning::Counts
+            | Meaning::Searches
+            | Meaning::Reads
+            | Meaning::Requeues
+            | Meaning::Deduplicates => false,
+            Meaning::Consults if self.kind_of(wire.from) == Kind::Workers => false,
+            Meaning::Notifies => true,
+            _ => wire.applies_to(true),
+        }
+    }
+
     /// The wires along which each write of a kind of data has to reach a derived copy.
     pub fn copies_of<'d>(&'d self, data: &'d str) -> Vec<&'d Wire> {
         let sends = |wire: &&Wire| {
-            self.carries(wire, data)
-                && !matches!(
-                    wire.meaning,
-                    Meaning::Caches | Meaning::Counts | Meaning::Searches | Meaning::Reads
-                )
+            self.carries(wire, data) && self.passes_writes(wire) && wire.meaning != Meaning::Caches
         };
         let further = |part: usize| -> Vec<usize> {
             if self.kind_of(part).is_router() {
@@ -422,13 +348,15 @@ impl Design {
                 }))
                 .collect()
         };
-        let reached = closure(self.parts_of(Kind::Users), further);
+        let events = self.read_events(data);
+        let reached = closure(self.parts_of(Kind::Users).chain(events.iter().map(|wire| wire.to)), further);
+        let is_reached = |wire: &&Wire| reached.contains(&wire.from) || events.contains(wire);
         let is_copy = |wire: &&Wire| match wire.meaning {
             Meaning::Derives | Meaning::Replicates | Meaning::Indexes => true,
             Meaning::Writes => !self.is_writer(wire.from),
             _ => matches!(self.kind_of(wire.to), Kind::SearchIndex | Kind::ThirdParty),
         };
-        self.wires.iter().filter(|wire| reached.contains(&wire.from)).filter(sends).filter(is_copy).collect()
+        self.wires.iter().filter(is_reached).filter(sends).filter(is_copy).collect()
     }
 }
 

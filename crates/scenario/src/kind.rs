@@ -44,7 +44,7 @@ pub struct Count {
     pub copies: Option<(&'static str, u64)>,
 }
 
-/// Settings of workers that say how views are counted: those of workers on their own have none of them.
+/// The settings that only workers who add events up have.
 pub const OF_COUNTING_WORKERS: [&str; 11] = [
     "spares",
     "trigger",
@@ -59,7 +59,7 @@ pub const OF_COUNTING_WORKERS: [&str; 11] = [
     "spill_rows",
 ];
 
-/// And those of workers on their own, which a counting service's have none of.
+/// The settings that only workers who pass events on have. Those that add up the messages of a queue also use `threads`.
 pub const OF_PLAIN_WORKERS: [&str; 3] = ["attempts", "one_thread", "threads"];
 
 impl Kind {

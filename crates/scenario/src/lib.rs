@@ -7,6 +7,7 @@
 //! says what the nodes are called that faults name, [`prices`] what machines cost, [`requests`] reads what requests are made of, and [`alike`] tells a design that runs otherwise from one that is only drawn otherwise.
 //! A [`script`] sends single requests. [`draft`] keeps what is drawn and does not run yet. [`meaning`] says what a wire does, and [`idle`] leaves out what has no meaning. [`file_checker`] checks the other JSON files, such as challenges.
 
+pub mod aggregation;
 pub mod alike;
 mod cost_schema;
 pub mod design;
@@ -31,11 +32,13 @@ pub mod names;
 mod offered;
 pub mod parse;
 mod parts_schema;
+mod pipelines;
 pub mod prices;
 pub mod promise;
 mod regions;
 pub mod requests;
 mod ring_schema;
+mod routing;
 pub mod schema;
 pub mod script;
 mod service_schema;
@@ -54,7 +57,9 @@ mod switch_parts;
 pub mod switches;
 pub mod systems;
 mod traffic_schema;
+mod usual_meanings;
 pub mod validate;
+mod work;
 
 pub use error::ScenarioError;
 pub use parse::parse;

@@ -95,3 +95,7 @@ pub const TABLE_ROWS_MAX: u64 = 2_000_000;
 pub const SELECTED_MAX: usize = 512;
 /// Rows that workers write for one event.
 pub const FAN_OUT_MAX: u32 = 1_000;
+
+/// The clients of a workload that does not say how many it has.
+#[doc(hidden)]
+pub const CLIENTS_USUAL: u32 = 12;

@@ -76,9 +76,17 @@ pub const ROLES: [&str; 21] = [
     AUTOSCALER,
 ];
 
+/// The HTTP proxies of an event log that users call. With two, one can fail.
+const INGEST_PROXIES: u32 = 2;
+
 /// Whether nodes of a role have machines that can crash or be slow. Others can only be cut off.
 pub fn role_has_machine(role: &str) -> bool {
     ![CLIENT, OBJECT_STORE, THIRD_PARTY, AUTOSCALER].contains(&role)
+}
+
+/// Whether nodes of a role can crash, be killed or be frozen. A provider can, although its machines are not simulated.
+pub fn role_can_be_down(role: &str) -> bool {
+    role_has_machine(role) || role == THIRD_PARTY
 }
 
 /// A node's place in its cluster: the part that it belongs to, and what it is there.
@@ -241,9 +249,15 @@ pub fn seats(design: &Design, workload: &WorkloadSection) -> Vec<Seat> {
             Content::Collectors(_) => {
                 (1..=design.counting().collectors.nodes).map(Post::Collector).for_each(add)
             }
-            Content::EventLog(log) => (1..=log.brokers).map(Post::Broker).for_each(add),
+            Content::EventLog(log) => {
+                let proxies = if design.has_ingest_proxies(part) { INGEST_PROXIES } else { 0 };
+                (1..=log.brokers).map(Post::Broker).chain((1..=proxies).map(Post::Service)).for_each(add);
+            }
             Content::Workers(workers) => {
-                (1..=workers.nodes + workers.spares).map(Post::Worker).for_each(add);
+                // Checkpoints need a place, also if none is drawn.
+                let store =
+                    (design.adds_up(part) && design.archive_of(part).is_none()).then_some(Post::ObjectStore);
+                (1..=workers.nodes + workers.spares).map(Post::Worker).chain(store).for_each(add);
             }
             Content::Readers(_) => (1..=design.counting().readers.nodes).map(Post::Reader).for_each(add),
             Content::ObjectStore(_) => add(Post::ObjectStore),

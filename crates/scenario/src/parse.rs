@@ -61,8 +61,9 @@ pub fn from_tree(tree: &Value, json: Option<&str>) -> Result<Scenario, ScenarioE
     let tree = written_out.as_ref().unwrap_or(tree);
     let mut scenario: Scenario = read_closed(tree).map_err(|error| reworded(&error, json, tree))?;
     scenario.add_named_regions();
-    super::meaning::keep_former(&mut scenario);
+    super::usual_meanings::keep_former(&mut scenario);
     validate(&scenario)?;
+    super::aggregation::shorten_ttls(&mut scenario, tree);
     if let Some(draft) = &mut scenario.draft {
         // Read again, so that its numbers stay as they are written.
         *draft = read(&tree["draft"]).map_err(|error| reworded(&error, json, tree))?;

@@ -209,7 +209,7 @@ pub struct NetworkSection {
 #[serde(deny_unknown_fields)]
 pub struct WorkloadSection {
     /// How many clients send requests; they share the load evenly, and are spread over the zones.
-    #[setting(default = 12, range = 1..=256, label = "Clients")]
+    #[setting(default = CLIENTS_USUAL, range = 1..=256, label = "Clients")]
     #[serde(default = "WorkloadSection::default_clients")]
     pub clients: u32,
     /// How many operations all clients together send in a second; they come at random moments (a Poisson process).

@@ -225,6 +225,20 @@ pub enum TriggerMode {
     EveryMs(f64),
 }
 
+/// What workers do with their events.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum WorkersTask {
+    /// Each event goes to every part that they are wired to.
+    #[setting(choice = "pass events on")]
+    PassOn,
+    /// They count the events of each row in each time window, and only the sums go to those parts.
+    #[setting(choice = "add events up")]
+    AddUp,
+}
+
 /// The processing service.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
@@ -233,6 +247,10 @@ pub struct WorkersSection {
     /// What it is called in texts.
     #[serde(alias = "title", skip_serializing_if = "String::is_empty")]
     pub name: String,
+    /// Workers pass each event on to the parts that they are wired to, or count events in time windows and write only the sums
+    /// (aggregation). Workers with a `window_ms` add up unless this is set. Those of a counting service always do.
+    #[setting(default = WorkersTask::PassOn, label = "What they do")]
+    pub task: WorkersTask,
     /// Workers read and process the events of the log, and share its partitions among them.
     #[setting(default = 4, range = SERVICE_NODES, label = "Workers")]
     pub nodes: u32,
@@ -246,7 +264,7 @@ pub struct WorkersSection {
     /// Workers run all the time (stream processing), or run in jobs and are switched off in between (batch processing).
     #[setting(default = TriggerMode::Stream, label = "When they work", choices(super::offered::triggers()))]
     pub trigger: TriggerMode,
-    /// Views are counted for each video in periods of this length, called windows.
+    /// Events are counted for each key in periods of this length, called windows.
     #[setting(default = 5_000.0, range = WINDOW_MS, label = "Window")]
     pub window_ms: f64,
     /// A window still takes late views for this long after it has ended. What comes later is a dead letter, if counting is

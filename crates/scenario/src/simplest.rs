@@ -4,6 +4,8 @@
 //! large sites need. So whatever a drawing leaves out is written in here, before the scenario is read, if the simplest is
 //! something else than a finished cluster's default. Pairs of parts become wires, too.
 
+use crate::aggregation::section_adds_up;
+use crate::kind::OF_COUNTING_WORKERS;
 use serde_json::{Map, Value, json};
 
 /// The scenario with every such field written out; none if no cluster is drawn.
@@ -59,10 +61,17 @@ fn ring(fields: &mut Map<String, Value>) {
     }
 }
 
-/// One worker, as a consumer is where nothing is set: some events are done twice after a crash (Kafka 4.0 also gives it 500
-/// events at a time, `max.poll.records`). Those of a counting service are set up for views.
+/// One worker. One that passes events on is set up as a plain consumer is: some events are done twice after a crash, and Kafka 4.0
+/// gives it 500 events at a time (`max.poll.records`).
 fn workers(fields: &mut Map<String, Value>) {
     left_out(fields, "nodes", json!(1));
+    if section_adds_up(&Value::Object(fields.clone())) {
+        return left_out(fields, "task", json!("add_up"));
+    }
+    if fields.get("task").is_some_and(|task| task == "pass_on") {
+        // The board keeps these while somebody tries the other task.
+        fields.retain(|field, _| !OF_COUNTING_WORKERS.contains(&field.as_str()));
+    }
     left_out(fields, "delivery", json!("at_least_once"));
     left_out(fields, "fetch_views", json!(500));
 }

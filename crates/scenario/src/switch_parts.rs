@@ -251,6 +251,7 @@ pub const PARTS: &[(&str, &str, &[&str])] = &[
         ],
     ),
     ("service_part", "Too much load", &["rate_limit", "shed_above", "autoscaling"]),
+    ("service_part", "Events that workers add up", &["range_windows", "sub_counts", "hot_share"]),
     ("service_part", "Size and speed", &["nodes", "start_ms", "machine", "service"]),
     ("cache", "What it keeps", &["entries", "ttl_ms"]),
     ("cache", "Writing behind", &["write_delay_ms"]),

@@ -246,13 +246,12 @@ pub(super) fn fault_between(kind: Kind, (nodes, others): (Selector, Selector), s
 }
 
 fn aftermath_ms(promise: Promise, design: &Design) -> Option<f64> {
-    Some(match (promise, design.service()) {
+    Some(match (promise, design.counting_workers().next()) {
         (Promise::Answered { .. } | Promise::Available { .. } | Promise::P99Below { .. }, _) => return None,
         (Promise::BackWithin { ms } | Promise::NeverOlderThan { ms }, _) => ms + AFTERMATH_MS,
-        (_, Some(service)) => {
-            let between_jobs_ms =
-                if let TriggerMode::EveryMs(ms) = service.workers.trigger { ms } else { 0.0 };
-            AFTERMATH_OF_VIEWS_MS + service.workers.window_ms + between_jobs_ms
+        (_, Some(workers)) => {
+            let between_jobs_ms = if let TriggerMode::EveryMs(ms) = workers.trigger { ms } else { 0.0 };
+            AFTERMATH_OF_VIEWS_MS + workers.window_ms + between_jobs_ms
         }
         (_, None) => {
             // A message that a dead worker had comes again only after this.

@@ -4,7 +4,7 @@ use super::object_store::{Object, ObjectName};
 use faultline_engine::{NodeId, Process, SimDuration, SimTime, Ticket, Transport};
 use faultline_event_log::message::{LogEvent, LogHost};
 use faultline_workload::heartbeat::Heartbeat;
-use faultline_workload::operation::{HEADER_BYTES, KeyId, Request, Response};
+use faultline_workload::operation::{HEADER_BYTES, KeyId, Request, Response, Selected};
 use std::rc::Rc;
 
 /// Anything that travels between them.
@@ -238,7 +238,7 @@ impl ServiceEvent {
 pub trait ServiceHost:
     LogHost
     + Process<
-        Message: From<ServiceMessage> + From<Request> + From<Heartbeat> + From<Response>,
+        Message: From<ServiceMessage> + From<Request> + From<Heartbeat> + From<Response> + From<Selected>,
         Timer: From<ServiceTimer>,
         Token: From<ServiceToken>,
         Output: From<ServiceEvent>,
@@ -248,7 +248,7 @@ pub trait ServiceHost:
 impl<P> ServiceHost for P where
     P: LogHost
         + Process<
-            Message: From<ServiceMessage> + From<Request> + From<Heartbeat> + From<Response>,
+            Message: From<ServiceMessage> + From<Request> + From<Heartbeat> + From<Response> + From<Selected>,
             Timer: From<ServiceTimer>,
             Token: From<ServiceToken>,
             Output: From<ServiceEvent>,

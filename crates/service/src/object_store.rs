@@ -22,7 +22,9 @@ use faultline_engine::custody::Report;
 use faultline_engine::{Context, NodeId, PagedVec, PendingTable, SimDuration, Stream};
 use faultline_workload::generator::Traffic;
 use faultline_workload::holding::{Custody, Held, Holder, Inspection, Keeping, Medium, Visit};
-use faultline_workload::operation::{Cell, KeyId, Number, Request, Response, ServedBy, Versioned};
+use faultline_workload::operation::{
+    Cell, KeyId, Number, OperationKind, Request, Response, Selected, ServedBy, Versioned,
+};
 use faultline_workload::tally::Tally;
 use std::rc::Rc;
 
@@ -92,6 +94,7 @@ enum Reply {
     /// To a part of a counting service.
     Service(ServiceMessage),
     Row(Response),
+    Rows(Selected),
 }
 
 /// What is kept of a partition.
@@ -174,12 +177,19 @@ impl ObjectStore {
 
     /// Somebody gets, puts or deletes a row.
     pub fn on_request<P: ServiceHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
+        if request.kind == OperationKind::Select {
+            // The sums of a key are one object.
+            self.gets += 1;
+            let selected = request.selected(ServedBy::Primary, |key| self.row(key));
+            return self.answer(from, selected.response.bytes, Reply::Rows(selected), ctx);
+        }
         if request.is_write()
             && let Some(row) = self.rows.get_mut(request.key as usize)
         {
             self.last_version += 1;
             self.puts += u64::from(!request.is_delete());
-            let content = request.written(row.content.number, self.last_version);
+            let value = request.value_after(row.content.value);
+            let content = Versioned { value, ..request.written(row.content.number, self.last_version) };
             let bytes = if request.is_delete() { 0 } else { request.bytes };
             *row = Cell { content, bytes, count: 0 };
             ctx.report(Report::Stored { shard: 0, write: request.as_write(), version: content.version });
@@ -311,6 +321,7 @@ impl ObjectStore {
             match reply {
                 Reply::Service(message) => ctx.send(to, message),
                 Reply::Row(response) => ctx.send(to, response),
+                Reply::Rows(selected) => ctx.send(to, selected),
             }
         }
     }

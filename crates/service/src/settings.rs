@@ -1,9 +1,11 @@
 //! What the parts of the counting service are set up with.
 
 use super::tables::Tables;
+use super::view::View;
 use faultline_engine::{Distribution, NodeId, SimDuration};
 use faultline_event_log::settings::{Log, Producing};
 use faultline_setting::Settings;
+use faultline_workload::operation::Request;
 use serde::{Deserialize, Serialize};
 use std::rc::Rc;
 
@@ -20,13 +22,28 @@ pub struct ServiceSettings {
     pub object_store: Rc<ObjectStoreSpeed>,
 }
 
+impl ServiceSettings {
+    /// Reads an event of a partition of the log.
+    #[inline]
+    pub fn view_of(&self, event: &Request, partition: u16) -> View {
+        match self.processing.intake {
+            Intake::Collectors => View::logged(event),
+            _ if self.tables.sizes.sub_counts == 1 => View::published(event, 0),
+            _ => {
+                let (all, first) = (self.log.partitions, self.log.partition_of(event.key.into()));
+                View::published(event, ((partition + all - first) % all) as u8)
+            }
+        }
+    }
+}
+
 /// Who is who.
 pub struct Nodes {
     pub collectors: Vec<NodeId>,
     pub workers: Vec<NodeId>,
     pub readers: Vec<NodeId>,
     pub object_store: NodeId,
-    /// Where the database takes requests.
+    /// Where the database takes requests. Without any, the host of a worker [takes its writes](crate::worker::Worker::take_writes).
     pub database: Vec<NodeId>,
     /// Where titles and names are asked for: the same, or another database.
     pub metadata: Vec<NodeId>,
@@ -90,8 +107,23 @@ pub enum Trigger {
     Every(SimDuration),
 }
 
+/// Where workers get their events.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Intake {
+    /// From a log that collectors write to. Each event names its sub-count.
+    Collectors,
+    /// From a log that anybody writes to. The sub-counts of a key are in consecutive partitions.
+    Log,
+    /// From a queue. Each worker is a partition and a sub-count of its own.
+    Queue,
+}
+
 /// The processing service.
 pub struct Processing {
+    pub intake: Intake,
+    /// The object store numbers its partitions from here on, so that several parts of workers can share one store.
+    pub first_slot: u16,
     /// That run in the beginning; those after them stand by.
     pub workers: usize,
     pub delivery: Delivery,

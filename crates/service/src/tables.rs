@@ -14,6 +14,8 @@ use super::view::DEVICES;
 use faultline_engine::{SimDuration, SimTime};
 use faultline_workload::keys::KeySpace;
 use faultline_workload::operation::KeyId;
+use faultline_workload::sums::SumTable;
+use std::ops::Range;
 
 /// How many rows each table has. A table of none is not there.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -38,6 +40,7 @@ pub struct TableSizes {
 #[derive(Clone)]
 pub struct Tables {
     pub sizes: TableSizes,
+    counts: KeyId,
     raw: KeyId,
     videos: KeyId,
     channels: KeyId,
@@ -98,6 +101,7 @@ impl Tables {
         let keys = KeySpace::grouped(groups);
         Tables {
             sizes,
+            counts: 0,
             raw,
             videos: first_video,
             channels: first_video + metadata,
@@ -106,17 +110,42 @@ impl Tables {
         }
     }
 
+    /// Only counts, in a store that has other rows too. Their [keys](Self::keys) are those of the design.
+    pub fn of_sums(sums: SumTable, partitions: u32, keys: &KeySpace) -> Tables {
+        let SumTable { first, subjects: videos, windows, sub_counts, window } = sums;
+        let sizes = TableSizes {
+            videos,
+            windows,
+            window,
+            sub_counts,
+            raw_slots: 0,
+            videos_per_channel: 1,
+            partitions,
+            ranks: 0,
+            has_metadata: false,
+            has_counts: true,
+        };
+        let end = sums.end();
+        Tables { sizes, counts: first, raw: end, videos: end, channels: end, top: end, keys: keys.clone() }
+    }
+
+    /// The rows of all tables.
+    pub fn rows(&self) -> Range<KeyId> {
+        self.counts..self.top + self.sizes.partitions * self.sizes.windows * self.sizes.ranks
+    }
+
     /// All of them, for the database.
     pub fn keys(&self) -> &KeySpace {
         &self.keys
     }
 
     pub fn count(&self, video: KeyId, window: u32, sub_count: u32) -> KeyId {
-        (video * self.sizes.windows + window) * self.sizes.sub_counts + sub_count
+        self.counts + (video * self.sizes.windows + window) * self.sizes.sub_counts + sub_count
     }
 
     /// The window and the sub-count of a row of counts.
     pub fn of_count(&self, key: KeyId) -> (KeyId, u32, u32) {
+        let key = key - self.counts;
         let (row, sub_count) = (key / self.sizes.sub_counts, key % self.sizes.sub_counts);
         (row / self.sizes.windows, row % self.sizes.windows, sub_count)
     }
@@ -133,7 +162,7 @@ impl Tables {
 
     /// Whether a row is a count.
     pub fn is_count(&self, key: KeyId) -> bool {
-        key < self.raw
+        (self.counts..self.raw).contains(&key)
     }
 
     /// Whether a row has views.

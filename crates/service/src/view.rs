@@ -37,14 +37,19 @@ impl View {
         }
     }
 
-    /// As it stands in the log.
+    /// As a collector writes it to the log.
     pub fn event(&self) -> Request {
         let rows = if self.is_malformed { MALFORMED_ROWS } else { 1 };
         let event = Request::point(self.id, OperationKind::Write, self.video, VIEW_BYTES);
         Request { rows, after: self.at.0, value: self.sub_count.into(), ..event }
     }
 
-    /// And back.
+    /// An event of any other publisher. A call that is repeated can have another name, and has the same identity.
+    pub fn published(event: &Request, sub_count: u8) -> View {
+        View { sub_count, ..View::of(&Request { id: OperationId(event.value), ..*event }) }
+    }
+
+    /// An event of a collector.
     pub fn logged(event: &Request) -> View {
         View { sub_count: event.value as u8, ..View::of(event) }
     }

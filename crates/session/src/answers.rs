@@ -40,7 +40,7 @@ pub(super) fn lately(run: &ClusterRun) -> Answers {
         } else {
             share(counts.ok + counts.rejected, counts.ok + counts.errors())
         },
-        lost: views.unwrap_or_else(|| run.lost_acknowledged_writes()),
+        lost: run.lost_acknowledged_writes() + views.unwrap_or(0),
         stale_reads: run.recorder().counts.stale_reads,
         p99_ms: slower(read_ms, write_ms),
         usd_per_month: 0.0,

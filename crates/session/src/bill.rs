@@ -113,7 +113,7 @@ pub fn effort(session: &Session, run: &ClusterRun) -> Effort {
             Reach::Groups(_) | Reach::Way { .. } => 0,
         };
         let once = acts_on.min(1);
-        let service = run.blueprint().service.as_ref();
+        let service = run.blueprint().counting();
         let stores_views = service.is_some_and(|service| service.processing.stored == Stored::Both);
         // What does not end by itself, somebody has to end.
         let if_it_lasts = |incident| (!comes_back).then_some((incident, acts_on));

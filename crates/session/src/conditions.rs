@@ -11,7 +11,10 @@ use faultline_describe::status::Usage;
 use faultline_engine::NodeId;
 use faultline_measure::load::FULL;
 use faultline_measure::written::whole;
+use faultline_quantity::Unit;
+use faultline_scenario::design::Wire;
 use faultline_scenario::kind::Kind;
+use faultline_scenario::meaning::Meaning;
 use faultline_texts::text;
 
 /// Fewer requests than this are no queue, nor are fewer than arrive in this many seconds.
@@ -91,11 +94,21 @@ impl<'a> Conditions<'a> {
         let is_overloaded = |part: usize| {
             self.cause.and_then(|cause| cause.overloads).is_some_and(|node| run.part_of(node) == part)
         };
+        let per_second = |wire: &Wire| {
+            // The events of a log travel against the calls of the workers that ask for them.
+            let (along, against) =
+                (run.flow(wire.from, wire.to).requests, run.flow(wire.to, wire.from).requests);
+            let (from, to) = wire.drawn();
+            match design.wires.iter().any(|other| other.drawn() == (to, from)) {
+                true if wire.meaning == Meaning::Reads => against,
+                true => along,
+                false => along + against,
+            }
+        };
         let wires = design.wires.iter().map(|wire| WireFrame {
-            from: design.parts[wire.from].key.clone(),
-            to: design.parts[wire.to].key.clone(),
-            // The events of a log travel against the wire of the workers that ask for them.
-            per_second: run.flow(wire.from, wire.to).requests + run.flow(wire.to, wire.from).requests,
+            from: design.parts[wire.drawn().0].key.clone(),
+            to: design.parts[wire.drawn().1].key.clone(),
+            per_second: per_second(wire),
             is_troubled: ends_at(wire.to) || is_overloaded(wire.to),
         });
         wires.collect()
@@ -168,14 +181,21 @@ impl<'a> Conditions<'a> {
     }
 
     fn of_users(&self, part: usize) -> (Condition, String) {
+        let own = self.run.user_figures(part).map(|[_, recent]| recent);
         if self.failed > 0.0 && self.run.has_failed_within(part, RATE_SPAN + self.run.bucket()) {
-            // The share is that of all users together.
-            let is_alone = !self.others(part).any(|other| self.is(other, Kind::Users));
-            let share = if is_alone { percent(self.failed) } else { text!("part.requests").to_string() };
+            let share = match own {
+                None => percent(self.failed),
+                // Their first failures are in a second that has not ended yet.
+                Some(own) if own.failures == 0 => text!("part.requests").to_string(),
+                Some(own) => percent(own.failures as f64 / own.requests as f64),
+            };
             return (Condition::Failing, text!("part.fail", share));
         }
-        let sent: f32 = self.others(part).map(|other| self.run.flow(part, other).requests).sum();
-        (Condition::Calm, text!("part.send", rate = rounded(sent)))
+        let rate = rounded(self.others(part).map(|other| self.run.flow(part, other).requests).sum());
+        match own.and_then(|own| own.p99_ms) {
+            Some(p99) => (Condition::Calm, text!("part.send-own", rate, p99 = Unit::Ms.written(p99))),
+            None => (Condition::Calm, text!("part.send", rate)),
+        }
     }
 
     /// Of a part that is not the cause: what was done to it goes first, then what comes of others' trouble.

@@ -54,7 +54,8 @@ pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>
         all.push((name, kind, wrong));
         had_faults |= figures.before_fault.is_some();
         if wrong > worst {
-            (worst, worst_kind, of_views) = (wrong, kind, figures.views.as_ref());
+            (worst, worst_kind, of_views) =
+                (wrong, kind, figures.views.as_ref().filter(|views| !views.advice.is_empty()));
             has_log = figures.writes_waiting.is_some();
             against_loss = figures.loss_advice.as_deref();
             let failures =
@@ -136,7 +137,7 @@ pub(super) fn ended(figures: &Figures) -> u64 {
 
 /// Writes or views that were confirmed and are gone.
 pub(super) fn lost(figures: &Figures) -> u64 {
-    figures.views.as_ref().map_or(figures.lost_acknowledged_writes, |views| views.lost)
+    figures.views.as_ref().map_or(figures.lost_acknowledged_writes, |views| views.lost + views.lost_rows)
 }
 
 fn is_answered(figures: &Figures) -> bool {
@@ -144,8 +145,8 @@ fn is_answered(figures: &Figures) -> bool {
 }
 
 pub fn inconsistency(figures: &Figures) -> Option<(String, String, &'static str)> {
-    if let Some(views) = &figures.views {
-        return views.wrong();
+    if let Some(wrong) = figures.views.as_ref().and_then(|views| views.wrong()) {
+        return Some(wrong);
     }
     figures.transactions.and_then(|transactions| transactions.wrong()).or_else(|| figures.copies?.wrong())
 }
@@ -179,17 +180,15 @@ fn sentence(figures: &Figures, wrong: Wrong) -> String {
     // The cause that follows is that of the failures, so they have to be named.
     let failed_too = || if is_answered(figures) { String::new() } else { text!("ending.failed-too", share) };
     let mut said = match wrong {
-        Wrong::Lost => {
-            let lost = match &figures.views {
-                Some(views) => views.sentences(),
-                None => text!("ending.lost-writes", writes = whole(lost(figures))),
-            };
-            Vec::from_iter([lost].into_iter().chain(inconsistencies(figures))).join(" ") + &failed_too()
+        Wrong::Lost | Wrong::Inconsistent => {
+            let writes =
+                figures.views.as_ref().map_or(figures.lost_acknowledged_writes, |views| views.lost_rows);
+            let of_rows = (writes > 0).then(|| text!("ending.lost-writes", writes = whole(writes)));
+            let of_views =
+                figures.views.as_ref().map(|views| views.sentences()).filter(|said| !said.is_empty());
+            Vec::from_iter(of_rows.into_iter().chain(of_views).chain(inconsistencies(figures))).join(" ")
+                + &failed_too()
         }
-        Wrong::Inconsistent if figures.views.is_some() => {
-            inconsistency(figures).map(|(_, sentence, _)| sentence).unwrap_or_default() + &failed_too()
-        }
-        Wrong::Inconsistent => Vec::from_iter(inconsistencies(figures)).join(" ") + &failed_too(),
         Wrong::Failed if figures.checked == Checked::Nothing => failed_too().trim_start().to_string(),
         Wrong::Failed => text!("ending.failed", share),
         _ if figures.checked == Checked::Nothing => match failed {

@@ -47,12 +47,15 @@ pub struct ClusterLayout {
     pub links: Vec<LinkLayout>,
     /// The boxes that it is drawn as when it is closed.
     pub parts: Vec<PartLayout>,
-    /// Who calls whom, by places among the parts.
+    /// The arrows as they are drawn, by places among the parts.
     pub wires: Vec<(u8, u8)>,
     /// For each wire, the kinds of data that it is for; empty if it names none.
     pub wire_data: Vec<String>,
     /// For each wire, what it does; none while it does not run, and in a counting service.
     pub wire_meanings: Vec<Option<Meaning>>,
+    /// For each wire, the operations and the share that it is for; empty if those are all.
+    #[serde(default)]
+    pub wire_scopes: Vec<String>,
     /// The regions that parts stand in, each with the places of its parts.
     pub regions: Vec<(String, Vec<u8>)>,
 }
@@ -71,6 +74,12 @@ pub struct PartLayout {
     pub place: Option<(f32, f32)>,
     /// Whether it shows its nodes.
     pub is_open: bool,
+    /// How many of its nodes only assist the others, and are not among those that people set: HTTP proxies, or a store for checkpoints.
+    #[serde(default)]
+    pub assistants: usize,
+    /// Why no request or event gets to it although it is wired, in a sentence. Empty if it gets work.
+    #[serde(default)]
+    pub why_idle: String,
 }
 
 /// One node's fixed facts. Its place on the page is the page's business.
@@ -88,6 +97,12 @@ pub struct NodeLayout {
     pub role: String,
     /// Whether it is a database server whose shard replicates by Raft.
     pub has_raft: bool,
+    /// The faults of single nodes that have an effect on it, by their names in files.
+    #[serde(default)]
+    pub faults: Vec<String>,
+    /// Whether it is a worker that adds events up.
+    #[serde(default)]
+    pub adds_up: bool,
     /// A few letters to write into it, at first; see [`ClusterFrame::labels`].
     pub label: String,
     pub zone: u8,

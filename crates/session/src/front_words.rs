@@ -82,6 +82,8 @@ pub(super) fn tell(run: &ClusterRun, event: &FrontEvent) -> Option<(Severity, St
         | FrontEvent::Captured { .. }
         | FrontEvent::Applied { .. }
         | FrontEvent::Admitted { .. }
+        | FrontEvent::Offered { .. }
+        | FrontEvent::Published { .. }
         | FrontEvent::Taken { .. }
         | FrontEvent::BuildsUpon { .. }
         | FrontEvent::Logged { .. }

@@ -5,13 +5,18 @@ use super::run::Session;
 use super::titles::entitle;
 use faultline_board::Drawing;
 use faultline_cluster::blueprint::Blueprint;
+use faultline_cluster::effective_faults;
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::NodeId;
 use faultline_ring::token_ring::TokenRing;
-use faultline_scenario::design::{Content, Design, Part};
+use faultline_scenario::design::{Content, Design, Part, Wire};
 use faultline_scenario::draft::Draft;
+use faultline_scenario::kind::Kind;
+use faultline_scenario::meaning::{Meaning, Operations};
 use faultline_scenario::names::{Post, Seat};
-use faultline_scenario::schema::{FencingMode, GossipPeers, LevelName, ReadFrom, ReplicationMode};
+use faultline_scenario::schema::{
+    FencingMode, GossipPeers, LevelName, ReadFrom, ReplicationMode, WorkloadSection,
+};
 use faultline_sql::shard_map::ShardMap;
 use faultline_texts::text;
 
@@ -53,18 +58,25 @@ pub fn lay_out(cluster: &mut ClusterLayout, drawing: &Drawing) {
         cluster.wires.iter().position(|wire| (key(wire.0), key(wire.1)) == (from, to))
     };
     let drawn = drawing.wires().into_iter().filter(|(from, to)| place(from).and(place(to)).is_some());
-    let meanings = drawn.map(|wire| cluster.wire_meanings[ran(wire)?]).collect();
+    let as_run = |wire| {
+        ran(wire).map_or((None, String::new()), |place| {
+            (cluster.wire_meanings[place], cluster.wire_scopes[place].clone())
+        })
+    };
+    let (meanings, scopes) = drawn.map(as_run).unzip();
     let regions = drawing
         .regions()
         .into_iter()
         .map(|(name, parts)| (name.to_string(), parts.into_iter().filter_map(place).collect()));
-    (cluster.wire_meanings, cluster.regions) = (meanings, regions.collect());
-    let nodes = |key: &str| cluster.parts.iter().find(|part| part.key == key).map(|part| part.nodes.clone());
+    (cluster.wire_meanings, cluster.wire_scopes, cluster.regions) = (meanings, scopes, regions.collect());
+    let running = |key: &str| cluster.parts.iter().find(|part| part.key == key);
     let part = |part: &faultline_board::Part| PartLayout {
         key: part.key.to_string(),
         kind: part.kind.name().to_string(),
         name: drawing.name(part.key),
-        nodes: nodes(part.key).unwrap_or_default(),
+        nodes: running(part.key).map(|part| part.nodes.clone()).unwrap_or_default(),
+        assistants: running(part.key).map_or(0, |part| part.assistants),
+        why_idle: running(part.key).map(|part| part.why_idle.clone()).unwrap_or_default(),
         place: drawing.place(part.key),
         is_open: drawing.is_open(part.key),
     };
@@ -82,8 +94,8 @@ fn cluster_layout(session: &Session, run: &ClusterRun, design: &Design) -> Clust
         summary: summary(design),
         nodes: run.world().node_ids().map(|node| node_layout(session, run, node)).collect(),
         links: links(run.blueprint()),
-        parts: parts(run, design),
-        wires: design.wires.iter().map(|wire| (wire.from as u8, wire.to as u8)).collect(),
+        parts: parts(run, design, &session.scenario().workload),
+        wires: design.wires.iter().map(Wire::drawn).map(|(from, to)| (from as u8, to as u8)).collect(),
         wire_data: design
             .wires
             .iter()
@@ -94,6 +106,7 @@ fn cluster_layout(session: &Session, run: &ClusterRun, design: &Design) -> Clust
             .iter()
             .map(|wire| Some(wire.meaning).filter(|_| design.service().is_none()))
             .collect(),
+        wire_scopes: design.wires.iter().map(scope).collect(),
         regions: design
             .regions
             .iter()
@@ -107,6 +120,41 @@ fn cluster_layout(session: &Session, run: &ClusterRun, design: &Design) -> Clust
     cluster
 }
 
+/// The operations and the share that a wire is for, if those are not all.
+fn scope(wire: &Wire) -> String {
+    let is_usual = |on: &Operations| {
+        *on == if wire.meaning == Meaning::Notifies { Operations::Writes } else { Operations::Both }
+    };
+    let operations = wire.on.filter(|on| !is_usual(on)).map(|on| on.words().to_string());
+    let share = wire.sampled_share();
+    let percent = (share < 1.0).then(|| format!("{} %", (share * 1e4).round() / 1e2));
+    Vec::from_iter(operations.into_iter().chain(percent)).join(", ")
+}
+
+impl ClusterLayout {
+    /// The wires that say which part stands behind which. Workers stand behind what they read, however that is drawn. A CDN that
+    /// workers purge still stands near its users, two primaries stand beside each other, and a loop leads back.
+    pub fn leading_wires(&self) -> Vec<(u8, u8)> {
+        let kind = |part: u8| self.parts.get(usize::from(part)).and_then(|part| Kind::of(&part.kind));
+        let is_channel = |part: u8| kind(part).is_some_and(Kind::is_channel);
+        let is_source = |(from, to): (u8, u8)| {
+            !self.wires.iter().any(|(tail, head)| *head == from && is_channel(*tail))
+                && self.wires.iter().find(|(tail, head)| *tail == from && is_channel(*head))
+                    == Some(&(from, to))
+        };
+        let way = |(&(from, to), meaning): (&(u8, u8), &Option<Meaning>)| {
+            let is_read = kind(from) == Some(Kind::Workers)
+                && meaning.map_or_else(|| is_source((from, to)), |does| does == Meaning::Reads);
+            let is_aside =
+                matches!(meaning, Some(Meaning::Invalidates | Meaning::Replicates | Meaning::Requeues));
+            (if is_read { (to, from) } else { (from, to) }, is_aside)
+        };
+        let all: Vec<((u8, u8), bool)> = self.wires.iter().zip(&self.wire_meanings).map(way).collect();
+        let is_asked = |part: u8| all.iter().any(|((_, to), is_aside)| *to == part && !is_aside);
+        all.iter().filter(|((_, to), is_aside)| !is_aside || !is_asked(*to)).map(|(way, _)| *way).collect()
+    }
+}
+
 fn node_layout(session: &Session, run: &ClusterRun, node: NodeId) -> NodeLayout {
     let blueprint = run.blueprint();
     let seat = blueprint.directory.seats[node.index()];
@@ -118,6 +166,12 @@ fn node_layout(session: &Session, run: &ClusterRun, node: NodeId) -> NodeLayout 
     });
     let arcs = ring.map_or_else(Vec::new, |(ring, own)| arcs(ring, own));
     NodeLayout {
+        faults: effective_faults(&blueprint.design, &session.scenario().workload, seat)
+            .into_iter()
+            .map(String::from)
+            .collect(),
+        adds_up: matches!(seat.post, Post::Worker(_))
+            && (blueprint.service.is_some() || blueprint.design.adds_up(seat.part.into())),
         has_raft: blueprint.directory.is_raft_server(node),
         name: blueprint.directory.names[node.index()].clone(),
         title: blueprint.directory.names[node.index()].clone(),
@@ -194,8 +248,16 @@ fn label(database: Option<usize>, map: Option<&ShardMap>, seat: Seat) -> String 
 }
 
 /// The parts of a design, as the board draws them.
-fn parts(run: &ClusterRun, design: &Design) -> Vec<PartLayout> {
+fn parts(run: &ClusterRun, design: &Design, workload: &WorkloadSection) -> Vec<PartLayout> {
+    let (idle, callers) = design.passed_by(workload);
+    let callers = Vec::from_iter(callers.iter().map(|caller| design.parts[*caller].name())).join(", ");
     let (seats, board) = (&run.blueprint().directory.seats, design.board());
+    let assists = |seat: &Seat| {
+        matches!(
+            (design.kind_of(seat.part.into()), seat.post),
+            (Kind::Workers, Post::ObjectStore) | (Kind::EventLog, Post::Service(_))
+        )
+    };
     let of_part = |part: usize| {
         let nodes = seats.iter().enumerate().filter(move |(_, seat)| usize::from(seat.part) == part);
         nodes.map(|(node, _)| node as u16).collect()
@@ -207,6 +269,8 @@ fn parts(run: &ClusterRun, design: &Design) -> Vec<PartLayout> {
         nodes: of_part(place),
         place: board.places.get(&part.key).map(|[x, y]| (*x as f32, *y as f32)),
         is_open: board.open.contains(&part.key),
+        assistants: seats.iter().filter(|seat| usize::from(seat.part) == place && assists(seat)).count(),
+        why_idle: if idle.contains(&place) { text!("part.passed-by", callers) } else { String::new() },
     });
     parts.collect()
 }

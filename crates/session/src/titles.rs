@@ -49,8 +49,12 @@ fn caption(node: &NodeLayout, all: &[&NodeLayout]) -> String {
         names::SHARD_PROXY => Some(text!("title.shard-proxy")),
         names::CONFIG => Some(text!("title.config")),
         names::BACKUP_STORE => Some(text!("title.backups")),
+        names::OBJECT_STORE if all.len() > 1 => Some(text!("title.checkpoints")),
         names::CONNECTOR => Some(text!("title.connector")),
         names::AUTOSCALER => Some(text!("title.autoscaler")),
+        names::SERVICE if all.iter().any(|other| other.role == names::BROKER) => {
+            Some(text!("title.http-proxy"))
+        }
         _ if is_alone => None,
         names::EDGE => Some(text!("title.edge")),
         names::MYSQL => Some(text!("title.copy")),

@@ -11,6 +11,7 @@ use faultline_scenario::fault::FaultSpec;
 use faultline_scenario::kind::Kind;
 use faultline_scenario::meaning::Meaning;
 use faultline_scenario::names::Post;
+use faultline_scenario::schema::WorkloadSection;
 use faultline_scenario::script::Action;
 use faultline_texts::text;
 use std::collections::BTreeSet;
@@ -67,8 +68,15 @@ pub fn warnings(session: &Session) -> Vec<String> {
             warnings.push(text!("said.unknown_node", fault = fault.describe(), unknown));
         }
     }
-    warnings.extend(session.clusters().iter().filter_map(|run| unreached(&run.blueprint().design)));
     let workload = &session.scenario().workload;
+    for design in session.clusters().iter().map(|run| &run.blueprint().design) {
+        warnings.extend(
+            unreached(design)
+                .into_iter()
+                .chain(passed_by(design, workload))
+                .chain(unwritten(design, workload)),
+        );
+    }
     for run in session.clusters().iter().filter(|_| workload.reads < 1.0 || !workload.requests.is_empty()) {
         let design = &run.blueprint().design;
         for Bypass { copy, takers, is_complete, .. } in run.bypasses(workload) {
@@ -119,7 +127,8 @@ fn not_passed_on(design: &Design) -> Vec<String> {
 /// Whether all events of a design are made of committed rows, so that no user can send a malformed one.
 fn has_only_captured_events(design: &Design) -> bool {
     let mut writers = design.wires.iter().filter(|wire| design.kind_of(wire.to).is_channel());
-    design.service().is_none() && !writers.any(|wire| design.kind_of(wire.from) == Kind::Service)
+    design.service().is_none()
+        && !writers.any(|wire| matches!(design.kind_of(wire.from), Kind::Service | Kind::Users))
 }
 
 /// Names the parts that are wired, and that no request can get to.
@@ -142,6 +151,44 @@ fn unreached(design: &Design) -> Option<String> {
     let parts: Vec<&str> = idle.map(|part| design.parts[part].key.as_str()).collect();
     (design.service().is_none() && !parts.is_empty())
         .then(|| text!("said.unreached", design = design.name, parts = parts.join(", ")))
+}
+
+/// Names the parts that wires lead to from the users, and whose callers send all reads and writes elsewhere.
+fn passed_by(design: &Design, workload: &WorkloadSection) -> Option<String> {
+    let (idle, callers) = design.passed_by(workload);
+    let keys = |parts: &BTreeSet<usize>| {
+        Vec::from_iter(parts.iter().map(|part| design.parts[*part].key.as_str())).join(", ")
+    };
+    let has_connector = callers.iter().any(|caller| design.has_connector(*caller));
+    (!callers.is_empty()).then(|| match has_connector {
+        true => text!(
+            "said.passed-by.connector",
+            design = design.name,
+            parts = keys(&idle),
+            callers = keys(&callers)
+        ),
+        false => text!("said.passed-by", design = design.name, parts = keys(&idle), callers = keys(&callers)),
+    })
+}
+
+/// Names the stores that wires for reads lead to, and that nobody writes to.
+fn unwritten(design: &Design, workload: &WorkloadSection) -> Option<String> {
+    let passed = |is_write: bool| -> BTreeSet<usize> {
+        design
+            .kinds(workload)
+            .flat_map(|data| design.passed(design.parts_of(Kind::Users), data, is_write))
+            .collect()
+    };
+    let is_filled = |store: usize| {
+        design
+            .callers_of(store)
+            .any(|caller| matches!(design.kind_of(caller), Kind::Workers | Kind::Database))
+    };
+    let only_read =
+        design.wires.iter().any(|wire| wire.on.is_some()).then(|| &passed(false) - &passed(true))?;
+    let stores = only_read.into_iter().filter(|part| design.is_store(*part) && !is_filled(*part));
+    let parts = Vec::from_iter(stores.map(|part| design.parts[part].key.as_str())).join(", ");
+    (!parts.is_empty()).then(|| text!("said.unwritten", design = design.name, parts))
 }
 
 /// Whether all words of `part` stand in `name`, in their order.

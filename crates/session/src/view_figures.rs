@@ -15,6 +15,9 @@ use serde::{Deserialize, Serialize};
 #[non_exhaustive]
 pub struct ViewFigures {
     pub lost: u64,
+    /// The lost writes of the design's other rows, which are not added up.
+    #[serde(default)]
+    pub lost_rows: u64,
     /// Overdue, and still held by the log or a worker.
     pub waiting: u64,
     pub counted_twice: u64,
@@ -32,6 +35,7 @@ impl ViewFigures {
         let outcome = if is_over { run.view_outcome() } else { run.audited_views(run.world().now()) }?;
         Some(ViewFigures {
             lost: outcome.lost,
+            lost_rows: run.lost_acknowledged_writes(),
             waiting: outcome.waiting,
             counted_twice: outcome.counted_twice,
             is_undecided: outcome.is_undecided,
@@ -95,7 +99,7 @@ fn waits_for(run: &ClusterRun, obstacle: Obstacle) -> String {
 }
 
 fn advice(run: &ClusterRun, outcome: ViewOutcome) -> Option<String> {
-    let delivery = run.blueprint().service.as_ref()?.processing.delivery;
+    let delivery = run.blueprint().counting()?.processing.delivery;
     let has_late_views = run.recorder().service.as_ref()?.counts.dead_letters_late > 0;
     let advice = match outcome.obstacle {
         _ if outcome.lost > 0 && has_late_views => text!("ending.next.late-views"),

@@ -257,10 +257,13 @@ impl Space {
         // Workers that can be switched off may be off all the time.
         let is_scaled =
             scenario.faults.iter().any(|fault| matches!(fault.fault, FaultSpec::ScaleWorkers { .. }));
-        let may_be_off = design.service().map_or(0, |service| match service.workers.trigger {
-            TriggerMode::Stream if !is_scaled => service.workers.spares,
-            _ => service.workers.nodes + service.workers.spares,
-        });
+        let may_be_off = design
+            .counting_workers()
+            .map(|workers| match workers.trigger {
+                TriggerMode::Stream if !is_scaled => workers.spares,
+                _ => workers.nodes + workers.spares,
+            })
+            .sum::<u32>();
         let off = SimDuration(HOUR_NS * u64::from(may_be_off));
         cost.over(HOUR_NS, PaidUse::of(Traffic::default(), off, ObjectRequests::default()), 0, 0)
             .usd_per_month

@@ -54,6 +54,11 @@ pub enum ClientEvent {
     /// A statement of a script's transaction is over. Checkers and counts hear of it when the transaction ends.
     Statement(Completed),
     Transaction(TransactionEvent),
+    /// A write that is about to begin is an event, which workers are to add up.
+    Offered {
+        id: OperationId,
+        key: KeyId,
+    },
     /// What was written can be read, so long after it was asked for.
     Shown {
         after: SimDuration,
@@ -100,6 +105,7 @@ impl ClientEvent {
             ClientEvent::Returned { id, key, number } => {
                 id.0 ^ u64::from(*key) << 32 ^ number.unwrap_or(0) as u64 ^ 1 << 54
             }
+            ClientEvent::Offered { id, .. } => id.0 ^ 1 << 50,
             ClientEvent::Shown { after } => after.0 ^ 1 << 57,
             ClientEvent::Completed(done) => done.word(),
             ClientEvent::Step(done) => done.word() ^ 1 << 55,

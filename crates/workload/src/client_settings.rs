@@ -23,6 +23,19 @@ pub struct ClientSettings {
     pub service: Option<ServiceEndpoints>,
     /// The kinds of data that their wires lead to, if those are not all. A request for another row is for the next one of these.
     pub reach: Option<(Kinds, Carried)>,
+    /// The kinds of data that they write, if those differ from the ones that they read.
+    pub written: Option<Carried>,
+    pub events: Option<CountedWrites>,
+}
+
+/// The writes that are events for workers to add up.
+#[derive(Clone, Debug)]
+pub struct CountedWrites {
+    pub data: Kinds,
+    pub kinds: Carried,
+    /// Every so many events of these kinds are followed until a read includes them.
+    pub followed: Carried,
+    pub follow_every: u64,
 }
 
 /// A service that takes writes in one place and reads in another.

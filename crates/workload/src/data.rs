@@ -4,6 +4,7 @@
 //! same rows at the same moments whether or not rows have kinds.
 
 use super::operation::KeyId;
+use super::sums::{SumTable, subject_of};
 use faultline_engine::random::mix;
 
 /// Which kind of data each row is of.
@@ -13,6 +14,8 @@ pub struct Kinds {
     ends: Vec<u32>,
     /// The first key of a script, and the kind of each of its keys.
     scripted: (KeyId, Vec<usize>),
+    /// A row of sums is of the kind of its subject.
+    sums: Vec<SumTable>,
 }
 
 /// Keeps kinds apart from the letters that keys begin with, which come from their numbers too.
@@ -39,12 +42,23 @@ impl Kinds {
         Kinds { scripted: (first, kinds), ..self }
     }
 
+    /// The same, for a design that has these rows of sums.
+    pub fn with_sums(self, sums: &[SumTable]) -> Kinds {
+        Kinds { sums: sums.to_vec(), ..self }
+    }
+
+    /// The key whose events a row counts, if it is a row of sums.
+    #[inline]
+    pub fn subject_of(&self, key: KeyId) -> Option<KeyId> {
+        subject_of(&self.sums, key)
+    }
+
     /// The number of a row's kind.
     pub fn of(&self, key: KeyId) -> usize {
         if self.ends.is_empty() {
             return 0;
         }
-        let (first, kinds) = &self.scripted;
+        let (key, (first, kinds)) = (self.subject_of(key).unwrap_or(key), &self.scripted);
         if let Some(kind) = key.checked_sub(*first).and_then(|index| kinds.get(index as usize)) {
             return *kind;
         }

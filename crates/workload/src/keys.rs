@@ -1,6 +1,7 @@
 //! The keys of a run: their names, and what the clusters derive from the names.
 
 use super::operation::KeyId;
+use super::sums::{SumTable, subject_of};
 use faultline_engine::order::places_by;
 use faultline_engine::random::mix;
 use std::iter::repeat_n;
@@ -16,6 +17,8 @@ pub struct KeySpace {
     names: Names,
     /// The names of the last keys, which only a script uses.
     scripted: Rc<[String]>,
+    /// The rows of sums, which come after those.
+    sums: Rc<[SumTable]>,
     /// By key: the value of its shard key, which places it as its name would. Empty if no key has one.
     shard_values: Rc<[Option<u32>]>,
     /// By key: the beginning of its name, by which it is ordered.
@@ -76,6 +79,29 @@ impl KeySpace {
         KeySpace::of(self.names.clone(), self.drawn(), self.scripted.to_vec(), values)
     }
 
+    /// The same keys, and after them the rows of these tables.
+    pub fn with_sums(&self, sums: &[SumTable]) -> KeySpace {
+        let (mut prefixes, mut tokens) = (self.prefixes.to_vec(), self.tokens.to_vec());
+        for table in sums {
+            let rows = table.rows_per_subject() as usize;
+            prefixes.extend(self.prefixes.iter().flat_map(|prefix| repeat_n(*prefix, rows)));
+            tokens.extend(self.tokens.iter().flat_map(|token| repeat_n(*token, rows)));
+        }
+        let (order, ranks) = ranked(&prefixes);
+        let (prefixes, tokens, order, ranks) = (prefixes.into(), tokens.into(), order.into(), ranks.into());
+        KeySpace { sums: sums.into(), prefixes, tokens, order, ranks, ..self.clone() }
+    }
+
+    /// The tables of sums among its keys.
+    pub fn sums(&self) -> &[SumTable] {
+        &self.sums
+    }
+
+    /// The number of keys that are no sums.
+    pub fn subjects(&self) -> usize {
+        self.sums.first().map_or(self.len(), |table| table.first as usize)
+    }
+
     fn new(names: Names, count: usize) -> KeySpace {
         KeySpace::of(names, count, Vec::new(), Rc::default())
     }
@@ -99,15 +125,11 @@ impl KeySpace {
             }
         }
         scripted.iter().for_each(|name| stand(name.as_bytes(), 1));
-        let count = prefixes.len();
-        let order = ordered(&prefixes);
-        let mut ranks = vec![0; count];
-        for (rank, key) in order.iter().enumerate() {
-            ranks[*key as usize] = rank as u32;
-        }
+        let (order, ranks) = ranked(&prefixes);
         KeySpace {
             names,
             scripted: scripted.into(),
+            sums: Rc::default(),
             shard_values,
             prefixes: prefixes.into(),
             tokens: tokens.into(),
@@ -123,7 +145,8 @@ impl KeySpace {
             return self.clone();
         }
         let first = |rank: &u32| self.order[(rank / rows * rows) as usize];
-        let tokens = self.ranks.iter().map(|rank| self.token(first(rank))).collect();
+        let rank = |key: KeyId| self.rank(subject_of(&self.sums, key).unwrap_or(key));
+        let tokens = (0..self.len() as KeyId).map(|key| self.token(first(&rank(key)))).collect();
         KeySpace { tokens, ..self.clone() }
     }
 
@@ -137,10 +160,13 @@ impl KeySpace {
 
     /// How many keys traffic draws from: all but those of a script.
     pub fn drawn(&self) -> usize {
-        self.len() - self.scripted.len()
+        self.subjects() - self.scripted.len()
     }
 
     pub fn name(&self, key: KeyId) -> String {
+        if let Some(subject) = subject_of(&self.sums, key) {
+            return format!("{}/sums", self.name(subject));
+        }
         match (key as usize).checked_sub(self.drawn()) {
             Some(index) => self.scripted[index].clone(),
             None => name_of(&self.names, key),
@@ -179,7 +205,10 @@ impl KeySpace {
     /// A hash of the row's own key, for caches, which know no shard key.
     #[inline]
     pub fn row_point(&self, key: KeyId) -> u32 {
-        if self.shard_values.is_empty() { self.hash_point(key) } else { (mix(key.into()) >> 32) as u32 }
+        if self.shard_values.is_empty() {
+            return self.hash_point(key);
+        }
+        (mix(subject_of(&self.sums, key).unwrap_or(key).into()) >> 32) as u32
     }
 
     /// The key's place on a token ring.
@@ -226,6 +255,16 @@ fn generated_name(key: KeyId, room: &mut [u8; 11]) -> &[u8] {
     }
     name[0] = b'A' + (mix(u64::from(key)) % 26) as u8;
     name
+}
+
+/// All keys in the order of their prefixes, and the place of each key in that order.
+fn ranked(prefixes: &[u64]) -> (Vec<KeyId>, Vec<u32>) {
+    let order = ordered(prefixes);
+    let mut ranks = vec![0; prefixes.len()];
+    for (rank, key) in order.iter().enumerate() {
+        ranks[*key as usize] = rank as u32;
+    }
+    (order, ranks)
 }
 
 /// All keys in the order of their prefixes. Under one letter, generated keys are mostly in order already.

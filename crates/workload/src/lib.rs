@@ -18,8 +18,11 @@ pub mod probe;
 pub mod program;
 pub mod recorded;
 pub mod route;
+#[doc(hidden)]
+pub mod sampling;
 pub mod shape;
 pub mod steps;
+pub mod sums;
 pub mod tally;
 pub mod transaction;
 pub mod version_vector;

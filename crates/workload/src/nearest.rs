@@ -6,6 +6,7 @@
 
 use super::data::Kinds;
 use super::operation::KeyId;
+use super::sampling::Split;
 use faultline_engine::{SimDuration, SimTime, Stream};
 
 /// What a way knows of its endpoints.
@@ -20,6 +21,8 @@ pub struct Nearest {
     pub regions: Vec<u8>,
     /// From the silence of the own region until another one is asked.
     pub failover: SimDuration,
+    /// The shares of the wires to the endpoints.
+    pub split: Split,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -63,6 +66,16 @@ impl Nearest {
     ) -> u16 {
         let kind = self.data.of(key);
         let all = &self.endpoints[kind][usize::from(is_write)];
+        let chosen: Vec<u16>;
+        let all = match self.split.is_empty() {
+            true => all,
+            false => {
+                let wire = self.split.choose_at(stream.unit(), all.iter().map(|at| usize::from(*at)));
+                chosen =
+                    all.iter().copied().filter(|at| self.split.wire_of(usize::from(*at)) == wire).collect();
+                &chosen
+            }
+        };
         let first = stream.below(all.len() as u32) as usize;
         let zone = own.zone;
         let turned = all[first..].iter().chain(&all[..first]).copied();

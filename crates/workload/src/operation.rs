@@ -1,6 +1,7 @@
 //! Operations: what a client asks for and what it is told.
 
 pub use super::outcome::{Cause, Outcome};
+use super::tally::Tally;
 use super::transaction::Enlistment;
 use super::version_vector::VersionVector;
 use faultline_engine::random::mix;
@@ -247,7 +248,7 @@ pub struct Request {
     pub key: KeyId,
     /// The last row of a scan, the row that a join refers to; otherwise the key again.
     pub end: KeyId,
-    /// Rows that a top asks for, or that a scan spans.
+    /// Rows that a top asks for, or that a scan spans. Of an event: one more than the rounds that it has gone through a loop.
     pub rows: u16,
     /// Payload of a write, in bytes.
     pub bytes: u32,
@@ -256,6 +257,7 @@ pub struct Request {
     /// Of a write to a ring whose callers stamp writes: the time stamp, in microseconds.
     /// Of a select of the highest counts: rows of a group, and how many of them are added up ([`Request::top`]).
     /// Of a fenced write: its token.
+    /// Of an event that workers add up: its time, in nanoseconds.
     /// Of a prepare: the shard that decides, and its epoch.
     pub after: u64,
     /// The identity of a write, which is a client's own number; or the tally that a counting service writes or adds.
@@ -345,6 +347,35 @@ impl Request {
     #[inline]
     pub fn written(&self, before: Option<Number>, version: u64) -> Versioned {
         Versioned { value: self.value, version, number: self.operand.applied_to(before) }
+    }
+
+    /// The [`Versioned::value`] that it leaves in a row with this value. That is its identity, unless it writes a tally.
+    #[inline]
+    pub fn value_after(&self, before: u64) -> u64 {
+        match self.kind {
+            OperationKind::Add => Tally(before).plus(Tally(self.value)).0,
+            OperationKind::Raise => self.value.max(before),
+            _ => self.value,
+        }
+    }
+
+    /// The answer to a select, from a store that reads one row at a time.
+    pub fn selected(&self, served_by: ServedBy, row: impl Fn(KeyId) -> Cell) -> Selected {
+        let written =
+            (self.key..=self.end).map(|key| (key, row(key))).filter(|(_, cell)| cell.content.version > 0);
+        let rows: Rc<[SelectedRow]> = written
+            .map(|(key, Cell { content, bytes, .. })| SelectedRow {
+                key,
+                value: content.value,
+                number: content.number,
+                bytes,
+            })
+            .collect();
+        let bytes = rows.iter().map(|row| row.bytes).sum();
+        Selected {
+            response: Response { served_by, ..Response::ok(self.id, Versioned::default(), bytes) },
+            rows,
+        }
     }
 
     /// The [`Cell::count`] of a database's row after it. A row that is deleted counts from the start if it is written again.

@@ -9,8 +9,9 @@
 
 use super::heartbeat::{DownNodes, Heartbeat};
 use super::nearest::{Nearest, Position};
-use super::operation::{KeyId, Request};
+use super::operation::{KeyId, Request, Response, Selected};
 use super::steps::Steps;
+use super::sums::SumReads;
 use faultline_engine::{Context, NodeId, Process, Purpose, SimDuration, SimTime, Stream};
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -36,6 +37,8 @@ pub struct Way {
     pub stamps_writes: bool,
     /// Where endpoints differ in what they are for, or in how far away they are.
     pub nearest: Option<Nearest>,
+    /// The reads that are sent as queries of sums.
+    pub sums: Vec<SumReads>,
 }
 
 /// Which endpoints callers ask. A cluster that has changed tells them, as Cassandra's nodes push changes of the
@@ -150,8 +153,18 @@ impl Route {
         if self.way.stamps_writes && request.is_write() {
             request.after = self.stamp(ctx.local_time());
         }
-        ctx.send(self.node(endpoint), request);
+        let node = self.node(endpoint);
+        if let Some(sums) = self.way.sums.iter().find(|sums| sums.applies_to(&request, node)) {
+            request = sums.query(&request, ctx.monotonic());
+        }
+        ctx.send(node, request);
         self.down.send_heartbeats(ctx);
+    }
+
+    /// The answer to a read that was sent to an endpoint as a query of sums. `None` for any other request.
+    pub fn total(&self, endpoint: u16, read: &Request, selected: &Selected) -> Option<Response> {
+        let sums = self.way.sums.iter().find(|sums| sums.applies_to(read, self.node(endpoint)))?;
+        Some(sums.total(selected))
     }
 
     /// Sends a request of several steps.

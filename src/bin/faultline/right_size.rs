@@ -38,7 +38,7 @@ pub fn right_size(options: &RightSizeOptions) -> Result<ExitCode, Unusable> {
     }
     let target = target.with_success(&scenario);
     let cluster = cluster_of(&scenario, options.cluster.as_deref())?;
-    if target.is_of_views() && Design::of(&scenario.clusters[cluster]).service().is_none() {
+    if target.is_of_views() && !Design::of(&scenario.clusters[cluster]).counts_events() {
         return Err(Unusable::NoService { cluster: scenario.clusters[cluster].name().to_string() });
     }
     let seed = options.seed.unwrap_or(scenario.seed);
@@ -175,7 +175,7 @@ fn as_text(scenario: &Scenario, search: &Search) -> String {
             )
         }
     };
-    let counts_views = Design::of(&scenario.clusters[search.space().cluster]).service().is_some();
+    let counts_views = Design::of(&scenario.clusters[search.space().cluster]).counts_events();
     let of_views = if counts_views {
         format!("  {:>11}  {:>7}  {:>5}", "readable", "missing", "twice")
     } else {

@@ -7,3 +7,4 @@ mod replication;
 mod requests;
 mod routes;
 mod typed_numbers;
+mod user_groups;

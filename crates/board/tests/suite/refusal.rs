@@ -70,5 +70,6 @@ fn a_queue_that_cannot_hold_conditional_writes_is_offered_to_only_tell_of_them()
     let mut drawn = scenario(&parts, &wires);
     drawn["workload"]["data"] = json!({"jobs": {}});
     drawn["workload"]["requests"] = json!({"claim": {"steps": ["read jobs", "write_if_unchanged jobs"]}});
-    assert_eq!(fixes(&drawn, 0, "queue")[0], Fix::Unwire { from: "workers".into(), to: "db".into() });
+    let meaning = faultline_scenario::meaning::Meaning::Notifies;
+    assert_eq!(fixes(&drawn, 0, "queue")[0], Fix::Mean { from: "app".into(), to: "queue".into(), meaning });
 }

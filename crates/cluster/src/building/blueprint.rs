@@ -1,5 +1,6 @@
 //! The immutable description of a running cluster: its design, its nodes, its initial layout and its prices.
 
+use super::aggregation::{Aggregation, with_sums};
 use super::directory::Directory;
 use super::records::Records;
 use super::world::{Built, build, data_of};
@@ -34,6 +35,8 @@ pub struct Blueprint {
     pub maps: Vec<Option<Rc<ShardMap>>>,
     /// The settings of the counting service, if the design has one.
     pub service: Option<Rc<ServiceSettings>>,
+    /// The other workers that add events up. The one whose sums are audited comes first.
+    pub aggregations: Vec<Aggregation>,
     pub traffic: Rc<Traffic>,
     /// The names of the kinds of data.
     pub kinds: Vec<String>,
@@ -53,10 +56,13 @@ impl Blueprint {
         seed: u64,
     ) -> (Blueprint, World<Role>) {
         let design = Design::of(section);
-        let Built { seats, world, ring, neighbours, maps, service } = build(scenario, &design, traffic, seed);
+        let traffic = &with_sums(scenario, &design, traffic);
+        let Built { seats, world, ring, neighbours, maps, service, mut aggregations } =
+            build(scenario, &design, traffic, seed);
+        aggregations.sort_by_key(|aggregation| Some(aggregation.workers) != design.audited_aggregator());
         let directory = Directory::new(scenario, &design, seats);
         let tariff = tariff(&design, &directory.seats, prices);
-        let data = data_of(scenario, &design, traffic);
+        let data = data_of(&design, traffic);
         let blueprint = Blueprint {
             records: Records::new(&design, design.kinds(&scenario.workload), data, &maps),
             map: design.main_database().and_then(|part| maps[part].clone()),
@@ -68,6 +74,7 @@ impl Blueprint {
             ring,
             neighbours,
             service,
+            aggregations,
             traffic: Rc::clone(traffic),
             kinds: scenario.workload.kinds_of_data().map(String::from).collect(),
             has_initial_rows: scenario.workload.data.values().any(|data| data.initial.is_some()),
@@ -75,6 +82,21 @@ impl Blueprint {
             tariff,
         };
         (blueprint, world)
+    }
+
+    /// The aggregator whose sums are compared with its events.
+    pub fn audited(&self) -> Option<&Aggregation> {
+        self.aggregations.first().filter(|aggregation| aggregation.store.is_some())
+    }
+
+    /// The settings of those workers, or of the counting service.
+    pub fn counting(&self) -> Option<&ServiceSettings> {
+        self.service.as_deref().or(self.audited().map(|aggregation| &*aggregation.settings))
+    }
+
+    /// Whether the events that are audited are users' writes, and do not only report those or reads.
+    pub fn counts_writes(&self) -> bool {
+        self.service.is_some() || self.audited().is_some_and(|audited| self.design.is_writer(audited.workers))
     }
 
     /// The ring that a row belongs to, if it belongs to one.

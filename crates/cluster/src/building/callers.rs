@@ -1,7 +1,9 @@
 //! Sets up the parts between users and stores: everything but databases and rings.
 
+use super::aggregation::{aggregation, slots_before};
+use super::app_settings::{app_settings, ingest_settings};
 use super::consumer_settings::{connector_settings, consumer_settings};
-use super::front_settings::{app_settings, balancer_settings, cache_settings};
+use super::front_settings::{balancer_settings, cache_settings};
 use super::part_settings::{
     autoscaler_settings, edge_settings, index_settings, memory_settings, queue_settings, third_party_settings,
 };
@@ -10,6 +12,7 @@ use super::world::{Plan, Setup};
 use crate::role::Role;
 use faultline_engine::NodeId;
 use faultline_event_log::broker::Broker;
+use faultline_front::aggregator::Aggregator;
 use faultline_front::application::Application;
 use faultline_front::autoscaler::Autoscaler;
 use faultline_front::balancer::Balancer;
@@ -25,7 +28,7 @@ use faultline_scenario::names::{Post, Seat};
 use faultline_service::collector::Collector;
 use faultline_service::object_store::ObjectStore;
 use faultline_service::reader::Reader;
-use faultline_service::settings::ServiceSettings;
+use faultline_service::settings::{Intake, ServiceSettings};
 use faultline_service::worker::Worker;
 use std::rc::Rc;
 
@@ -42,7 +45,11 @@ pub(super) fn set_up(plan: &Plan, part: usize, stores: &[Option<Setup>]) -> Opti
         Content::Cache(cache) => Some(Setup::Cache(Rc::new(cache_settings(plan, part, cache, stores)))),
         Content::EventLog(log) => Some(Setup::EventLog(Rc::new(log_of(plan, part, log)))),
         Content::Workers(workers) => {
-            Some(Setup::Workers(Rc::new(consumer_settings(plan, part, workers, stores))))
+            let consumer = Rc::new(consumer_settings(plan, part, workers, stores));
+            Some(match aggregation(plan, part) {
+                Some(aggregation) => Setup::Aggregator(aggregation, consumer),
+                None => Setup::Workers(consumer),
+            })
         }
         Content::ObjectStore(store) => Some(Setup::ObjectStore(Rc::new(speed(store)))),
         Content::Cdn(cdn) => Some(Setup::Cdn(Rc::new(edge_settings(plan, part, cdn)))),
@@ -57,6 +64,7 @@ pub(super) fn set_up(plan: &Plan, part: usize, stores: &[Option<Setup>]) -> Opti
 pub(super) fn role(plan: &Plan, (node, seat): (NodeId, Seat), setup: &Setup) -> Role {
     let name = plan.design.node_name(seat);
     let region = || plan.scenario.region_of(plan.design, seat);
+    let slots = || slots_before(plan.design, plan.design.parts.len());
     match setup {
         Setup::LoadBalancer(settings) => Role::LoadBalancer(Box::new(Balancer::new(Rc::clone(settings)))),
         Setup::Service(_) if seat.post == Post::Autoscaler => Role::Autoscaler(Box::new(Autoscaler::new(
@@ -69,14 +77,33 @@ pub(super) fn role(plan: &Plan, (node, seat): (NodeId, Seat), setup: &Setup) -> 
         Setup::Cache(settings) => {
             Role::Cache(Box::new(CacheNode::new(Rc::clone(settings), plan.seed, &name, region())))
         }
+        Setup::EventLog(_) if matches!(seat.post, Post::Service(_)) => {
+            let settings = Rc::new(ingest_settings(plan, usize::from(seat.part)));
+            Role::Service(Box::new(Application::new(settings, plan.seed, (node, &name), region())))
+        }
         Setup::EventLog(log) => {
             Role::Broker(Box::new(Broker::new(Rc::clone(log), seat.post.numbers().1 as usize - 1)))
         }
         Setup::Workers(settings) => {
             Role::Consumer(Box::new(Consumer::new(Rc::clone(settings), plan.seed, (node, &name), region())))
         }
+        Setup::Aggregator(aggregation, _) if seat.post == Post::ObjectStore => Role::ObjectStore(Box::new(
+            ObjectStore::new(Rc::clone(&aggregation.settings.object_store), slots(), 0),
+        )),
+        Setup::Aggregator(aggregation, writer) => {
+            let worker = Worker::new(Rc::clone(&aggregation.settings), seat.post.numbers().1 as usize - 1);
+            let writer = Consumer::new(Rc::clone(writer), plan.seed, (node, &name), region());
+            let (source, threads) = (
+                aggregation.source_nodes(),
+                plan.design.aggregator(aggregation.workers).map_or(1, |workers| workers.threads),
+            );
+            Role::Aggregator(Box::new(match aggregation.settings.processing.intake {
+                Intake::Queue => Aggregator::of_queue(worker, writer, source[0], threads as usize),
+                _ => Aggregator::of_log(worker, writer, source.to_vec()),
+            }))
+        }
         Setup::ObjectStore(speed) => {
-            let store = ObjectStore::new(Rc::clone(speed), 0, plan.traffic.keys.len());
+            let store = ObjectStore::new(Rc::clone(speed), slots(), plan.traffic.keys.len());
             Role::ObjectStore(Box::new(store.with_sizes(Rc::clone(plan.traffic))))
         }
         Setup::MemoryStore(settings) => {

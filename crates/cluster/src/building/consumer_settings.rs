@@ -1,10 +1,11 @@
 //! Computes the settings of consumers: workers, and the connectors of databases.
 
+use super::aggregation::counted_channels;
 use super::front_settings::{callee, ms, publishing};
 use super::routes::takers;
 use super::service_settings::log_of;
 use super::world::{Plan, Setup};
-use faultline_engine::SimDuration;
+use faultline_engine::{Distribution, SimDuration};
 use faultline_event_log::settings::Acks;
 use faultline_front::settings::{ConsumerSettings, Delivery, Source, Telling};
 use faultline_scenario::design::{Content, Wire};
@@ -21,6 +22,12 @@ pub(super) fn consumer_settings(
     workers: &WorkersSection,
     stores: &[Option<Setup>],
 ) -> ConsumerSettings {
+    if plan.design.adds_up(part) {
+        // Its sums have had their core time as events, and it tells no log how far it is.
+        let service = Distribution::constant_ms(0.0);
+        let writer = WorkersSection { service, delivery: schema::Delivery::AtLeastOnce, ..workers.clone() };
+        return settings(plan, part, Source::Sums, &writer, stores);
+    }
     let channel = plan.design.source_of(part).expect("valid workers read a log or a queue");
     let source = match &plan.design.parts[channel].content {
         Content::EventLog(log) => Source::Log(Rc::new(log_of(plan, channel, log))),
@@ -46,31 +53,42 @@ fn settings(
     stores: &[Option<Setup>],
 ) -> ConsumerSettings {
     let design = plan.design;
-    let (read, written): (Vec<&Wire>, Vec<&Wire>) =
-        design.called_by(part).partition(|wire| wire.meaning == Meaning::Reads);
+    let wires = design.called_by(part).filter(|wire| wire.meaning != Meaning::Archives);
+    let (read, mut written): (Vec<&Wire>, Vec<&Wire>) =
+        wires.partition(|wire| wire.meaning == Meaning::Reads);
+    if design.adds_up(part) {
+        // The main store comes first, and a cache is told only when that has the sum.
+        let main = design.sum_stores(part).first().copied();
+        written.sort_by_key(|wire| (Some(wire.to) != main, wire.meaning == Meaning::Invalidates));
+    }
     let is_of_log = matches!(source, Source::Log(_));
     let orders = is_of_log && design.is_writer(part);
     let timeout = ms(workers.write_timeout_ms);
-    let store = |wire: &&Wire| {
+    let calls = calls(plan, &written);
+    let store = |(wire, _): &(&Wire, Delivery)| {
         let mut store = callee(plan, wire, stores);
-        // Workers skip the kinds of data that their wire does not carry. The only group of a log that accepts writes must not.
-        for source in read.iter().filter(|_| !design.is_writer(part)) {
-            store.written = store.written.without(plan.kinds_where(|data| !design.carries(source, data)));
+        if design.sends_sums(part) {
+            store.written = plan.kinds_where(|_| true);
+        }
+        // Workers skip the kinds of data that their wires do not carry. The only group of a log that accepts writes must not.
+        if !read.is_empty() && !design.is_writer(part) {
+            store.written = store
+                .written
+                .without(plan.kinds_where(|data| !read.iter().any(|source| design.carries(source, data))));
         }
         store
     };
+    let logs = written.iter().filter(|wire| design.kind_of(wire.to) == Kind::EventLog);
+    let mut logs = logs.map(|wire| publishing(plan, wire, (Acks::All, SimDuration::ZERO), timeout));
     ConsumerSettings {
-        stores: written.iter().map(store).collect(),
-        deliveries: written.iter().map(|wire| delivery(plan, wire)).collect(),
-        publishing: written
-            .iter()
-            .find(|wire| design.kind_of(wire.to) == Kind::EventLog)
-            .map(|wire| publishing(plan, wire, (Acks::All, SimDuration::ZERO), timeout)),
+        further_queues: read.iter().skip(1).map(|wire| takers(plan, wire.to)[0]).collect(),
+        stores: calls.iter().map(store).collect(),
+        deliveries: calls.into_iter().map(|(_, delivery)| delivery).collect(),
+        publishing: logs.next(),
+        further_publishing: logs.collect(),
+        counted: counted_channels(plan, part),
         ordered: plan.kinds_where(|data| {
-            orders
-                && design
-                    .parts_of(Kind::Service)
-                    .any(|service| design.published_to(service, data) == design.source_of(part))
+            orders && design.publishers(data).any(|(_, log)| Some(log) == design.source_of(part))
         }),
         keeps_ids: orders
             && written.iter().all(|wire| wire.meaning == Meaning::Writes && design.is_store(wire.to)),
@@ -92,10 +110,22 @@ fn settings(
     }
 }
 
+/// What is done with an event, in its order: the check for duplicates, the questions, the writes, and the note that it is done.
+fn calls<'w>(plan: &Plan, wires: &[&'w Wire]) -> Vec<(&'w Wire, Delivery)> {
+    let mut calls: Vec<(&Wire, Delivery)> = wires.iter().map(|wire| (*wire, delivery(plan, wire))).collect();
+    calls.sort_by_key(|(wire, _)| (wire.meaning != Meaning::Deduplicates, wire.meaning != Meaning::Consults));
+    let checks = wires.iter().filter(|wire| wire.meaning == Meaning::Deduplicates);
+    calls.extend(checks.map(|wire| (*wire, Delivery::Remember { salt: wire.from as u64 })));
+    calls
+}
+
 fn delivery(plan: &Plan, wire: &Wire) -> Delivery {
     let workload = &plan.scenario.workload;
     match wire.meaning {
+        Meaning::Requeues => Delivery::Requeue { among: plan.traffic.derived.clone().collect() },
         _ if plan.design.kind_of(wire.to) == Kind::EventLog => Delivery::Publish,
+        Meaning::Consults => Delivery::Consult,
+        Meaning::Deduplicates => Delivery::DropIfSeen { salt: wire.from as u64 },
         Meaning::Invalidates => Delivery::Invalidate,
         Meaning::Replicates => Delivery::Replicate,
         Meaning::Derives => {

@@ -9,7 +9,7 @@ use faultline_ring::place::RingAdmin;
 use faultline_scenario::design::{Content, Design};
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_scenario::names::{
-    BROKER, CONFIG, MYSQL, Post, READER, RING_NODE, Seat, WORKER, ring_node_number,
+    BROKER, CONFIG, MYSQL, Post, READER, RING_NODE, Seat, WORKER, ring_node_number, role_can_be_down,
 };
 use faultline_scenario::schema::{RegionSection, Scenario};
 use faultline_service::reader::ReaderControl;
@@ -87,6 +87,16 @@ impl Directory {
         let nodes = self.select(selector);
         let machines = nodes.iter().filter(|node| self.seats[node.index()].post.has_machine());
         NodeSet::new(self.seats.len(), machines)
+    }
+
+    /// The named nodes that can be down or frozen. A provider can too, but not as a part of a zone or a region: it is outside of them.
+    fn stoppable(&self, selector: &Selector) -> NodeSet {
+        let machines = self.machines(selector);
+        let named =
+            self.select(&Selector { all: false, zones: Vec::new(), regions: Vec::new(), ..selector.clone() });
+        self.nodes_where(|node, seat| {
+            machines.contains(node) || named.contains(node) && role_can_be_down(seat.role())
+        })
     }
 
     /// The named nodes that can answer with errors.
@@ -210,12 +220,12 @@ impl Directory {
     pub fn resolve(&self, fault: &FaultSpec) -> FaultKind<Control> {
         match fault {
             FaultSpec::Crash { nodes, disk_lost } => {
-                FaultKind::Crash { nodes: self.machines(nodes), disk_lost: *disk_lost }
+                FaultKind::Crash { nodes: self.stoppable(nodes), disk_lost: *disk_lost }
             }
             FaultSpec::Kill { nodes } | FaultSpec::Restart { nodes } => {
-                FaultKind::Kill { nodes: self.machines(nodes) }
+                FaultKind::Kill { nodes: self.stoppable(nodes) }
             }
-            FaultSpec::Pause { nodes } => FaultKind::Pause { nodes: self.machines(nodes) },
+            FaultSpec::Pause { nodes } => FaultKind::Pause { nodes: self.stoppable(nodes) },
             FaultSpec::SlowMachine { nodes, factor } => {
                 FaultKind::SlowMachine { nodes: self.machines(nodes), factor: *factor }
             }
@@ -345,10 +355,10 @@ impl Directory {
             FaultSpec::Crash { .. }
             | FaultSpec::Kill { .. }
             | FaultSpec::Restart { .. }
-            | FaultSpec::Pause { .. }
-            | FaultSpec::SlowMachine { .. }
-            | FaultSpec::ClockDrift { .. }
-            | FaultSpec::SlowDisk { .. } => self.machines(selector),
+            | FaultSpec::Pause { .. } => self.stoppable(selector),
+            FaultSpec::SlowMachine { .. } | FaultSpec::ClockDrift { .. } | FaultSpec::SlowDisk { .. } => {
+                self.machines(selector)
+            }
             FaultSpec::ElectionTimeout { .. } => self.candidates(selector),
             FaultSpec::ClockSkew { .. } => self.clocks(selector),
             FaultSpec::Errors { .. } => self.answering(selector),

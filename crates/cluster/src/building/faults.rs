@@ -1,7 +1,10 @@
 //! Looks up the faults that apply to a node, before the node exists.
 
 use faultline_describe::faults::{Fault, Faults};
-use faultline_scenario::names::Post;
+use faultline_scenario::design::{Content, Design};
+use faultline_scenario::names::{Post, Seat, role_can_be_down};
+use faultline_scenario::requests::programs;
+use faultline_scenario::schema::WorkloadSection;
 
 /// Where two roles can fill one post, as for workers and caches, the same faults apply to both.
 pub(super) fn faults_of(post: Post) -> &'static [Fault] {
@@ -27,4 +30,35 @@ pub(super) fn faults_of(post: Post) -> &'static [Fault] {
         Post::ThirdParty => faultline_front::third_party::ThirdParty::FAULTS,
         Post::Autoscaler => faultline_front::autoscaler::Autoscaler::FAULTS,
     }
+}
+
+/// The names of the faults of single nodes that can change what a node does. Every node can also be cut off.
+pub fn effective_faults(design: &Design, workload: &WorkloadSection, seat: Seat) -> Vec<&'static str> {
+    let (part, post) = (usize::from(seat.part), seat.post);
+    let runs_programs = matches!(design.parts[part].content, Content::Service(_))
+        && post.has_machine()
+        && programs(workload).next().is_some();
+    let stamps_writes = design
+        .called_by(part)
+        .any(|wire| matches!(&design.parts[wire.to].content, Content::Ring(ring) if ring.client_timestamps));
+    let is_replica = matches!(post, Post::Mysql { .. } | Post::RingNode(_) | Post::Config(_));
+    let has_disk = match (&design.parts[part].content, post) {
+        (Content::Cache(cache), _) => cache.persistence.is_some() && design.is_store(part),
+        (Content::Queue(queue), _) => queue.durable,
+        (Content::Workers(_), Post::Worker(_)) => design.service().is_some() || design.adds_up(part),
+        (_, Post::Broker(_) | Post::IndexNode(_) | Post::Connector | Post::BackupStore) => true,
+        // A service logs its sagas.
+        _ => is_replica || runs_programs,
+    };
+    // Programs read the clock for the leases of locks.
+    let reads_time = is_replica || runs_programs || stamps_writes && post != Post::Autoscaler;
+    let faults = [
+        (&["crash", "kill", "restart", "pause"][..], role_can_be_down(seat.role())),
+        (&["slow_machine"], post.has_machine() && !matches!(post, Post::Edge(_) | Post::BackupStore)),
+        (&["slow_disk"], has_disk),
+        (&["clock_skew"], reads_time),
+        (&["clock_drift"], post.has_machine() && (reads_time || matches!(post, Post::Broker(_)))),
+        (&["errors"], faults_of(post).contains(&Fault::Errors)),
+    ];
+    faults.into_iter().filter(|(_, applies)| *applies).flat_map(|(names, _)| names).copied().collect()
 }

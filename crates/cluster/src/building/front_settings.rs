@@ -1,7 +1,9 @@
-//! Computes the settings of load balancers, services and caches.
+//! Computes the settings of load balancers and caches, and of the calls that any part makes to another.
 
+use super::aggregation::sum_reads;
+use super::app_settings::store_client_settings;
 use super::blueprint::stands_by;
-use super::routes::{shards, takers, way_to};
+use super::routes::{sample_of, shards, split_of, takers, way_to};
 use super::service_settings::log_of;
 use super::world::{Plan, Setup};
 use faultline_call::breaker::Breaker;
@@ -13,17 +15,15 @@ use faultline_engine::{NodeId, SimDuration};
 use faultline_event_log::settings::{Acks, Producing};
 use faultline_front::gate::Limiting;
 use faultline_front::settings::{
-    AppSettings, BalancerSettings, Behind, CacheSettings, CacheWay, Caching, Callee, HealthCheck,
-    PublishAcks, Publishing, Semantics, Shedding, Side,
+    BalancerSettings, Behind, CacheSettings, Callee, HealthCheck, Publishing, Semantics,
 };
 use faultline_scenario::design::{Content, Wire};
-use faultline_scenario::kind::Kind;
 use faultline_scenario::meaning::Meaning;
 use faultline_scenario::schema::{
-    AppSection, BalancerSection, CachePartSection, CircuitBreakerSection, LimitAlgorithm, RetriesSection,
-    VersionsMode,
+    BalancerSection, CachePartSection, CircuitBreakerSection, LimitAlgorithm, RetriesSection, VersionsMode,
 };
 use faultline_workload::data::Carried;
+use faultline_workload::route::Way;
 use std::rc::Rc;
 
 /// Maximum number of requests in flight at a load balancer (nginx's `worker_connections`, half of them to backends).
@@ -33,10 +33,9 @@ const BALANCER_IN_FLIGHT_MAX: usize = 16_384;
 const CACHE_CONNECTIONS: u32 = 10;
 const CACHE_CALL_TIMEOUT: SimDuration = SimDuration::from_ms(5_000);
 
-/// Events in a batch of a service at most: of 100 bytes each they would fill Kafka's `batch.size`. How long a batch waits for
-/// more (`linger.ms`), and until it is sent to another broker.
+/// Events in a batch of a service at most: of 100 bytes each they would fill Kafka's `batch.size`. And the time until a batch is
+/// sent to another broker.
 const BATCH_EVENTS: usize = 160;
-const LINGER: SimDuration = SimDuration::from_ms(5);
 const REQUEST_TIMEOUT: SimDuration = SimDuration::from_ms(1_000);
 
 pub(super) fn ms(ms: f64) -> SimDuration {
@@ -59,6 +58,7 @@ pub(super) fn balancer_settings(plan: &Plan, part: usize, balancer: &BalancerSec
             .filter(|node| stands_by(design, plan.seats[node.index()]))
             .collect(),
         limiting: limiting(plan, part),
+        split: split_of(design, part, backends.iter().map(|node| usize::from(plan.seats[node.index()].part))),
         backends,
         carried,
         data: plan.data.clone(),
@@ -81,7 +81,7 @@ pub(super) fn balancer_settings(plan: &Plan, part: usize, balancer: &BalancerSec
     }
 }
 
-fn limiting(plan: &Plan, part: usize) -> Option<Rc<Limiting>> {
+pub(super) fn limiting(plan: &Plan, part: usize) -> Option<Rc<Limiting>> {
     let section = plan.design.rate_limit(part)?;
     let algorithm = match section.algorithm {
         LimitAlgorithm::TokenBucket => Algorithm::TokenBucket,
@@ -95,112 +95,6 @@ fn limiting(plan: &Plan, part: usize) -> Option<Rc<Limiting>> {
     }))
 }
 
-pub(super) fn app_settings(
-    plan: &Plan,
-    part: usize,
-    service: &AppSection,
-    stores: &[Option<Setup>],
-) -> AppSettings {
-    let design = plan.design;
-    let meaning = |meaning: Meaning| design.called_by(part).filter(move |wire| wire.meaning == meaning);
-    let is_log = |wire: &&Wire| design.kind_of(wire.to) == Kind::EventLog;
-    let mut callees: Vec<Callee> = design
-        .called_by(part)
-        .filter(|wire| wire.meaning.asks())
-        .map(|wire| callee(plan, wire, stores))
-        .collect();
-    let cache = meaning(Meaning::Caches).next().map(|wire| CacheWay {
-        caching: plan.design.caching(wire),
-        carried: plan.carried(wire),
-        nodes: Rc::new(shards(plan, wire.to)),
-    });
-    if let Some(cache) =
-        cache.as_ref().filter(|cache| cache.caching == Caching::WriteBehind && !callees.is_empty())
-    {
-        // It takes writes in place of the first store.
-        let (way, written) = (Rc::new(cache.nodes.way()), cache.carried);
-        callees[0].written = callees[0].written.without(written);
-        let own = Callee {
-            way,
-            carried: Carried::default(),
-            written,
-            is_pooled: false,
-            told_by: Vec::new(),
-            is_asked_at_start: false,
-            semantics: Semantics::Overwrites,
-        };
-        callees.insert(1, own);
-    }
-    for wire in meaning(Meaning::Instead).filter(|wire| !is_log(wire)) {
-        let written = plan.kinds_where(|data| design.published_to(part, data) == Some(wire.to));
-        callees.iter_mut().for_each(|callee| callee.written = callee.written.without(written));
-        callees.push(Callee {
-            carried: Carried::default(),
-            written,
-            semantics: Semantics::Overwrites,
-            ..callee(plan, wire, stores)
-        });
-    }
-    let (mut sides, mut searches) = (Vec::new(), None);
-    for wire in design.called_by(part).filter(|wire| !is_log(wire)) {
-        let side = match wire.meaning {
-            Meaning::Consults => Side::Consulted,
-            Meaning::Notifies | Meaning::Indexes | Meaning::Searches => Side::Notified,
-            _ => continue,
-        };
-        if let Content::SearchIndex(index) = &design.parts[wire.to].content {
-            searches = Some((callees.len(), if design.only_searches(part) { 1.0 } else { index.searches }));
-        }
-        let callee = callee(plan, wire, stores);
-        callees.push(Callee {
-            written: if wire.meaning == Meaning::Searches { Carried::default() } else { callee.written },
-            ..callee
-        });
-        sides.push(side);
-    }
-    let low = plan.scenario.workload.clients_of_groups().filter(|(_, group, _)| group.low_priority);
-    let clients = low.map(|(.., clients)| clients).collect();
-    let room = f64::from(service.in_flight_max + service.queue_max);
-    let acks = match service.acks {
-        PublishAcks::Leader => Acks::Leader,
-        PublishAcks::All => Acks::All,
-    };
-    AppSettings {
-        callees,
-        sides,
-        calls_at_once: service.calls_at_once,
-        searches,
-        limiting: limiting(plan, part),
-        shedding: service
-            .shed_above
-            .map(|share| Shedding { above: ((share * room) as usize).max(1), clients }),
-        publishing: design
-            .called_by(part)
-            .find(is_log)
-            .map(|wire| publishing(plan, wire, (acks, LINGER), ms(service.timeout_ms))),
-        data: plan.data.clone(),
-        cache,
-        in_flight_max: service.in_flight_max as usize,
-        queue_max: service.queue_max as usize,
-        pool: Pool {
-            connections: service.pool_size,
-            // Every admitted request may wait.
-            queue: service.in_flight_max,
-            timeout: ms(service.pool_timeout_ms),
-            shed_after: None,
-        },
-        timeout: match &service.retries {
-            Some(retries) => ms(retries.attempt_timeout_ms.min(service.timeout_ms)),
-            None => ms(service.timeout_ms),
-        },
-        cache_timeout: ms(service.cache_timeout_ms),
-        transaction_retries: service.transaction_retries,
-        retries: service.retries.as_ref().map(retries),
-        breaker: service.circuit_breaker.as_ref().map(breaker),
-        service: service.service.clone(),
-    }
-}
-
 pub(super) fn callee(plan: &Plan, wire: &Wire, stores: &[Option<Setup>]) -> Callee {
     let called = wire.to;
     let (is_pooled, told_by) = match (&plan.design.parts[called].content, &stores[called]) {
@@ -212,18 +106,34 @@ pub(super) fn callee(plan: &Plan, wire: &Wire, stores: &[Option<Setup>]) -> Call
         (_, Some(Setup::Ring(settings))) => (false, settings.nodes.clone()),
         _ => (false, Vec::<NodeId>::new()),
     };
-    let carried = plan.carried(wire);
-    let way = way_to(plan, called, stores);
+    let applied = |is_write: bool| match wire.meaning {
+        meaning if meaning.asks() => {
+            plan.kinds_where(|data| plan.design.asked(wire.from, data, is_write).any(|own| own == wire))
+        }
+        _ if wire.applies_to(is_write) || wire.on.is_none() => plan.carried(wire),
+        _ => Carried::default(),
+    };
+    let way = Way { sums: sum_reads(plan, wire.from), ..way_to(plan, called, stores) };
     let is_asked_at_start =
         matches!(&plan.design.parts[called].content, Content::Database(sql) if sql.query_proxies == 0);
     Callee {
         way: Rc::new(way),
-        carried,
-        written: carried,
+        carried: applied(false),
+        written: applied(true),
         is_pooled,
         told_by,
         is_asked_at_start,
         semantics: semantics(plan, wire),
+        notified_of_reads: notified_of_reads(plan, wire),
+        sample: sample_of(plan.design, wire),
+    }
+}
+
+fn notified_of_reads(plan: &Plan, wire: &Wire) -> Carried {
+    if wire.meaning == Meaning::Notifies && wire.applies_to(false) {
+        plan.carried(wire)
+    } else {
+        Carried::default()
     }
 }
 
@@ -257,6 +167,10 @@ pub(super) fn publishing(
     timeout: SimDuration,
 ) -> Publishing {
     let taken = if wire.meaning == Meaning::Instead { plan.carried(wire) } else { Carried::default() };
+    let is_of_second_store = |data: &str| {
+        plan.design.published_to(wire.from, data).is_some()
+            && plan.design.publishers(data).all(|(_, log)| log != wire.to)
+    };
     let Content::EventLog(log) = &plan.design.parts[wire.to].content else {
         unreachable!("only an event log is written to like this")
     };
@@ -271,7 +185,10 @@ pub(super) fn publishing(
             delivery_timeout: timeout,
         },
         carried: taken,
-        notified: plan.carried(wire).without(taken),
+        notified: if wire.applies_to(true) { plan.carried(wire).without(taken) } else { Carried::default() },
+        ordered: taken.without(plan.kinds_where(is_of_second_store)),
+        notified_of_reads: notified_of_reads(plan, wire),
+        sample: sample_of(plan.design, wire),
     }
 }
 
@@ -290,6 +207,7 @@ pub(super) fn cache_settings(
         },
         keys: plan.traffic.keys.len(),
         behind: plan.design.behind(part).map(|wire| Rc::new(behind(cache, callee(plan, wire, stores)))),
+        through: plan.design.reads_through(part).then(|| Rc::new(store_client_settings(plan, part, stores))),
         service: cache.service.clone(),
     }
 }

@@ -2,11 +2,12 @@
 //! derived copies are owed a write.
 
 use super::blueprint::Blueprint;
+use super::routes::sample_of;
 use super::world::data_of;
 use crate::role::Role;
 use faultline_engine::{NodeId, SimDuration, World};
 use faultline_ledger::plan::{
-    Copies, Copying, DerivedCopy, Feed, Home, Order, Places, Plan, Seat, place_of_feed, place_of_part,
+    Copies, Copying, DerivedCopy, Feed, Home, Order, Owed, Places, Plan, Seat, place_of_feed, place_of_part,
 };
 use faultline_scenario::design::{Content, Design, Wire};
 use faultline_scenario::kind::Kind;
@@ -36,12 +37,13 @@ pub(crate) fn ledger_plan(scenario: &Scenario, blueprint: &Blueprint, world: &Wo
             let members = nodes_of(reader).filter(|node| post_of(node) == Post::Connector).collect();
             return Some(Feed { log: reader, reader, members, group: None });
         }
-        let log = design.source_of(reader)?;
+        let log = design.source_of(reader).filter(|_| !design.adds_up(reader))?;
         let group = world.process(nodes[log][0]).as_broker()?.settings().group_of(*nodes[reader].first()?);
         Some(Feed { log, reader, members: nodes[reader].clone(), group: Some(group) })
     };
+    let home_of_part = |part: usize| home(design, vec![part], 0, false);
     let home = |flow: &Flow| {
-        let stores = design.sources_of(flow.data);
+        let stores = flow.sources();
         let route = flow.route_to(stores.iter().fold(0, |places, store| places | place_of_part(*store)));
         let home = home(design, stores, route, reads_before_writing);
         match design.adds_by_overwriting(flow.data, &scenario.workload) {
@@ -56,13 +58,16 @@ pub(crate) fn ledger_plan(scenario: &Scenario, blueprint: &Blueprint, world: &Wo
     let is_cache =
         |node: &NodeId| matches!(design.kind_of(blueprint.part_of(*node)), Kind::Cache | Kind::Cdn);
     Plan {
-        keys: traffic.keys.len(),
-        data: data_of(scenario, design, traffic),
+        keys: traffic.keys.subjects(),
+        data: data_of(design, traffic),
         homes: flows.iter().map(home).collect(),
         seats: world.node_ids().map(seat).collect(),
         feeds: (0..design.parts.len()).filter_map(feed).filter(|feed| !feed.members.is_empty()).collect(),
         owed: (0..design.parts.len()).map(owed).collect(),
         caches: world.node_ids().filter(|node| traffic.has_requests() && is_cache(node)).collect(),
+        counters: (0..design.parts.len())
+            .filter(|part| home_of_part(*part).order == Order::Counter)
+            .collect(),
         nodes,
         copies,
     }
@@ -87,7 +92,7 @@ fn home(design: &Design, stores: Vec<usize>, route: Places, reads_before_writing
 fn derived_copies(flows: &[Flow]) -> Vec<DerivedCopy> {
     let mut copies: Vec<DerivedCopy> = Vec::new();
     for (kind, flow) in flows.iter().enumerate() {
-        let (design, sources) = (flow.design, flow.design.sources_of(flow.data));
+        let (design, sources) = (flow.design, flow.sources());
         let wires = design.copies_of(flow.data);
         let is_dual = |wire: &&Wire| {
             design.is_store(wire.to)
@@ -97,7 +102,10 @@ fn derived_copies(flows: &[Flow]) -> Vec<DerivedCopy> {
                 && wires.iter().all(|other| other.to != wire.to)
                 && matches!(design.kind_of(wire.from), Kind::Service | Kind::Workers)
         };
-        let dual = flow.reached().into_iter().flat_map(|part| flow.wires_from(part)).filter(is_dual);
+        let events = design.read_events(flow.data);
+        let with_events = flow.reached_from(events.iter().map(|wire| wire.to));
+        let reached = &flow.reached_from(design.parts_of(Kind::Users)) | &with_events;
+        let dual = reached.into_iter().flat_map(|part| flow.wires_from(part)).filter(is_dual);
         for (wire, is_dual) in wires.iter().map(|wire| (*wire, false)).chain(dual.map(|wire| (wire, true))) {
             let reports_itself =
                 is_dual || matches!(design.kind_of(wire.to), Kind::SearchIndex | Kind::ThirdParty);
@@ -120,11 +128,13 @@ fn derived_copies(flows: &[Flow]) -> Vec<DerivedCopy> {
                     kinds: Carried::default(),
                     route: 0,
                     home: None,
+                    has_read_events: false,
                 });
                 copies.len() - 1
             });
             let copy = &mut copies[index];
             copy.kinds = copy.kinds.with(Carried::of([kind].into_iter()));
+            copy.has_read_events |= with_events.contains(&wire.from) || events.contains(&wire);
             copy.route |= flow.route_to(flow.sender(wire)) | place_of_part(part);
             let has_book = copying == Copying::DerivedRows || keeps_rows && !sources.contains(&part);
             let home = has_book.then(|| home(design, vec![part], copy.route, false));
@@ -142,26 +152,32 @@ struct Flow<'d> {
 }
 
 impl<'d> Flow<'d> {
+    /// The sources of truth. Events that are added up have none.
+    fn sources(&self) -> Vec<usize> {
+        match self.design.aggregator_of(self.data) {
+            Some(_) => Vec::new(),
+            None => self.design.sources_of(self.data),
+        }
+    }
+
     /// The wires along which a part sends a write on.
     fn wires_from(&self, part: usize) -> Vec<&'d Wire> {
         let Flow { design, data } = *self;
         let routes = design.kind_of(part).is_router().then(|| design.routes(part, data, true));
         let is_published = design.published_to(part, data).is_some();
         let sends = |wire: &&Wire| match wire.meaning {
-            _ if !design.carries(wire, data) => false,
-            Meaning::Counts | Meaning::Searches | Meaning::Reads | Meaning::Invalidates => false,
+            _ if !design.carries(wire, data) || !design.passes_writes(wire) => false,
+            Meaning::Invalidates => false,
             Meaning::Caches => design.behind(wire.to).is_some(),
-            meaning if meaning.asks() => {
-                !is_published && routes.as_ref().is_none_or(|routes| routes.contains(&wire.to))
-            }
-            _ => true,
+            _ if let Some(routes) = &routes => routes.contains(&wire.to),
+            meaning => !(meaning.asks() && is_published),
         };
         design.called_by(part).filter(sends).collect()
     }
 
-    /// The parts that users' writes can get to.
-    fn reached(&self) -> BTreeSet<usize> {
-        let (mut reached, mut next) = (BTreeSet::new(), Vec::from_iter(self.design.parts_of(Kind::Users)));
+    /// The parts that a write can get to from some parts.
+    fn reached_from(&self, parts: impl Iterator<Item = usize>) -> BTreeSet<usize> {
+        let (mut reached, mut next) = (BTreeSet::new(), Vec::from_iter(parts));
         while let Some(part) = next.pop() {
             if reached.insert(part) {
                 let unchanged =
@@ -178,7 +194,11 @@ impl<'d> Flow<'d> {
         let reads = move |wire: &&Wire| {
             wire.meaning == Meaning::Reads && (design.carries(wire, data) || design.is_writer(wire.from))
         };
-        design.wires_to(channel).filter(reads).map(|wire| wire.from)
+        design
+            .wires_to(channel)
+            .filter(reads)
+            .map(|wire| wire.from)
+            .filter(move |workers| !design.adds_up(*workers))
     }
 
     /// The place from which writes go along a wire: the part, or the connector of a database.
@@ -213,8 +233,8 @@ impl<'d> Flow<'d> {
     }
 
     /// The copies that a write has to reach once a part has it.
-    fn owed_from(&self, part: usize, kind: usize, copies: &[DerivedCopy]) -> Copies {
-        let sources = self.design.sources_of(self.data);
+    fn owed_from(&self, part: usize, kind: usize, copies: &[DerivedCopy]) -> Owed {
+        let sources = self.sources();
         self.owed_beyond(
             part,
             &Walk { kind, copies, sources: &sources, start: part },
@@ -223,31 +243,53 @@ impl<'d> Flow<'d> {
     }
 
     /// `known` has the result for each part that was visited.
-    fn owed_beyond(&self, part: usize, walk: &Walk, known: &mut [Option<Copies>]) -> Copies {
+    fn owed_beyond(&self, part: usize, walk: &Walk, known: &mut [Option<Owed>]) -> Owed {
         let design = self.design;
         // What a source of truth sends on is owed when it stores the write. A buffer before it may merge the write into a later one.
-        if let Some(owed) = known[part].or((part != walk.start && walk.sources.contains(&part)).then_some(0))
-        {
+        let is_source = part != walk.start && walk.sources.contains(&part);
+        if let Some(owed) = known[part].clone().or(is_source.then(Owed::default)) {
             return owed;
         }
-        known[part] = Some(0);
-        let mut branches: Vec<Copies> =
-            self.readers(part).map(|reader| self.owed_beyond(reader, walk, known)).collect();
-        for wire in self.wires_from(part) {
+        known[part] = Some(Owed::default());
+        // A router sends a write one way, and a queue gives it to one of its readers.
+        let (mut alternatives, mut branches): (Vec<Owed>, Vec<Owed>) = Default::default();
+        for reader in self.readers(part) {
+            let owed = self.owed_beyond(reader, walk, known);
+            if design.kind_of(part) == Kind::Queue { &mut alternatives } else { &mut branches }.push(owed);
+        }
+        for wire in self.wires_from(part).into_iter().filter(|wire| wire.applies_to(true)) {
             let is_fed = |copy: &DerivedCopy| {
                 copy.part == wire.to && copy.via.is_none_or(|via| via == part) && copy.kinds.has(walk.kind)
             };
             let fed = walk.copies.iter().enumerate().filter(|(_, copy)| is_fed(copy));
             let is_end = matches!(wire.meaning, Meaning::Derives | Meaning::Replicates);
-            let further = if is_end { 0 } else { self.owed_beyond(wire.to, walk, known) };
-            branches.push(fed.fold(further, |all, (index, _)| all | 1 << index));
+            let mut owed = if is_end { Owed::default() } else { self.owed_beyond(wire.to, walk, known) };
+            owed.always = fed.fold(owed.always, |all, (index, _)| all | 1 << index);
+            let sample = sample_of(design, wire);
+            if !sample.is_all() {
+                owed.sampled.push((Vec::new(), std::mem::take(&mut owed.always)));
+                owed.sampled.iter_mut().for_each(|(samples, _)| samples.push(sample));
+            }
+            if design.chooses(part) && design.is_route(wire) { &mut alternatives } else { &mut branches }
+                .push(owed);
         }
-        // A router sends a write one way, and a queue gives it to one of its readers.
-        let chooses = design.kind_of(part).is_router() || design.kind_of(part) == Kind::Queue;
-        let owed = branches.into_iter().reduce(|one, other| if chooses { one & other } else { one | other });
-        *known[part].insert(owed.unwrap_or(0))
+        // What only some alternatives lead to is owed once the write has taken one of them.
+        branches.extend(
+            alternatives
+                .into_iter()
+                .reduce(|one, other| Owed { always: one.always & other.always, sampled: Vec::new() }),
+        );
+        let always = branches.iter().fold(0, |all, branch| all | branch.always);
+        let sampled = branches
+            .into_iter()
+            .flat_map(|branch| branch.sampled)
+            .filter(|(_, copies)| copies & !always != 0);
+        known[part].insert(Owed { always, sampled: sampled.take(SAMPLED_PATHS_MAX).collect() }).clone()
     }
 }
+
+/// Paths with sampled wires that are followed from one part. Copies behind further ones are owed a write when it is nearer to them.
+const SAMPLED_PATHS_MAX: usize = 256;
 
 /// What stays the same while the wires are followed from one part.
 struct Walk<'w> {
@@ -284,12 +326,14 @@ pub(crate) fn bypasses(design: &Design, workload: &WorkloadSection, plan: &Plan)
         let mut missed = BTreeSet::new();
         for (kind, data) in design.kinds(workload).enumerate() {
             let of_rows = own().filter(|(_, copy)| {
-                copy.kinds.has(kind) && matches!(copy.copying, Copying::Rows | Copying::DualWrite)
+                copy.kinds.has(kind)
+                    && matches!(copy.copying, Copying::Rows | Copying::DualWrite)
+                    && !copy.has_read_events
             });
             let wanted: Copies = of_rows.fold(0, |all, (index, _)| all | 1 << index);
             let by_sources =
-                plan.homes[kind].stores.iter().fold(0, |all, store| all | plan.owed[*store][kind]);
-            let is_fed = |taker: &usize| (plan.owed[*taker][kind] | by_sources) & wanted != 0;
+                plan.homes[kind].stores.iter().fold(0, |all, store| all | plan.owed[*store][kind].of_any());
+            let is_fed = |taker: &usize| (plan.owed[*taker][kind].of_any() | by_sources) & wanted != 0;
             let is_written = design
                 .wires_to(part)
                 .any(|wire| wire.meaning != Meaning::Searches && design.carries(wire, data));
@@ -300,5 +344,7 @@ pub(crate) fn bypasses(design: &Design, workload: &WorkloadSection, plan: &Plan)
         }
         (!missed.is_empty()).then(|| Bypass { copy: part, takers: missed.into_iter().collect(), is_complete })
     };
-    design.reached().into_iter().filter_map(bypass).collect()
+    let with_sums: BTreeSet<usize> =
+        design.aggregators().flat_map(|workers| design.behind_sums(workers)).collect();
+    (&design.reached() - &with_sums).into_iter().filter_map(bypass).collect()
 }

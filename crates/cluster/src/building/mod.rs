@@ -4,11 +4,13 @@
 //! endpoints from [`routes`]. What stays fixed during the run is the [`blueprint`], which includes the [`directory`] of nodes and
 //! the source of truth of each row ([`records`]). The other modules of this crate read the result through a [`view`].
 
+pub mod aggregation;
+mod app_settings;
 pub mod blueprint;
 mod callers;
 mod consumer_settings;
 pub mod directory;
-mod faults;
+pub mod faults;
 mod front_settings;
 pub mod ledger_plan;
 mod part_settings;

@@ -12,7 +12,6 @@ use faultline_front::queue::QueueSettings;
 use faultline_front::search_index::IndexSettings;
 use faultline_front::third_party::ThirdPartySettings;
 use faultline_scenario::design::Content;
-use faultline_scenario::kind::Kind;
 use faultline_scenario::names::Post;
 use faultline_scenario::schema::{
     AppSection, CachePartSection, CdnSection, QueueSection, SearchIndexSection, SyncPolicy, ThirdPartySection,
@@ -38,12 +37,11 @@ pub(super) fn queue_settings(plan: &Plan, part: usize, queue: &QueueSection) -> 
     QueueSettings {
         visibility: ms(queue.visibility_ms),
         deliveries_max: Some(queue.deliveries_max).filter(|most| *most > 0),
-        is_ordered: queue.ordered,
+        // A sum needs no order, and an aggregator holds many messages about one row.
+        is_ordered: queue.ordered && !design.readers(part).any(|workers| design.adds_up(workers)),
         is_durable: queue.durable,
         messages_max: queue.messages_max as usize,
-        taken: plan.kinds_where(|data| {
-            design.parts_of(Kind::Service).any(|service| design.published_to(service, data) == Some(part))
-        }),
+        taken: plan.kinds_where(|data| design.publishers(data).any(|(_, channel)| channel == part)),
         data: plan.data.clone(),
         service: queue.service.clone(),
     }

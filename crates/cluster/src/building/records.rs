@@ -28,6 +28,9 @@ pub struct Records {
     derived_into: Carried,
     /// Kinds of data that no store keeps, and no checker judges.
     unjudged: Carried,
+    /// Kinds of data that have sums in place of rows, and those of them whose sums are audited.
+    counted: Carried,
+    audited: Carried,
 }
 
 impl Records {
@@ -45,14 +48,24 @@ impl Records {
         // A store in memory can lose a write after its answer, as a cache that writes behind can.
         let is_in_memory =
             |name: &str| design.record_of(name).is_some_and(|store| design.kind_of(store) == Kind::Cache);
-        let later = kinds_where(&|name| design.is_written_later(name) || is_in_memory(name));
+        let counted = kinds_where(&|name| design.aggregator_of(name).is_some());
+        let audited = kinds_where(&|name| {
+            design.aggregator_of(name).is_some_and(|workers| Some(workers) == design.audited_aggregator())
+        });
+        let later = kinds_where(&|name| design.is_written_later(name) || is_in_memory(name)).without(counted);
         let unjudged = kinds_where(&|name| design.service().is_none() && !design.is_judged(name));
-        let replicated = kinds_where(&|name| design.service().is_none() && design.is_replicated(name));
+        let replicated =
+            kinds_where(&|name| design.service().is_none() && design.is_replicated(name)).without(counted);
         let derived_into =
             kinds_where(&|name| design.wires.iter().any(|wire| wire.into.as_deref() == Some(name)));
         let (of_kind, copies): (Vec<_>, Vec<_>) = match design.service() {
             Some(_) => (vec![design.record()], vec![Vec::new()]),
-            None => names.map(|name| (design.record_of(name), copies(design, name))).unzip(),
+            None => names
+                .map(|name| match design.aggregator_of(name) {
+                    Some(_) => (None, Vec::new()),
+                    None => (design.record_of(name), copies(design, name)),
+                })
+                .unzip(),
         };
         let mut shards = 0;
         let first = |(part, map): (usize, &Option<Rc<ShardMap>>)| {
@@ -64,7 +77,30 @@ impl Records {
             })
         };
         let first_shard = maps.iter().enumerate().map(first).collect();
-        Records { data, of_kind, copies, first_shard, shards, later, replicated, derived_into, unjudged }
+        Records {
+            data,
+            of_kind,
+            copies,
+            first_shard,
+            shards,
+            later,
+            replicated,
+            derived_into,
+            unjudged,
+            counted,
+            audited,
+        }
+    }
+
+    /// Whether a key is a sum, or has sums in place of a row. The checkers of rows do not see it.
+    #[inline]
+    pub(crate) fn is_counted(&self, key: KeyId) -> bool {
+        self.data.subject_of(key).is_some() || !self.counted.is_empty() && self.counted.has(self.data.of(key))
+    }
+
+    /// Whether the writes of a key are events for the aggregator that is audited.
+    pub(crate) fn is_audited(&self, key: KeyId) -> bool {
+        self.audited.has(self.data.of(key))
     }
 
     /// Whether checkers judge a row.
@@ -85,7 +121,11 @@ impl Records {
 
     /// Further stores that are to have the same in a row.
     pub fn copies(&self, key: KeyId) -> &[usize] {
-        self.copies.get(self.data.of(key)).map(Vec::as_slice).unwrap_or_default()
+        self.copies
+            .get(self.data.of(key))
+            .filter(|_| !self.is_counted(key))
+            .map(Vec::as_slice)
+            .unwrap_or_default()
     }
 
     /// Whether there are any.
@@ -96,7 +136,12 @@ impl Records {
     /// The part that has the last word on a row.
     pub fn of(&self, key: KeyId) -> Option<usize> {
         // All views of a counting service are in one store.
-        self.of_kind.get(self.data.of(key)).or(self.of_kind.first()).copied().flatten()
+        self.of_kind
+            .get(self.data.of(key))
+            .or(self.of_kind.first())
+            .copied()
+            .flatten()
+            .filter(|_| !self.is_counted(key))
     }
 
     /// Every part that has it on some rows, once, in their order.
@@ -164,14 +209,13 @@ fn copies(design: &Design, data: &str) -> Vec<usize> {
     let writes = |caller: &usize| {
         design.published_to(*caller, data).is_none() && design.asked_for(*caller, data).any(|to| to == record)
     };
-    let writers =
-        design.callers_of(record).filter(|caller| !design.kind_of(*caller).is_router()).filter(writes);
+    let writers = design.callers_of(record).filter(|caller| !design.chooses(*caller)).filter(writes);
     let mirrors = design
         .copies_of(data)
         .into_iter()
         .filter(|wire| matches!(wire.meaning, Meaning::Writes | Meaning::Replicates));
     let written =
-        writers.flat_map(|writer| design.asked_for(writer, data)).chain(mirrors.map(|wire| wire.to));
+        writers.flat_map(|writer| design.asked(writer, data, true)).chain(mirrors).map(|wire| wire.to);
     let mut copies = Vec::new();
     for part in written.filter(|part| *part != record && design.is_store(*part)) {
         if !copies.contains(&part) {

@@ -1,10 +1,11 @@
 //! The endpoints that each part calls, derived from the wires of a design.
 
+use super::aggregation::{counted_writes, sum_reads};
 use super::world::{Plan, Setup};
 use faultline_engine::{NodeId, SimDuration};
 use faultline_front::settings::CacheNodes;
 use faultline_ring::settings::RingSettings;
-use faultline_scenario::design::Content;
+use faultline_scenario::design::{Content, Design, Wire};
 use faultline_scenario::kind::Kind;
 use faultline_scenario::names::Post;
 use faultline_scenario::schema::{ReadFrom, RingSection, SqlSection, VersionsMode};
@@ -12,9 +13,11 @@ use faultline_service::settings::ServiceSettings;
 use faultline_sql::driver;
 use faultline_sql::settings::SqlSettings;
 use faultline_workload::client_settings::{ClientSettings, ServiceEndpoints, Updates};
+use faultline_workload::data::Carried;
 use faultline_workload::nearest::Nearest;
 use faultline_workload::probe::ProbeSettings;
 use faultline_workload::route::{Topology, Way};
+use faultline_workload::sampling::{Sample, Split};
 use std::rc::Rc;
 
 /// The endpoints and the routing of one part's clients.
@@ -33,6 +36,7 @@ pub(super) fn client_settings(
     let has_choice = plan.design.called_by(part).count() > 1 || plan.design.kind_of(called) == Kind::Cdn;
     let way = match has_choice || !plan.design.regions.is_empty() && !plan.design.is_store(called) {
         true => to_nearest(plan, part),
+        false if plan.design.kind_of(called).is_channel() => to_any(entries(plan, called)),
         // Browsers find them by DNS: one name resolves to all of them.
         false => Way {
             tries_one_first: plan.design.kind_of(called) == Kind::LoadBalancer,
@@ -40,13 +44,56 @@ pub(super) fn client_settings(
         },
     };
     let (sends_session, updates) = match &plan.design.parts[called].content {
+        _ if has_choice => (false, Updates::Direct),
         Content::Database(sql) => (matches!(sql.reads, ReadFrom::ReadYourWritesWaitMs(_)), Updates::Direct),
         Content::Ring(ring) => (false, updates(ring)),
         _ => (false, Updates::Direct),
     };
-    let reached = plan.kinds_where(|data| plan.design.asked_for(part, data).next().is_some());
-    let reach = (reached != plan.kinds_where(|_| true)).then(|| (plan.data.clone(), reached));
-    Rc::new(ClientSettings { reach, ..ClientSettings::clone(&settings(plan, way, sends_session, updates)) })
+    let ([read, written], all) = (sent_by(plan, part), plan.kinds_where(|_| true));
+    let way = Way { sums: sum_reads(plan, part), ..way };
+    let common = ClientSettings::clone(&settings(plan, way, sends_session, updates));
+    Rc::new(ClientSettings {
+        reach: [read, written].iter().any(|kinds| *kinds != all).then(|| (plan.data.clone(), read)),
+        written: (written != read).then_some(written),
+        events: counted_writes(plan, part),
+        // A probe reads the row that was written.
+        probes: common.probes.clone().filter(|_| written.without(read).is_empty()),
+        ..common
+    })
+}
+
+/// The kinds of data that a part of users reads, and those that it writes.
+pub(super) fn sent_by(plan: &Plan, users: usize) -> [Carried; 2] {
+    [false, true].map(|is_write| plan.kinds_where(|data| plan.design.sends(users, data, is_write)))
+}
+
+/// The share of requests or events that takes a wire which is not one of several routes.
+pub(super) fn sample_of(design: &Design, wire: &Wire) -> Sample {
+    match design.chooses(wire.from) && design.is_route(wire) {
+        true => Sample::ALL,
+        false => Sample::new(wire.sampled_share(), (1 + wire.from as u64) << 16 | wire.to as u64),
+    }
+}
+
+/// How a part divides its requests among targets, each of which is given by the part that it belongs to.
+pub(super) fn split_of(design: &Design, part: usize, targets: impl Iterator<Item = usize>) -> Split {
+    let share = |to: usize| design.called_by(part).find(|wire| wire.to == to && design.is_route(wire))?.share;
+    Split::new(targets.map(|to| Some((to as u16, share(to)?))).collect(), part as u64)
+}
+
+/// The nodes of a part that a caller without a driver can ask for any row.
+fn entries(plan: &Plan, part: usize) -> Vec<NodeId> {
+    match &plan.design.parts[part].content {
+        Content::EventLog(_) => plan.nodes(part, |post| matches!(post, Post::Service(_))),
+        Content::Database(sql) if sql.query_proxies > 0 => {
+            plan.nodes(part, |post| matches!(post, Post::QueryProxy(_)))
+        }
+        Content::Database(_) => plan.nodes(part, |post| matches!(post, Post::Mysql { .. })),
+        Content::Ring(ring) => {
+            plan.nodes(part, |post| matches!(post, Post::RingNode(number) if number <= ring.nodes))
+        }
+        _ => takers(plan, part),
+    }
 }
 
 fn updates(ring: &RingSection) -> Updates {
@@ -61,7 +108,7 @@ fn updates(ring: &RingSection) -> Updates {
 /// The route from users or a CDN to all parts that they are wired to.
 pub(super) fn to_nearest(plan: &Plan, router: usize) -> Way {
     let Plan { scenario, design, seats, .. } = *plan;
-    let endpoints: Vec<NodeId> = design.called_by(router).flat_map(|wire| takers(plan, wire.to)).collect();
+    let endpoints: Vec<NodeId> = design.called_by(router).flat_map(|wire| entries(plan, wire.to)).collect();
     let places = |parts: Vec<usize>| {
         let is_meant = |place: &u16| {
             parts.is_empty()
@@ -85,6 +132,7 @@ pub(super) fn to_nearest(plan: &Plan, router: usize) -> Way {
         places: endpoints.iter().map(place).collect(),
         regions: (0..scenario.zones.len() as u8).map(|zone| scenario.region_of_zone(zone)).collect(),
         failover: SimDuration::from_ms_f64(failover_ms),
+        split: split_of(design, router, endpoints.iter().map(|node| usize::from(seats[node.index()].part))),
     };
     Way { sends_heartbeats: true, nearest: Some(nearest), ..to_any(endpoints) }
 }
@@ -173,6 +221,8 @@ fn settings(plan: &Plan, way: Way, sends_session: bool, updates: Updates) -> Rc<
         }),
         service: None,
         reach: None,
+        written: None,
+        events: None,
     })
 }
 

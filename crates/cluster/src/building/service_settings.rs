@@ -9,14 +9,13 @@ use faultline_scenario::schema::{
 };
 use faultline_scenario::service_tables::sizes;
 use faultline_service::settings::{
-    Ingest, Nodes, ObjectStoreSpeed, Processing, Reading, ServiceSettings, Trigger,
+    Ingest, Intake, Nodes, ObjectStoreSpeed, Processing, Reading, ServiceSettings, Trigger,
 };
 use faultline_service::tables::Tables;
 use std::rc::Rc;
 
 /// The design has to be valid.
 pub(super) fn service_settings(plan: &Plan, service: &ServiceSection) -> ServiceSettings {
-    let ms = SimDuration::from_ms_f64;
     let nodes = |wanted: fn(Post) -> bool| -> Vec<NodeId> { plan.all(wanted) };
     let (counts, metadata) = sizes(plan.scenario, plan.design, service);
     let query_proxies = nodes(|post| matches!(post, Post::QueryProxy(_)));
@@ -30,16 +29,29 @@ pub(super) fn service_settings(plan: &Plan, service: &ServiceSection) -> Service
         None => Tables::new(sizes),
     };
     let is_apart = service.metadata.is_some();
-    let is_normalized = service.model == ModelMode::Normalized || is_apart;
+    let brokers = nodes(|post| matches!(post, Post::Broker(_)));
+    let nodes = Nodes {
+        collectors: nodes(|post| matches!(post, Post::Collector(_))),
+        workers: nodes(|post| matches!(post, Post::Worker(_))),
+        readers: nodes(|post| matches!(post, Post::Reader(_))),
+        object_store: nodes(|post| matches!(post, Post::ObjectStore))[0],
+        metadata: if is_apart { query_proxies } else { database.clone() },
+        database,
+    };
+    settings_with(service, nodes, log_with(&service.log, brokers), [counts, metadata].map(tables))
+}
+
+/// The tables are those of the counts, and those of titles and names.
+pub(super) fn settings_with(
+    service: &ServiceSection,
+    nodes: Nodes,
+    log: Log,
+    [tables, metadata_tables]: [Tables; 2],
+) -> ServiceSettings {
+    let ms = SimDuration::from_ms_f64;
+    let is_normalized = service.model == ModelMode::Normalized || service.metadata.is_some();
     ServiceSettings {
-        nodes: Nodes {
-            collectors: nodes(|post| matches!(post, Post::Collector(_))),
-            workers: nodes(|post| matches!(post, Post::Worker(_))),
-            readers: nodes(|post| matches!(post, Post::Reader(_))),
-            object_store: nodes(|post| matches!(post, Post::ObjectStore))[0],
-            metadata: if is_apart { query_proxies } else { database.clone() },
-            database,
-        },
+        nodes,
         ingest: Ingest {
             producing: Producing {
                 acks: service.collectors.acks,
@@ -53,8 +65,10 @@ pub(super) fn service_settings(plan: &Plan, service: &ServiceSection) -> Service
             service: service.collectors.service.clone(),
             hot_share: service.collectors.hot_share,
         },
-        log: Rc::new(log_with(&service.log, nodes(|post| matches!(post, Post::Broker(_))))),
+        log: Rc::new(log),
         processing: Processing {
+            intake: Intake::Collectors,
+            first_slot: 0,
             workers: service.workers.nodes as usize,
             delivery: service.workers.delivery,
             stored: service.store,
@@ -77,7 +91,7 @@ pub(super) fn service_settings(plan: &Plan, service: &ServiceSection) -> Service
             backoff_first: ms(service.workers.backoff_ms),
             backoff_max: ms(service.workers.backoff_ms_max),
             dead_letters: service.workers.dead_letters,
-            writes_tops: counts.ranks > 0,
+            writes_tops: tables.sizes.ranks > 0,
             tag_every: u64::from(service.follow_every),
             hot_windows: service.workers.hot_windows,
         },
@@ -92,8 +106,8 @@ pub(super) fn service_settings(plan: &Plan, service: &ServiceSection) -> Service
             timeout: ms(service.readers.timeout_ms),
         },
         object_store: Rc::new(speed(&service.object_store)),
-        tables: tables(counts),
-        metadata_tables: tables(metadata),
+        tables,
+        metadata_tables,
     }
 }
 
@@ -105,7 +119,7 @@ pub(super) fn log_of(plan: &Plan, part: usize, section: &LogSection) -> Log {
 }
 
 /// The settings of an event log with these brokers.
-fn log_with(log: &LogSection, brokers: Vec<NodeId>) -> Log {
+pub(super) fn log_with(log: &LogSection, brokers: Vec<NodeId>) -> Log {
     let ms = SimDuration::from_ms_f64;
     Log {
         brokers,

@@ -2,10 +2,11 @@
 //!
 //! The endpoints of each part follow from its wires ([`routes`](super::routes)).
 
+use super::aggregation::Aggregation;
 use super::blueprint::{machine_of, start_ms_of};
 use super::callers;
 use super::ring_settings::ring_settings;
-use super::routes::client_settings;
+use super::routes::{client_settings, sent_by};
 use super::service_settings::service_settings;
 use super::sql_settings::sql_settings;
 use crate::role::Role;
@@ -31,7 +32,7 @@ use faultline_scenario::meaning::Meaning;
 use faultline_scenario::names::{Post, Seat, seats};
 use faultline_scenario::requests;
 use faultline_scenario::schema::{
-    DiskSection, LegDelays, MachineSection, PayloadBytes, Scenario, WorkloadSection,
+    DiskSection, LegDelays, MachineSection, PayloadBytes, RequestSection, Scenario, WorkloadSection,
 };
 use faultline_service::settings::{ObjectStoreSpeed, ServiceSettings};
 use faultline_sql::backup_store::BackupStore;
@@ -49,6 +50,7 @@ use faultline_workload::keys::KeySpace;
 use faultline_workload::operation::KeyId;
 use faultline_workload::recorded::Recording;
 use faultline_workload::shape::Shape;
+use faultline_workload::steps::Act;
 use faultline_workload::zipf::Zipf;
 use std::rc::Rc;
 
@@ -91,7 +93,9 @@ pub fn traffic(scenario: &Scenario, recording: Option<Rc<Recording>>) -> Rc<Traf
     };
     let shares: Vec<f64> = workload.data.values().map(|data| data.share).collect();
     let derives = |cluster| {
-        Design::of(cluster).wires.iter().any(|wire| wire.meaning == Meaning::Derives && wire.into.is_none())
+        let has_own_rows =
+            |wire: &Wire| matches!(wire.meaning, Meaning::Derives | Meaning::Requeues) && wire.into.is_none();
+        Design::of(cluster).wires.iter().any(has_own_rows)
     };
     let derived = if scenario.clusters.iter().any(derives) { DERIVED_ROWS } else { 0 };
     let name = |row: u32| format!("{}-derived-{row}", char::from(b'A' + (row % 26) as u8));
@@ -141,22 +145,35 @@ fn with_shard_key(keys: KeySpace, workload: &WorkloadSection, kinds: &Kinds) -> 
     keys.with_shard_key(|key| by_kind[kinds.of(key)].then(|| sizes.sample(&mut stream) - 1))
 }
 
-/// The traffic of one client: the shared traffic, with the rate and the mix of the client's group.
-fn traffic_of(plan: &Plan, client: u32) -> Rc<Traffic> {
+/// The traffic of one client: the shared traffic, with the rate and the mix of the client's group. Users whose wires take only
+/// writes, or only reads, send as many requests, all of that kind.
+fn traffic_of(plan: &Plan, users: usize, client: u32) -> Rc<Traffic> {
     let workload = &plan.scenario.workload;
     let group = workload.clients_of_groups().find(|(.., clients)| clients.contains(&client));
-    let (Some((_, group, clients)), Source::Generated(all)) = (group, &plan.traffic.source) else {
+    let [read, written] = sent_by(plan, users);
+    let only_writes = (read.is_empty() != written.is_empty()).then_some(read.is_empty());
+    let (true, Source::Generated(all)) = (group.is_some() || only_writes.is_some(), &plan.traffic.source)
+    else {
         return Rc::clone(plan.traffic);
     };
-    let share = group.share / workload.groups.values().map(|group| group.share).sum::<f64>();
-    let mut own = workload.clone();
-    own.requests.retain(|name, _| group.requests.is_empty() || group.requests.contains(name));
-    let generated = Generated {
-        rate_per_s: all.rate_per_s * share * f64::from(workload.clients) / clients.len() as f64,
-        reads: group.reads.unwrap_or(all.reads),
-        requests: if group.requests.is_empty() { all.requests.clone() } else { requests::kinds(&own) },
-        ..all.clone()
-    };
+    let (mut generated, mut own) = (all.clone(), workload.clone());
+    if let Some((_, group, clients)) = group {
+        let share = group.share / workload.groups.values().map(|group| group.share).sum::<f64>();
+        generated.rate_per_s = all.rate_per_s * share * f64::from(workload.clients) / clients.len() as f64;
+        generated.reads = group.reads.unwrap_or(all.reads);
+        own.requests.retain(|name, _| group.requests.is_empty() || group.requests.contains(name));
+    }
+    if let Some(only_writes) = only_writes {
+        generated.reads = if only_writes { 0.0 } else { 1.0 };
+        let writes = |request: &RequestSection| {
+            requests::steps("", request, workload)
+                .is_ok_and(|steps| steps.iter().any(|step| step.act != Act::Read))
+        };
+        own.requests.retain(|_, request| writes(request) == only_writes);
+    }
+    if own.requests.len() < workload.requests.len() {
+        generated.requests = requests::kinds(&own);
+    }
     Rc::new(Traffic { source: Source::Generated(generated), ..Traffic::clone(plan.traffic) })
 }
 
@@ -177,6 +194,7 @@ pub struct Built {
     pub maps: Vec<Option<Rc<ShardMap>>>,
     /// The settings of the counting service, if the design has one.
     pub service: Option<Rc<ServiceSettings>>,
+    pub aggregations: Vec<Aggregation>,
 }
 
 /// A design whose parts are being set up.
@@ -227,6 +245,8 @@ pub(super) enum Setup {
     Cache(Rc<CacheSettings>),
     EventLog(Rc<Log>),
     Workers(Rc<ConsumerSettings>),
+    /// With the settings by which its sums are written.
+    Aggregator(Aggregation, Rc<ConsumerSettings>),
     ObjectStore(Rc<ObjectStoreSpeed>),
     MemoryStore(Rc<MemorySettings>),
     Cdn(Rc<EdgeSettings>),
@@ -236,9 +256,9 @@ pub(super) enum Setup {
 }
 
 /// The kind of data of each row.
-pub(crate) fn data_of(scenario: &Scenario, design: &Design, traffic: &Traffic) -> Kinds {
+pub(crate) fn data_of(design: &Design, traffic: &Traffic) -> Kinds {
     match design.has_own_kinds() {
-        true => Kinds::new(&vec![1.0; design.kinds(&scenario.workload).count()]),
+        true => Kinds::new(design.own_shares()).with_sums(traffic.keys.sums()),
         false => traffic.data.clone(),
     }
 }
@@ -246,8 +266,7 @@ pub(crate) fn data_of(scenario: &Scenario, design: &Design, traffic: &Traffic) -
 /// Builds one cluster.
 pub fn build(scenario: &Scenario, design: &Design, traffic: &Rc<Traffic>, seed: u64) -> Built {
     let seats = seats(design, &scenario.workload);
-    let plan =
-        Plan { scenario, design, seats: &seats, traffic, data: data_of(scenario, design, traffic), seed };
+    let plan = Plan { scenario, design, seats: &seats, traffic, data: data_of(design, traffic), seed };
     let setups = set_up(&plan);
     let nodes = seats.iter().enumerate().map(|(node, seat)| {
         let name = design.node_name(*seat);
@@ -274,7 +293,12 @@ pub fn build(scenario: &Scenario, design: &Design, traffic: &Rc<Traffic>, seed: 
         Setup::Counting(settings) => Some(Rc::clone(settings)),
         _ => None,
     });
+    let aggregation = |setup: &Setup| match setup {
+        Setup::Aggregator(aggregation, _) => Some(aggregation.clone()),
+        _ => None,
+    };
     Built {
+        aggregations: setups.iter().filter_map(aggregation).collect(),
         world,
         neighbours: ring.map_or_else(Vec::new, |ring| ring.membership.neighbours.clone()),
         ring: ring.map(|ring| Rc::clone(&ring.atlas.view(ring.atlas.first()).current)),
@@ -336,7 +360,12 @@ fn role(plan: &Plan, (node, seat): (NodeId, Seat), setups: &[Setup]) -> Role {
                 () if plan.design.ring().is_some() => region(),
                 () => 0,
             };
-            let generator = Generator::new(traffic_of(plan, number - 1), plan.seed, number - 1, &name);
+            let generator = Generator::new(
+                traffic_of(plan, usize::from(seat.part), number - 1),
+                plan.seed,
+                number - 1,
+                &name,
+            );
             Role::Client(Box::new(Client::new(Rc::clone(settings), generator, plan.seed, (&name, region))))
         }
         (Post::RingNode(number), Setup::Ring(settings)) => {

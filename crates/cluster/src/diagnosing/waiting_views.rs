@@ -18,14 +18,20 @@ impl Diagnosis<'_> {
         let maps = view.blueprint.database.and_then(|part| view.part(part).shard_map());
         let is_primary =
             |node: NodeId| maps.is_some_and(|map| map.shards.iter().any(|shard| shard.primary == node));
+        let behind = view
+            .blueprint
+            .audited()
+            .map(|audited| view.blueprint.design.behind_sums(audited.workers))
+            .unwrap_or_default();
         // The lower the rank, the surer it is that the views need the node.
         let rank = |node: NodeId| {
             let post = view.blueprint.directory.seats[node.index()].post;
             let is_of_store = matches!(
                 post,
                 Post::QueryProxy(_) | Post::ShardProxy { .. } | Post::Mysql { .. } | Post::RingNode(_)
-            );
-            let is_of_log = matches!(post, Post::Broker(_) | Post::Worker(_) | Post::ObjectStore);
+            ) || behind.contains(&view.part_of(node));
+            let is_of_log =
+                matches!(post, Post::Broker(_) | Post::Worker(_) | Post::ObjectStore | Post::Queue);
             let is_on_path = if cannot_store { is_of_store } else { is_of_log };
             (is_on_path || is_primary(node)).then_some((!is_on_path, !is_primary(node)))
         };

@@ -93,6 +93,8 @@ impl Bill<'_> {
 
     /// The total time for which the workers of a counting service were switched off.
     pub fn off_time(&self, now: SimTime) -> SimDuration {
-        self.recorder.service.as_ref().map_or(SimDuration::ZERO, |service| service.off_time.until(now))
+        let audited =
+            self.recorder.service.as_ref().map_or(SimDuration::ZERO, |service| service.off_time.until(now));
+        audited + self.recorder.further_off_time.until(now)
     }
 }

@@ -1,6 +1,7 @@
 //! Consumer lag: how many events wait in each event log and queue.
 
 use crate::building::view::ClusterView;
+use faultline_describe::fact::Fact;
 use faultline_engine::SimTime;
 use faultline_scenario::kind::Kind;
 
@@ -45,7 +46,10 @@ pub(crate) fn logs(view: ClusterView<'_>) -> impl Iterator<Item = usize> + '_ {
 pub(crate) fn logs_now(view: ClusterView<'_>) -> Vec<(usize, LogNow)> {
     let design = &view.blueprint.design;
     let now = |channel: usize| {
-        design.readers(channel).filter_map(|workers| progress_of(view, workers)).min_by_key(|now| now.done)
+        design
+            .readers(channel)
+            .filter_map(|workers| progress_in(view, workers, channel))
+            .min_by_key(|now| now.done)
     };
     logs(view)
         .chain(design.parts_of(Kind::Queue))
@@ -55,23 +59,47 @@ pub(crate) fn logs_now(view: ClusterView<'_>) -> Vec<(usize, LogNow)> {
 
 /// The progress of a part of workers in its log or queue. `None` for other parts.
 pub(crate) fn progress_of(view: ClusterView<'_>, workers: usize) -> Option<LogNow> {
+    progress_in(view, workers, view.blueprint.design.source_of(workers)?)
+}
+
+fn progress_in(view: ClusterView<'_>, workers: usize, source: usize) -> Option<LogNow> {
     let design = &view.blueprint.design;
-    let source = design.source_of(workers)?;
     let first = view.nodes_of(source).next()?;
     let gauges = view.node(first).gauges();
     if let Some(messages) = gauges.messages {
         let waiting = if view.is_up(first) { messages } else { view.disk(first).messages };
         let readers = design.readers(source).flat_map(|part| view.nodes_of(part));
-        let done = readers.filter_map(|node| view.node(node).gauges().events_done).sum();
+        let (mut done, mut waiting) = (0, waiting);
+        for node in readers {
+            done += view.node(node).gauges().events_done.unwrap_or(0);
+            let adds_up = design.adds_up(view.part_of(node)) && view.is_up(node);
+            for fact in if adds_up { view.node(node).facts(view.time(node)) } else { Vec::new() } {
+                match fact {
+                    Fact::ViewsCounted(events) => done += events,
+                    // These stay in the queue only until the next checkpoint.
+                    Fact::ViewsSinceCheckpoint(events) => waiting = waiting.saturating_sub(events as usize),
+                    _ => {}
+                }
+            }
+        }
         return Some(LogNow { written: done + waiting as u64, done });
     }
     let running =
         |part: usize| view.nodes_of(part).filter(|node| view.is_up(*node)).map(|node| view.node(node));
     let brokers: Vec<_> = running(source).collect();
     // The workers of a counting service report their progress as views.
-    let consumers = running(workers).filter(|worker| worker.gauges().events_done.is_some());
+    let consumers = running(workers).filter(|_| design.service().is_none());
     let offsets: Vec<(u16, u64)> = consumers.flat_map(|worker| worker.offsets()).collect();
     let member = view.nodes_of(workers).next().unwrap_or(first);
+    let aggregation = view.blueprint.aggregations.iter().find(|aggregation| aggregation.workers == workers);
+    let checkpoint = |partition: u16| {
+        let settings = &aggregation?.settings;
+        Some(
+            view.node(settings.nodes.object_store)
+                .archive()?
+                .checkpoint(settings.processing.first_slot + partition),
+        )
+    };
     let mut progress = LogNow::default();
     for partition in 0..gauges.log_partitions.unwrap_or(0) {
         let replicas =
@@ -80,7 +108,8 @@ pub(crate) fn progress_of(view: ClusterView<'_>, workers: usize) -> Option<LogNo
         // The owning worker is ahead of the offset that it has committed.
         let owned = offsets.iter().filter(|(own, _)| *own == partition).map(|(_, next)| *next).max();
         progress.written += written;
-        progress.done += owned.or_else(|| broker.group_offset(member, partition)).unwrap_or(0).min(written);
+        let committed = || checkpoint(partition).or_else(|| broker.group_offset(member, partition));
+        progress.done += owned.or_else(committed).unwrap_or(0).min(written);
     }
     Some(progress)
 }

@@ -7,6 +7,7 @@
 pub mod bill;
 pub mod capacity;
 pub mod copies;
+mod counted_events;
 pub mod flows;
 pub mod incidents;
 pub mod log_backlog;
@@ -20,6 +21,7 @@ pub mod summary;
 pub mod tap;
 pub mod transactions;
 pub mod trouble;
+pub mod user_figures;
 pub mod utilization;
 pub mod view_counts;
 pub mod view_losses;

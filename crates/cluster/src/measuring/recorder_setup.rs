@@ -4,6 +4,7 @@ use crate::building::blueprint::Blueprint;
 use faultline_engine::SimDuration;
 use faultline_measure::limits::LimitLedger;
 use faultline_measure::recorder::{Recorder, Rows};
+use faultline_measure::service::ServiceRecorder;
 use faultline_measure::transactions::TransactionLedger;
 use faultline_scenario::design::Design;
 use faultline_scenario::promise::Promise;
@@ -19,6 +20,12 @@ pub(crate) fn recorder(scenario: &Scenario, blueprint: &Blueprint) -> Recorder {
             Recorder::of_rows(traffic.keys.len(), rows(scenario, blueprint), later)
         }
     };
+    for (place, aggregation) in blueprint.aggregations.iter().enumerate() {
+        match place == 0 && blueprint.audited().is_some() {
+            true => recorder.service = Some(ServiceRecorder::new(&aggregation.settings)),
+            false => recorder.further_off_time.include(&aggregation.settings),
+        }
+    }
     recorder.limits = limits(&blueprint.design);
     let is_audited =
         scenario.has_transactions() || scenario.checks.promised().any(Promise::is_about_transactions);
@@ -33,7 +40,10 @@ pub(crate) fn recorder(scenario: &Scenario, blueprint: &Blueprint) -> Recorder {
 fn rows(scenario: &Scenario, blueprint: &Blueprint) -> Rows {
     let Blueprint { records, design, .. } = blueprint;
     match design.record_ring() {
-        _ if records.shards() > 0 && records.has_rings(design) => Rows::OfShardsAndRings(records.shards()),
+        // The other stores may be in memory, and have no shards.
+        first if (records.shards() > 0 || first.is_none()) && records.has_rings(design) => {
+            Rows::OfShardsAndRings(records.shards())
+        }
         None => Rows::OfShards(records.shards()),
         Some(ring) => match ring.versions {
             VersionsMode::GCounter | VersionsMode::PnCounter => Rows::Counters,

@@ -1,5 +1,9 @@
-//! Observes the counting service: the views in its log, in its workers and in its store.
+//! Observes a counting service, or the aggregator that is audited: the events in its log, in its workers and in its store.
+//!
+//! The events are called views here, and their keys videos.
 
+use super::log_backlog::progress_of;
+use crate::building::blueprint::Blueprint;
 use crate::building::view::ClusterView;
 use faultline_check::views::Compared;
 use faultline_describe::status::ViewArchive;
@@ -76,7 +80,7 @@ pub enum ViewFinding {
 
 /// Compares the counts in the store with the views that were accepted. `None` without a counting service.
 pub(crate) fn compared_views(view: ClusterView<'_>, recorder: &Recorder) -> Option<Compared> {
-    let service = view.blueprint.service.as_ref()?;
+    let service = view.blueprint.counting()?;
     let views = &recorder.service.as_ref()?.views;
     let rows = counting_rows(view);
     Some(views.compare(view.now(), due(view), views_in(view, service, |key| rows(key).0)))
@@ -84,14 +88,14 @@ pub(crate) fn compared_views(view: ClusterView<'_>, recorder: &Recorder) -> Opti
 
 /// The acknowledged views that should be in the store by now and are not, including dead letters.
 pub(crate) fn overdue_or_dead(view: ClusterView<'_>, recorder: &Recorder) -> u64 {
-    let (Some(service), Some(recorded)) = (&view.blueprint.service, &recorder.service) else { return 0 };
+    let (Some(service), Some(recorded)) = (view.blueprint.counting(), &recorder.service) else { return 0 };
     let rows = counting_rows(view);
     recorded.views.shortfall(due(view), views_in(view, service, |key| rows(key).0)).1
 }
 
 /// An uncounted view is overdue if its window ended before this time.
 pub(crate) fn due(view: ClusterView<'_>) -> SimTime {
-    let between_jobs = match view.blueprint.service.as_ref().map(|service| service.processing.trigger) {
+    let between_jobs = match view.blueprint.counting().map(|service| service.processing.trigger) {
         Some(Trigger::Every(every)) => every,
         Some(Trigger::Stream) | None => SimDuration::ZERO,
     };
@@ -125,12 +129,14 @@ pub(super) fn views_in<'a>(
 }
 
 fn archive(view: ClusterView<'_>) -> Option<&dyn ViewArchive> {
-    view.nodes().find_map(|(_, node)| node.archive())
+    view.node(view.blueprint.counting()?.nodes.object_store).archive()
 }
 
 /// Reads the value and the size of a row in the service's store: at the primary, or merged over a ring's replicas.
 pub(super) fn counting_rows(view: ClusterView<'_>) -> impl Fn(KeyId) -> (u64, u32) + '_ {
-    let rows = view.blueprint.ring_part.or(view.blueprint.database).and_then(|part| view.part(part).rows());
+    let Blueprint { ring_part, database, .. } = view.blueprint;
+    let store = view.blueprint.audited().map_or(ring_part.or(*database), |audited| audited.store);
+    let rows = store.and_then(|part| view.part(part).rows());
     move |key| {
         let StoredRow { cell, is_counter } = rows.as_ref().and_then(|row| row(key)).unwrap_or_default();
         let value = cell.content.value;
@@ -140,12 +146,12 @@ pub(super) fn counting_rows(view: ClusterView<'_>) -> impl Fn(KeyId) -> (u64, u3
 
 /// What the database of a service stores.
 pub(crate) fn stored_of_service(view: ClusterView<'_>) -> StoredOfService {
-    let Some(service) = &view.blueprint.service else { return StoredOfService::default() };
+    let Some(service) = view.blueprint.counting() else { return StoredOfService::default() };
     let tables = &service.tables;
     let rows = counting_rows(view);
     let is_raw = tables.sizes.raw_slots > 0;
     let mut stored = StoredOfService { by_device: is_raw.then(|| vec![0; DEVICES]), ..Default::default() };
-    for key in 0..tables.keys().len() as KeyId {
+    for key in tables.rows() {
         let (value, bytes) = rows(key);
         if value > 0 {
             stored.database_bytes += u64::from(bytes);
@@ -162,6 +168,9 @@ pub(crate) fn stored_of_service(view: ClusterView<'_>) -> StoredOfService {
 
 /// Views in the log that no worker has counted yet.
 pub(crate) fn log_lag(view: ClusterView<'_>) -> u64 {
+    if let Some(progress) = view.blueprint.audited().and_then(|audited| progress_of(view, audited.workers)) {
+        return progress.written - progress.done;
+    }
     partitions(view).iter().map(|partition| partition.end.saturating_sub(partition.counted)).sum()
 }
 

@@ -11,17 +11,22 @@
 //! Simplified: views are compared by their number for each video and window, not one by one. A view that is counted twice, or counted
 //! without an acknowledgement, hides a lost view of the same video and window.
 
+use super::log_backlog::progress_of;
 use super::simulation::Simulation;
 use super::view_counts::{counting_rows, views_in};
+use crate::building::blueprint::stands_by;
 use crate::building::view::ClusterView;
 use crate::role::Role;
 use faultline_engine::{FaultId, NodeId, SimDuration, SimTime};
 use faultline_event_log::broker::{Broker, BrokerRole};
+use faultline_scenario::kind::Kind;
+use faultline_service::settings::ServiceSettings;
 use faultline_service::view::View;
+use faultline_service::worker::Worker;
 use faultline_service::worker::progress::{Progress, UnstoredRow};
 use faultline_workload::operation::KeyId;
 use faultline_workload::tally::Tally;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Bounds of the step in which the copy runs. The step grows with the time that the copy has run.
 const STEP_MIN: SimDuration = SimDuration::from_ms(20);
@@ -79,24 +84,27 @@ pub(crate) fn lost_views(simulation: &Simulation, due: SimTime) -> (Option<LostV
 /// The acknowledged views that nothing holds now. `None` if that depends on a holder whose state is unknown.
 fn unheld_views(simulation: &Simulation, due: SimTime) -> Option<LostViews> {
     let view = simulation.view();
-    let service = view.blueprint.service.as_ref()?;
+    let service = view.blueprint.counting()?;
     let acknowledged = &simulation.recorder().service.as_ref()?.views;
     let mut is_known = service.nodes.collectors.iter().all(|node| match view.world.process(*node) {
         Role::Collector(collector) => collector.held_views() == 0,
         _ => true,
-    });
+    }) && are_other_stages_empty(view);
     let mut in_workers: BTreeMap<KeyId, UnstoredRow> = BTreeMap::new();
     let mut in_log: BTreeMap<(KeyId, u32), u64> = BTreeMap::new();
+    let mut hold = |event: View| {
+        let cell = (event.video, service.tables.sizes.window_of(event.at));
+        *in_log.entry(cell).or_default() += u64::from(!event.is_malformed);
+    };
     for partition in 0..service.log.partitions {
-        let Some(Progress { next, rows, .. }) = progress_of_owner(view, partition) else {
+        let Some(Progress { next, rows, .. }) = progress_of_owner(view, service, partition) else {
             is_known = false;
             continue;
         };
         in_workers.extend(rows.into_iter().map(|row| (row.key, row)));
-        for logged in logged_from(view, partition, next).filter(|logged| !logged.is_malformed) {
-            *in_log.entry((logged.video, service.tables.sizes.window_of(logged.at))).or_default() += 1;
-        }
+        logged_from(view, partition, next).for_each(&mut hold);
     }
+    queued(view, service).for_each(hold);
 
     let stored = counting_rows(view);
     let unheld = |trusts_doubtful: bool| {
@@ -114,16 +122,38 @@ fn unheld_views(simulation: &Simulation, due: SimTime) -> Option<LostViews> {
     (at_most.all == 0 || is_known && unheld(true) == at_most).then_some(at_most)
 }
 
+/// Whether no events wait before the aggregator's own log or queue, and no sums behind it.
+fn are_other_stages_empty(view: ClusterView<'_>) -> bool {
+    let (Some(audited), design) = (view.blueprint.audited(), &view.blueprint.design) else { return true };
+    let behind = design.behind_sums(audited.workers);
+    let is_stage = |workers: &usize| {
+        *workers != audited.workers && (behind.contains(workers) || design.is_writer(*workers))
+    };
+    let mut stages =
+        design.parts_of(Kind::Workers).filter(is_stage).filter_map(|workers| progress_of(view, workers));
+    stages.all(|progress| progress.done == progress.written)
+}
+
+/// The messages in the aggregator's queue that no worker has counted.
+fn queued<'a>(view: ClusterView<'a>, service: &ServiceSettings) -> impl Iterator<Item = View> + 'a {
+    let workers = service.nodes.workers.iter().filter_map(|node| view.world.process(*node).as_worker());
+    let counted: BTreeSet<u64> = workers.flat_map(Worker::counted_messages).collect();
+    let messages =
+        view.world.process(service.log.brokers[0]).as_queue().into_iter().flat_map(|queue| queue.messages());
+    messages.filter(move |(number, _)| !counted.contains(number)).map(|(_, event)| View::of(event))
+}
+
 /// `None` unless exactly one worker has the partition, and has loaded its checkpoint.
-fn progress_of_owner(view: ClusterView<'_>, partition: u16) -> Option<Progress> {
-    let workers = view.world.node_ids().filter_map(|node| view.world.process(node).as_worker());
+fn progress_of_owner(view: ClusterView<'_>, service: &ServiceSettings, partition: u16) -> Option<Progress> {
+    let workers = service.nodes.workers.iter().filter_map(|node| view.world.process(*node).as_worker());
     let mut owners = workers.filter(|worker| worker.partitions().any(|(owned, ..)| owned == partition));
     let owner = owners.next()?;
     if owners.next().is_some() { None } else { owner.progress(partition) }
 }
 
 fn brokers(view: ClusterView<'_>) -> impl Iterator<Item = &Broker> {
-    view.world.node_ids().filter_map(move |node| view.world.process(node).as_broker())
+    let nodes = view.blueprint.counting().into_iter().flat_map(|service| &service.log.brokers);
+    nodes.filter_map(move |node| view.world.process(*node).as_broker())
 }
 
 /// The views of a partition from an offset on, as its leader has them. Without a leader, the most advanced replica counts.
@@ -137,14 +167,15 @@ fn logged_from(view: ClusterView<'_>, partition: u16, offset: u64) -> impl Itera
     });
     entries.flat_map(move |entry| {
         let counted = offset.saturating_sub(entry.stored.base) as usize;
-        entry.stored.batch.events.iter().skip(counted).map(|event| View::logged(&event))
+        entry.stored.batch.events.iter().skip(counted).map(|event| View::of(&event))
     })
 }
 
 /// Whether all nodes run, no request is open, and each partition and each shard has one leader that serves.
 fn is_healthy(view: ClusterView<'_>) -> bool {
     let is_ready = |node: NodeId| {
-        view.could_answer(node)
+        (view.could_answer(node)
+            || stands_by(&view.blueprint.design, view.blueprint.directory.seats[node.index()]))
             && view.world.process(node).as_client().is_none_or(|client| !client.is_waiting())
     };
     let has_leader = |partition: u16| {
@@ -159,6 +190,6 @@ fn is_healthy(view: ClusterView<'_>) -> bool {
         server.is_some_and(|server| server.is_primary() && !server.is_recovering() && !server.is_restoring())
     };
     view.world.node_ids().all(is_ready)
-        && view.blueprint.service.iter().flat_map(|service| 0..service.log.partitions).all(has_leader)
+        && brokers(view).take(1).flat_map(|broker| 0..broker.settings().partitions).all(has_leader)
         && view.blueprint.database.into_iter().flat_map(|part| view.part(part).leaders()).all(serves)
 }

@@ -2,6 +2,7 @@
 
 use super::incidents::IncidentWatch;
 use super::trouble::RootCause;
+use super::user_figures::UserTally;
 use super::writes::{Promotion, Writes};
 use crate::building::blueprint::Blueprint;
 use crate::message::Output;
@@ -15,12 +16,13 @@ use faultline_measure::restores::Restore;
 use faultline_ring::event::RingEvent;
 use faultline_ring::place::Move;
 use faultline_scenario::fault::Undertaking;
+use faultline_scenario::kind::Kind;
 use faultline_scenario::names::Post;
 use faultline_service::message::ServiceEvent;
 use faultline_sql::event::SqlEvent;
 use faultline_workload::client_event::{ClientEvent, Completed};
-use faultline_workload::operation::{Cause, DERIVED, KeyId, Number, OperationKind};
-use std::collections::VecDeque;
+use faultline_workload::operation::{Cause, DERIVED, KeyId, Number, OperationId, OperationKind};
+use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
 
 /// Things worth telling that wait to be told, at most; beyond, the oldest go untold.
@@ -192,6 +194,8 @@ pub enum Notable {
 pub(crate) struct Watcher {
     /// By part: when a request of its users failed last.
     pub failed_at: Vec<Option<SimTime>>,
+    /// By part of users, which stand first. Empty if there is only one.
+    pub users: Vec<UserTally>,
     pub blueprint: Rc<Blueprint>,
     pub recorder: Recorder,
     pub incidents: IncidentWatch,
@@ -200,6 +204,8 @@ pub(crate) struct Watcher {
     notable: VecDeque<(SimTime, Notable)>,
     /// None with a counting service, whose views have a checker of their own.
     pub writes: Option<Box<Writes>>,
+    /// The events of users that are under way, if their sums are audited.
+    pub(super) open_events: BTreeSet<OperationId>,
     /// Reads that returned a value which workers had made. No client has written it, so no history explains it.
     pub derived_reads: u64,
     /// By kind of finding: when evidence of one was last kept, how many there are, and how many are told.
@@ -210,7 +216,9 @@ pub(crate) struct Watcher {
 
 impl Watcher {
     pub fn new(blueprint: Rc<Blueprint>, recorder: Recorder, writes: Option<Writes>) -> Watcher {
+        let users = blueprint.design.parts_of(Kind::Users).count();
         Watcher {
+            users: if users > 1 { vec![UserTally::new(); users] } else { Vec::new() },
             failed_at: vec![None; blueprint.design.parts.len()],
             blueprint,
             recorder,
@@ -218,6 +226,7 @@ impl Watcher {
             convicted: Vec::new(),
             notable: VecDeque::new(),
             writes: writes.map(Box::new),
+            open_events: BTreeSet::new(),
             derived_reads: 0,
             last_kept: [None; Findings::KINDS],
             found: [0; Findings::KINDS],
@@ -258,6 +267,14 @@ impl Watcher {
                 }
             }
             Output::Front(FrontEvent::Taken { key, content }) => self.recorder.taken(key, content),
+            Output::Front(FrontEvent::Logged { key, .. }) if self.blueprint.records.is_counted(key) => {}
+            Output::Front(FrontEvent::Offered { channel, key, at }) => {
+                self.events_at(channel).into_iter().for_each(|events| events.asked(key, at));
+            }
+            Output::Front(FrontEvent::Published { channel, key, at, outcome }) => {
+                self.events_at(channel).into_iter().for_each(|events| events.concluded(key, at, outcome));
+            }
+            Output::Client(ClientEvent::Offered { id, key }) => self.user_offers(id, key, now),
             Output::Front(FrontEvent::Logged { key, content }) => self.recorder.logged(key, content),
             Output::Front(FrontEvent::BuildsUpon { id, key, seen }) => {
                 self.writes.iter_mut().for_each(|writes| writes.ledger.has_seen(key, id.0, seen, now));
@@ -284,9 +301,7 @@ impl Watcher {
                 }
             }
             Output::Service(event) => {
-                if let Some(service) = &mut self.recorder.service {
-                    service.event(&event, now);
-                }
+                self.hear_of_counting(node, &event, now);
                 self.incidents.hear_service(&event, now);
                 if event.is_worth_telling() {
                     self.tell(now, Notable::Service(event));
@@ -301,12 +316,12 @@ impl Watcher {
                 ClientEvent::Returned { .. } | ClientEvent::Statement(_) | ClientEvent::Transaction(_),
             ) => {}
             Output::Client(ClientEvent::Concluded { done, has_writes }) => {
-                self.note_failure(now, node, &done);
+                self.note_request(now, node, &done);
                 self.recorder.concluded(&done, has_writes, now);
             }
             Output::Client(ClientEvent::Saw { value, .. }) => self.recorder.saw(value),
             Output::Client(ClientEvent::Completed(done)) => {
-                self.note_failure(now, node, &done);
+                self.note_request(now, node, &done);
                 self.ended(now, done, true);
             }
             Output::Client(ClientEvent::Step(done)) => self.ended(now, done, false),
@@ -377,7 +392,11 @@ impl Watcher {
     }
 
     #[inline]
-    fn note_failure(&mut self, now: SimTime, client: NodeId, done: &Completed) {
+    fn note_request(&mut self, now: SimTime, client: NodeId, done: &Completed) {
+        if !self.users.is_empty() && done.probe.is_none() {
+            let part = self.part_of(client);
+            self.users[part].record(done, now);
+        }
         if done.outcome.is_failure() {
             let part = self.part_of(client);
             self.failed_at[part] = Some(now);
@@ -388,7 +407,13 @@ impl Watcher {
     fn ended(&mut self, now: SimTime, mut done: Completed, is_whole: bool) {
         let is_ok = done.outcome.is_ok();
         let lost = (is_ok && done.kind.is_write()).then(|| self.acknowledge(&done, now)).flatten();
+        if let Some(writes) = self.writes.as_mut().filter(|_| is_ok && !done.kind.is_write()) {
+            writes.ledger.answer_read(done.id.0, now);
+        }
         let records = &self.blueprint.records;
+        if records.is_counted(done.key) {
+            return self.counted_operation_ended(&done, is_whole, now);
+        }
         if !records.is_judged(done.key) || !done.served_by.has_row() {
             return self.recorder.unjudged(&done, is_whole, now);
         }

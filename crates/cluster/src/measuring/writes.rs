@@ -117,6 +117,7 @@ impl Watcher {
         for (node, report) in writes.reports.drain(..).filter(|_| self.blueprint.records.has_replicated()) {
             if let Report::Stored { write: Write { key, id, .. }, .. } = report
                 && id & DERIVED == 0
+                && !self.blueprint.records.is_counted(key)
                 && self.blueprint.records.is_ordered_by_time(key)
                 && writes.ledger.plan().home_of(key).stores.contains(&self.blueprint.part_of(node))
             {

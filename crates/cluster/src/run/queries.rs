@@ -10,6 +10,7 @@ use crate::measuring::flows::{Flow, Flows};
 use crate::measuring::log_backlog::{self, LogNow};
 use crate::measuring::transactions::{self, Audit};
 use crate::measuring::trouble::{RootCause, Trouble};
+use crate::measuring::user_figures::UserFigures;
 use crate::measuring::view_counts::{self, PartitionNow, StoredOfService};
 use crate::measuring::{membership, replication, summary};
 use crate::role::Role;
@@ -146,7 +147,8 @@ impl ClusterRun {
 impl ClusterRun {
     /// All figures since the start.
     pub fn summary(&self, now: SimTime) -> Summary {
-        let lost = self.lost_acknowledged_writes() + self.view_audit.latest().lost;
+        let lost_views = if self.blueprint().counts_writes() { self.view_audit.latest().lost } else { 0 };
+        let lost = self.lost_acknowledged_writes() + lost_views;
         summary::summary(self.bill(), lost, self.lag_ms_max, now)
     }
 
@@ -379,6 +381,12 @@ impl ClusterRun {
     /// Whether a request from a part of users has failed within the last `span`.
     pub fn has_failed_within(&self, users: usize, span: SimDuration) -> bool {
         self.simulation.watcher.failed_at[users].is_some_and(|at| self.world().now().since(at) <= span)
+    }
+
+    /// The requests of one part of users, in the whole run and in the last whole second. `None` unless the design has several.
+    pub fn user_figures(&self, users: usize) -> Option<[UserFigures; 2]> {
+        let tally = self.simulation.watcher.users.get(users)?;
+        Some([tally.whole_run(), tally.recent(self.world().now())])
     }
 
     /// All causes of waiting and failure so far, in the order in which they were first seen.

@@ -50,10 +50,17 @@ impl ClusterRun {
     /// What the periodic audit knew at a time. It notices a loss once the view is overdue, or at the end of the run.
     /// `None` without a counting service.
     pub fn audited_views(&self, at: SimTime) -> Option<ViewOutcome> {
-        self.blueprint().service.as_ref()?;
+        self.blueprint().counting()?;
         let history = &self.view_audit.history;
         let known = &history[..history.partition_point(|(time, _)| *time <= at)];
         Some(known.last().map(|(_, outcome)| *outcome).unwrap_or_default())
+    }
+
+    /// Whether a window has ended so long ago that its views can be overdue.
+    pub fn has_due_views(&self) -> bool {
+        self.blueprint()
+            .counting()
+            .is_some_and(|counting| counting.tables.sizes.window_ends(0) <= view_counts::due(self.view()))
     }
 
     /// Divides the uncounted views into lost and waiting ones, and returns the time for which a copy had to run.

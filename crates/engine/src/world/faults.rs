@@ -140,7 +140,8 @@ impl<P: Process> World<P> {
         }
         body.disk.crash(disk_lost);
         self.kernel.record_report(node, Report::Stopped { is_disk_lost: disk_lost });
-        place.process = place.pristine.clone();
+        let ended = std::mem::replace(&mut place.process, place.pristine.clone());
+        place.process.inherit(ended);
         body.machine.clear()
     }
 

@@ -1,4 +1,4 @@
-//! What a service asks of its cache, and tells it.
+//! What a service asks of its caches, and tells them.
 
 use super::{Application, Step, Task};
 use crate::message::{FrontHost, FrontMessage, FrontTimer};
@@ -7,11 +7,35 @@ use faultline_engine::{Context, NodeId};
 use faultline_workload::operation::{Cell, OperationId, OperationKind, Request, Response, ServedBy};
 
 impl Application {
-    /// What the cache is told of a write.
-    pub(super) fn news(&self, task: &Task) -> FrontMessage {
+    /// The node of the cache that a request is at.
+    pub(super) fn cache_node(&self, task: &Task) -> Option<NodeId> {
+        let (Step::Look(cache) | Step::Tell(cache)) = task.step else { return None };
+        Some(self.settings.caches().nth(cache.into())?.nodes.of(task.request.key))
+    }
+
+    /// Puts what a read has found into the caches before this place. Nobody waits for them to confirm that.
+    pub(super) fn fill_caches<P: FrontHost>(
+        &self,
+        read: &Request,
+        found: &Response,
+        before: u8,
+        ctx: &mut Context<P>,
+    ) {
+        let (Request { id, key, .. }, cell) =
+            (*read, Cell { content: found.result, bytes: found.bytes, count: 0 });
+        for (_, cache) in self.caches_of(key).filter(|(place, _)| *place < before) {
+            ctx.send(cache.nodes.of(key), FrontMessage::Put { id, key, cell });
+        }
+    }
+
+    /// What a cache is told of a write.
+    pub(super) fn news(&self, task: &Task, cache: u8) -> FrontMessage {
         let Request { id, key, bytes, .. } = task.request;
-        let through =
-            self.settings.cache.as_ref().is_some_and(|cache| cache.caching == Caching::WriteThrough);
+        let through = self
+            .settings
+            .caches()
+            .nth(cache.into())
+            .is_some_and(|cache| cache.caching == Caching::WriteThrough);
         match task.answer {
             // Of a row that was counted up, nobody here knows what is in it now.
             Some(answer)
@@ -30,11 +54,12 @@ impl Application {
         message: FrontMessage,
         ctx: &mut Context<P>,
     ) {
-        let (Some(cache), Some(task)) = (&self.settings.cache, self.tasks.get_mut(id.0)) else { return };
+        let node = self.tasks.get(id.0).and_then(|task| self.cache_node(task));
+        let (Some(node), Some(task)) = (node, self.tasks.get_mut(id.0)) else { return };
         match self.look_ups.insert(ctx.monotonic(), id) {
             Ok(ticket) => {
                 task.call = Some((ticket, 0));
-                ctx.send(cache.nodes.of(task.request.key), message);
+                ctx.send(node, message);
                 if let Some(at) = self.look_ups.arm() {
                     ctx.set_timer_at(at, FrontTimer::LookUps);
                 }
@@ -43,15 +68,18 @@ impl Application {
         }
     }
 
-    /// The cache does not answer: a read goes to the store, and of a write it may keep the old row.
+    /// Goes on after a cache has missed, has confirmed a write, or has not answered. In the last case it may keep an old row.
     pub(super) fn without_cache<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
-        let Some(task) = self.tasks.get(id.0) else { return };
-        if let (Step::Tell, Some(answer)) = (task.step, task.answer) {
-            self.finish(id, answer, ctx);
-            return;
-        }
-        self.misses += 1;
-        let step = self.first_call(&task.request);
+        let Some(&Task { request, step, answer, .. }) = self.tasks.get(id.0) else { return };
+        let step = match (step, answer) {
+            (Step::Tell(cache), Some(answer)) => match self.next_tell(request.key, cache + 1) {
+                Some(next) => next,
+                None => return self.finish(id, answer, ctx),
+            },
+            (Step::Look(cache), _) => self.next_look(&request, cache + 1),
+            _ => self.first_call(&request),
+        };
+        self.misses += u64::from(!matches!(step, Step::Look(_) | Step::Tell(_)));
         if let Some(task) = self.tasks.get_mut(id.0) {
             (task.step, task.call) = (step, None);
         }
@@ -69,19 +97,20 @@ impl Application {
                 let arrival = self.gate.as_mut().and_then(|gate| gate.on_counted(ticket, is_allowed, ctx));
                 arrival.into_iter().for_each(|arrival| self.take(arrival, ctx));
             }
-            FrontMessage::Found { id, cell } if self.is_at(id, Step::Look) => {
+            FrontMessage::Found { id, cell } if let Some(Step::Look(cache)) = self.step_at(id, from) => {
                 self.forget_look_up(id);
-                let Some(task) = self.tasks.get(id.0) else { return };
-                match cell.filter(|cell| cell.content.version >= task.request.after) {
+                let Some(&Task { request, .. }) = self.tasks.get(id.0) else { return };
+                match cell.filter(|cell| cell.content.version >= request.after) {
                     Some(cell) => {
                         self.hits += 1;
                         let response = Response::ok(id, cell.content, cell.bytes);
+                        self.fill_caches(&request, &response, cache, ctx);
                         self.finish(id, Response { served_by: ServedBy::Cache, ..response }, ctx);
                     }
                     None => self.without_cache(id, ctx),
                 }
             }
-            FrontMessage::Done { id } if self.is_at(id, Step::Tell) => {
+            FrontMessage::Done { id } if matches!(self.step_at(id, from), Some(Step::Tell(_))) => {
                 self.forget_look_up(id);
                 self.without_cache(id, ctx);
             }
@@ -89,8 +118,9 @@ impl Application {
         }
     }
 
-    pub(super) fn is_at(&self, id: OperationId, step: Step) -> bool {
-        self.tasks.get(id.0).is_some_and(|task| task.step == step)
+    /// The step of a request, if it waits for this node of a cache.
+    pub(super) fn step_at(&self, id: OperationId, node: NodeId) -> Option<Step> {
+        self.tasks.get(id.0).filter(|task| self.cache_node(task) == Some(node)).map(|task| task.step)
     }
 
     pub(super) fn forget_look_up(&mut self, id: OperationId) {

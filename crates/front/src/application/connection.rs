@@ -38,10 +38,27 @@ impl Application {
         }
     }
 
-    /// No process listens at a node of the cache.
+    /// No process listens at a node of the first cache.
+    #[deprecated = "use `on_refused_by_cache`, which knows the node"]
     pub fn on_cache_refused<P: FrontHost>(&mut self, question: FrontMessage, ctx: &mut Context<P>) {
-        let step = if matches!(question, FrontMessage::Get { .. }) { Step::Look } else { Step::Tell };
-        if let Some(id) = question.operation().filter(|id| self.is_at(*id, step)) {
+        let task = question.operation().and_then(|id| self.tasks.get(id.0));
+        if let Some(node) = task.and_then(|task| self.cache_node(task)) {
+            self.on_refused_by_cache(node, question, ctx);
+        }
+    }
+
+    /// No process listens at a node of a cache.
+    pub fn on_refused_by_cache<P: FrontHost>(
+        &mut self,
+        from: NodeId,
+        question: FrontMessage,
+        ctx: &mut Context<P>,
+    ) {
+        let is_look = matches!(question, FrontMessage::Get { .. });
+        let waits = |id: &OperationId| {
+            self.step_at(*id, from).is_some_and(|step| matches!(step, Step::Look(_)) == is_look)
+        };
+        if let Some(id) = question.operation().filter(waits) {
             self.forget_look_up(id);
             self.without_cache(id, ctx);
         }
@@ -54,11 +71,9 @@ impl Application {
         let lost: Vec<OperationId> =
             under_way.into_iter().filter(|id| self.take_call(*id, from).is_some()).collect();
         lost.into_iter().for_each(|id| self.give_up(id, Outcome::RESET, ctx));
-        let (tasks, cache) = (&self.tasks, self.settings.cache.as_ref());
-        let is_there = |id: &OperationId| {
-            tasks.get(id.0).zip(cache).is_some_and(|(task, cache)| cache.nodes.of(task.request.key) == from)
-        };
-        for id in self.look_ups.remove_where(is_there) {
+        let there: Vec<OperationId> =
+            self.look_ups.iter().copied().filter(|id| self.step_at(*id, from).is_some()).collect();
+        for id in self.look_ups.remove_where(|id| there.contains(id)) {
             self.without_cache(id, ctx);
         }
         self.on_broker_disconnected(from, ctx);

@@ -7,7 +7,7 @@ use faultline_workload::steps::Steps;
 impl Holder for Application {
     type Disk = ();
 
-    fn pending(&self, medium: Medium<()>, visit: Visit) {
+    fn pending(&self, _medium: Medium<()>, visit: Visit) {
         let tasks = self.tasks.iter().map(|(_, task)| &task.request);
         let batched = self.batches.values().flat_map(Steps::writes);
         let admitted = self.backlog.waiting.iter().chain(self.gate.iter().flat_map(|gate| gate.queued()));
@@ -17,6 +17,6 @@ impl Holder for Application {
             Custody::InTransit,
             visit,
         );
-        self.publisher.iter().for_each(|publisher| publisher.pending(medium, visit));
+        self.publishers.pending(visit);
     }
 }

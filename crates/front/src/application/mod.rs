@@ -6,9 +6,9 @@
 //! refused. The service has a small pool of connections to each server of a database, with a queue. Each call has a
 //! time-out. Retries within a budget, and a circuit breaker, can be switched on.
 //!
-//! A read asks the cache first, if there is one. Then it asks the first store that has this kind of data. A write goes to
+//! A read asks its caches first, in the order of their wires. Then it asks the first store that has this kind of data. A write goes to
 //! every store for this kind of data, one after the other. If the second store does not take the write, only the first
-//! store has it, and nobody repairs the difference. Afterwards the cache is told about the write.
+//! store has it, and nobody repairs the difference. Afterwards each cache is told about the write.
 //!
 //! A write-behind cache takes the write in place of the first store. An event log takes the write in place of all stores.
 //! The answer then says only that the log has the write, and [workers](super::consumer) bring it to the stores. If a
@@ -22,7 +22,10 @@
 //!
 //! A service can consult other services before it begins, and tell a queue, a log, a search index or a provider of each write
 //! afterwards. It makes these calls in turn or at once. If it dies between the store and these calls, the others never hear of the
-//! write. A service without a store for a row answers by itself, and nobody checks that answer.
+//! write. It can also publish an event for each read, such as a click. A service without a store for a row answers by itself, and nobody checks that answer.
+//!
+//! Where workers add its events up, a read asks the store for the sums of the latest windows, and answers with their total. An event
+//! leaves the caches alone. The events of a hot key can be spread over several partitions.
 //!
 //! A rate limit rejects the requests of a client that sends too many. With shedding, a busy service refuses the requests that matter
 //! least, so that there is room for the others.
@@ -37,11 +40,13 @@
 mod admission;
 mod caching;
 mod connection;
+mod counting;
 mod holding;
 mod lease;
 mod pins;
 mod program;
 mod publishing;
+mod routing;
 mod saga;
 mod sides;
 mod timers;
@@ -49,26 +54,26 @@ mod timers;
 pub(super) use publishing::logged;
 pub use saga::{SagaLog, SagaRecord};
 
+use super::counted::conclude;
 use super::courses::{Courses, Next};
 use super::gate::Gate;
 use super::message::{FrontEvent, FrontHost, FrontMessage, FrontTimer};
-use super::settings::{AppSettings, CacheWay, Callee};
+use super::publishers::Publishers;
+use super::settings::{AppSettings, Callee};
 use admission::Backlog;
 use faultline_call::breaker::{CircuitBreaker, Passage};
 use faultline_call::pool::{Admission, ConnectionPool};
 use faultline_call::retry::{RetryBudget, Verdict, backoff, judge};
 use faultline_engine::custody::Report;
-use faultline_engine::random::mix;
 use faultline_engine::table::Table;
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, Stream, Ticket};
-use faultline_event_log::producer::Producer;
 use faultline_workload::operation::{
-    Cause, Cell, KeyId, OperationId, OperationKind, Outcome, Request, Response, Selected, ServedBy,
+    Cause, OperationId, OperationKind, Outcome, Request, Response, Selected, ServedBy,
 };
 use faultline_workload::route::{Route, Topology};
 use faultline_workload::steps::{Stepped, Steps};
 use faultline_workload::transaction::TransactionId;
-use sides::{Reply, confirmed};
+use sides::Reply;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -78,14 +83,14 @@ const STEPS_MAX: usize = 64;
 /// Where a request is.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Step {
-    /// The cache is asked for its row.
-    Look,
+    /// This cache is asked for its row.
+    Look(u8),
     /// This store or service is asked.
     Call(u8),
-    /// It is on its way to the event log.
-    Publish,
-    /// The cache is told what was written.
-    Tell,
+    /// It is on its way to this event log.
+    Publish(u8),
+    /// This cache is told what was written.
+    Tell(u8),
     /// Nobody has the row, so the service answers by itself.
     Answer,
 }
@@ -112,6 +117,9 @@ struct Task {
     may_be_done: bool,
     /// The request that this is a side call of.
     fork: Option<OperationId>,
+    /// Of an event that workers add up: the log or queue for which this process has reported it, and its sub-count.
+    offered_to: Option<NodeId>,
+    sub_count: u8,
 }
 
 impl Task {
@@ -128,6 +136,8 @@ impl Task {
             answer: None,
             may_be_done: false,
             fork: None,
+            offered_to: None,
+            sub_count: 0,
         }
     }
 }
@@ -168,7 +178,8 @@ pub struct Application {
     /// The same of a commit on several shards.
     stepped: Option<Stepped>,
     called: Vec<Called>,
-    publisher: Option<Producer>,
+    publishers: Publishers,
+    spreading: counting::Spreading,
     calls: PendingTable<OperationId>,
     look_ups: PendingTable<OperationId>,
     budget: RetryBudget,
@@ -194,11 +205,9 @@ impl Application {
                 breaker: CircuitBreaker::default(),
             }
         };
-        let publisher = settings.publishing.as_ref();
-        let publisher = publisher
-            .map(|publishing| Producer::new(Rc::clone(&publishing.log), publishing.producing, node.index()));
         Application {
-            publisher,
+            publishers: Publishers::new(settings.logs(), node, 0),
+            spreading: counting::Spreading::default(),
             tasks: Table::default(),
             courses: Courses::default(),
             backlog: Backlog::default(),
@@ -233,6 +242,10 @@ impl Application {
         self.tasks.len() - self.side_calls + self.forks.len() + self.paused
     }
 
+    pub(crate) fn is_working_on(&self, id: OperationId) -> bool {
+        self.tasks.contains(id.0) || self.backlog.waiting.iter().any(|(_, request, _)| request.id == id)
+    }
+
     /// Requests that wait for a connection.
     pub fn waiting(&self) -> usize {
         self.called.iter().flat_map(|called| &called.pools).map(ConnectionPool::waiting).sum()
@@ -242,9 +255,9 @@ impl Application {
     pub fn awaited(&self) -> impl Iterator<Item = NodeId> + '_ {
         let calls = self.tasks.iter().filter_map(|(_, task)| match (task.step, task.call?) {
             (Step::Call(place), (_, endpoint)) => Some(self.called[usize::from(place)].route.node(endpoint)),
-            _ => Some(self.settings.cache.as_ref()?.nodes.of(task.request.key)),
+            _ => self.cache_node(task),
         });
-        calls.chain(self.publisher.iter().flat_map(Producer::awaited))
+        calls.chain(self.publishers.awaited())
     }
 
     /// The share of its room for requests that is taken.
@@ -279,9 +292,7 @@ impl Application {
         self.calls.restarted(ctx.incarnation());
         self.look_ups.restarted(ctx.incarnation());
         self.gate.iter_mut().for_each(|gate| gate.on_start(ctx));
-        if let Some(publisher) = &mut self.publisher {
-            publisher.on_start(ctx);
-        }
+        self.publishers.on_start(ctx);
     }
 
     fn start<P: FrontHost>(
@@ -294,10 +305,9 @@ impl Application {
         if let Some(share) = self.settings.retries.as_ref().and_then(|retries| retries.budget) {
             self.budget.query_came(share);
         }
-        let looks = self.cache_of(request.key).is_some() && is_plain_read(&request);
         let step = match self.index_for(&request).filter(|_| program.is_none()) {
             Some(index) => Step::Call(index as u8),
-            None if looks => Step::Look,
+            None if is_plain_read(&request) => self.next_look(&request, 0),
             None => self.first_call(&request),
         };
         if request.is_write() {
@@ -308,59 +318,25 @@ impl Application {
         self.go(request.id, ctx);
     }
 
-    /// The search index, if a read is a search. That follows from the read alone, so it is the same in every design.
-    fn index_for(&self, request: &Request) -> Option<usize> {
-        let (index, share) = self.settings.searches.filter(|_| is_plain_read(request))?;
-        let is_search = (mix(request.id.trunk().0) as f64) < share * u64::MAX as f64;
-        (is_search && self.settings.callees[index].carried.has(self.settings.data.of(request.key)))
-            .then_some(index)
-    }
-
-    /// The next that is asked for a row, or has it written, from this place among all on.
-    fn next_call(&self, request: &Request, from: usize) -> Option<Step> {
-        let kind = self.settings.data.of(request.key);
-        let is_for_it = |callee: &Callee| {
-            let kinds = if request.is_write() { callee.written } else { callee.carried };
-            kinds.has(kind)
-        };
-        let callees = self
-            .settings
-            .callees
-            .iter()
-            .enumerate()
-            .take(self.settings.callees.len() - self.settings.sides.len())
-            .skip(from);
-        let mut asked = callees.filter(|(_, callee)| is_for_it(callee));
-        asked.next().map(|(place, _)| Step::Call(place as u8))
-    }
-
-    fn first_call(&self, request: &Request) -> Step {
-        let publishing = self.settings.publishing.as_ref().filter(|_| request.is_write());
-        if publishing.is_some_and(|publishing| publishing.carried.has(self.settings.data.of(request.key))) {
-            return Step::Publish;
-        }
-        self.next_call(request, 0).unwrap_or(Step::Answer)
-    }
-
-    /// The cache, if such rows are kept there.
-    fn cache_of(&self, key: KeyId) -> Option<&CacheWay> {
-        self.settings.cache.as_ref().filter(|cache| cache.carried.has(self.settings.data.of(key)))
-    }
-
     /// Does the step where a request is.
     fn go<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
+        if !self.settings.counted.is_empty() {
+            self.prepare_event(id, ctx);
+        }
         let Some(task) = self.tasks.get(id.0) else { return };
         match task.step {
-            Step::Look => {
+            Step::Look(_) => {
                 let key = task.request.key;
                 self.ask_cache(id, FrontMessage::Get { id, key }, ctx);
             }
-            Step::Tell => {
-                let message = self.news(task);
+            Step::Tell(cache) => {
+                let message = self.news(task, cache);
                 self.ask_cache(id, message, ctx);
             }
             Step::Call(place) => self.call(id, usize::from(place), ctx),
-            Step::Publish => self.publish(id, ctx),
+            Step::Publish(log) => {
+                self.publishers.write((log.into(), task.sub_count), task.request, task.client, ctx)
+            }
             Step::Answer => {
                 let content = if task.request.is_write() {
                     task.request.written_blindly(0)
@@ -451,6 +427,9 @@ impl Application {
     /// The rows of a range have come. They go on with the answer, if it ends its request.
     pub fn on_selected<P: FrontHost>(&mut self, from: NodeId, selected: Selected, ctx: &mut Context<P>) {
         let response = selected.response;
+        if let Some(total) = self.total(&selected) {
+            return self.on_response(from, total, ctx);
+        }
         self.selected = Some(selected);
         self.on_response(from, response, ctx);
         self.selected = None;
@@ -521,11 +500,8 @@ impl Application {
             return self.finish(id, response, ctx);
         }
         if !request.is_write() || request.transaction.is_some() {
-            if let Some(cache) =
-                self.cache_of(request.key).filter(|_| is_plain_read(&request) && response.served_by.has_row())
-            {
-                let cell = Cell { content: response.result, bytes: response.bytes, count: 0 };
-                ctx.send(cache.nodes.of(request.key), FrontMessage::Put { id, key: request.key, cell });
+            if is_plain_read(&request) && response.served_by.has_row() {
+                self.fill_caches(&request, &response, u8::MAX, ctx);
             }
             self.finish(id, response, ctx);
             return;
@@ -546,8 +522,7 @@ impl Application {
         let key = task.request.key;
         let answer = *task.answer.get_or_insert(response);
         task.attempt = 0;
-        let tells = self.cache_of(key).is_some_and(|cache| cache.caching.tells());
-        let next = next.or(tells.then_some(Step::Tell));
+        let next = next.or_else(|| self.next_tell(key, 0));
         match (next, self.tasks.get_mut(id.0)) {
             (Some(next), Some(task)) => {
                 task.step = next;
@@ -588,6 +563,9 @@ impl Application {
 
     fn finish<P: FrontHost>(&mut self, id: OperationId, response: Response, ctx: &mut Context<P>) {
         let Some(task) = self.tasks.remove(id.0) else { return };
+        if let Some(channel) = task.offered_to {
+            conclude(channel, &task.request, response.outcome, ctx);
+        }
         if let Some(fork) = task.fork {
             return self.side_call_ended(fork, response.outcome, ctx);
         }
@@ -612,12 +590,12 @@ impl Application {
                     _ => Reply::One(response),
                 };
                 let is_told = notifies && task.request.transaction.is_none();
-                let writes = if is_told { confirmed(&[task.request], &[response]) } else { Vec::new() };
-                self.reply(id, (task.client, reply), &writes, ctx);
+                let done = if is_told { self.events(&[task.request], &[response]) } else { Vec::new() };
+                self.reply(id, (task.client, reply), &done, ctx);
             }
             Some(Next::Answer(client, steps, stepped)) => {
-                let writes = if notifies { confirmed(&steps.0, &stepped.0) } else { Vec::new() };
-                self.reply(first, (client, Reply::Stepped(stepped)), &writes, ctx);
+                let done = if notifies { self.events(&steps.0, &stepped.0) } else { Vec::new() };
+                self.reply(first, (client, Reply::Stepped(stepped)), &done, ctx);
             }
             Some(Next::Step(request, seen)) => {
                 if let Some(seen) = seen {

@@ -62,7 +62,7 @@ impl Application {
 
     /// Nobody waits for the cache to confirm that.
     fn invalidate<P: FrontHost>(&self, id: OperationId, key: KeyId, ctx: &mut Context<P>) {
-        if let Some(cache) = self.cache_of(key).filter(|cache| cache.caching.tells()) {
+        for (_, cache) in self.caches_of(key).filter(|(_, cache)| cache.caching.tells()) {
             ctx.send(cache.nodes.of(key), FrontMessage::Remove { id, key });
         }
     }

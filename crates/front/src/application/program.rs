@@ -6,7 +6,7 @@
 
 use super::lease::Leases;
 use super::saga::Saga;
-use super::sides::{Reply, confirmed};
+use super::sides::Reply;
 use super::{Application, Step};
 use crate::message::{FrontEvent, FrontHost, FrontTimer};
 use crate::settings::Semantics;
@@ -507,9 +507,9 @@ impl Application {
             Outcome::Failed(cause) if execution.has_effect => Outcome::Unknown(cause),
             other => other,
         };
-        let writes =
-            if self.notifies() { confirmed(&execution.steps.0, &execution.answers) } else { Vec::new() };
+        let done =
+            if self.notifies() { self.events(&execution.steps.0, &execution.answers) } else { Vec::new() };
         execution.answers.push(Response::ended(id, outcome));
-        self.reply(id, (execution.client, Reply::Stepped(Stepped(execution.answers.into()))), &writes, ctx);
+        self.reply(id, (execution.client, Reply::Stepped(Stepped(execution.answers.into()))), &done, ctx);
     }
 }

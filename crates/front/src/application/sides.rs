@@ -1,4 +1,4 @@
-//! Calls beside the stores: services that are consulted before a request, and whoever is told of its writes afterwards.
+//! Calls beside the stores: services that are consulted before a request, and whoever is told of its writes or reads afterwards.
 //!
 //! They are made in turn or at once, and the request keeps its thread meanwhile. If one fails before the request, nothing is done.
 //! If one fails afterwards, the stores keep the write, and the client is told that the outcome is unknown.
@@ -6,7 +6,7 @@
 use super::{Application, Step, Task};
 use crate::gate::Arrival;
 use crate::message::{FrontEvent, FrontHost};
-use crate::settings::Side;
+use crate::settings::{Callee, Publishing, Side};
 use faultline_engine::custody::Report;
 use faultline_engine::{Context, NodeId};
 use faultline_workload::operation::{
@@ -14,6 +14,9 @@ use faultline_workload::operation::{
 };
 use faultline_workload::steps::{Stepped, Steps};
 use std::collections::VecDeque;
+
+/// Payload of an event about a read: a key, a time and a client.
+const READ_EVENT_BYTES: u32 = 100;
 
 /// What a client is answered.
 #[derive(Clone)]
@@ -67,9 +70,18 @@ impl Application {
     /// The places of those that are called for a request in this way.
     fn sides(&self, side: Side, request: &Request) -> impl Iterator<Item = Step> + use<'_> {
         let (callees, kind) = (&self.settings.callees, self.settings.data.of(request.key));
+        let (is_write, identity) = (request.is_write(), request.value);
+        let is_meant = move |callee: &Callee| {
+            let kinds = match side {
+                _ if is_write => callee.written,
+                Side::Consulted => callee.carried,
+                Side::Notified => callee.notified_of_reads,
+            };
+            kinds.has(kind) && callee.sample.contains(identity)
+        };
         let places = (callees.len() - self.settings.sides.len()..).zip(&self.settings.sides);
         places
-            .filter(move |(place, own)| **own == side && callees[*place].written.has(kind))
+            .filter(move |(place, own)| **own == side && is_meant(&callees[*place]))
             .map(|(place, _)| Step::Call(place as u8))
     }
 
@@ -107,34 +119,49 @@ impl Application {
         })
     }
 
-    /// Whether anybody is told of writes.
+    /// Whether anybody is told of writes or reads.
     pub(super) fn notifies(&self) -> bool {
         self.settings.sides.contains(&Side::Notified)
-            || self.settings.publishing.as_ref().is_some_and(|log| !log.notified.is_empty())
+            || self.settings.logs().any(|log| !log.notified.with(log.notified_of_reads).is_empty())
     }
 
-    /// Answers a request, as soon as all have been told of the writes that it has done.
+    /// The steps that others may be told of: the confirmed writes, and the answered reads if anybody hears of reads.
+    pub(super) fn events(&self, steps: &[Request], answers: &[Response]) -> Vec<Request> {
+        let mut events = confirmed(steps, answers);
+        if self.settings.callees.iter().any(|callee| !callee.notified_of_reads.is_empty())
+            || self.settings.logs().any(|log| !log.notified_of_reads.is_empty())
+        {
+            let is_answered = |step: &&Request| {
+                answers.iter().any(|answer| answer.id.in_attempt(0) == step.id && answer.outcome.is_ok())
+            };
+            events.extend(
+                steps.iter().filter(|step| step.kind.is_of_rows() && !step.is_write()).filter(is_answered),
+            );
+        }
+        events
+    }
+
+    /// Answers a request, as soon as all have been told of the writes and reads that it has done.
     pub(super) fn reply<P: FrontHost>(
         &mut self,
         id: OperationId,
         (client, reply): (NodeId, Reply),
-        writes: &[Request],
+        done: &[Request],
         ctx: &mut Context<P>,
     ) {
         let mut calls = VecDeque::new();
-        for write in writes {
-            let log = self
-                .settings
-                .publishing
-                .as_ref()
-                .filter(|log| log.notified.has(self.settings.data.of(write.key)));
-            calls.extend(
-                self.sides(Side::Notified, write)
-                    .chain(log.map(|_| Step::Publish))
-                    .map(|step| (step, *write)),
-            );
-            ctx.report(Report::Handles { request: id.0, write: write.as_write() });
-            ctx.output(FrontEvent::Stored { key: write.key, write: write.value });
+        for step in done {
+            let is_told = |(_, log): &(u8, &Publishing)| {
+                let kinds = if step.is_write() { log.notified } else { log.notified_of_reads };
+                kinds.has(self.settings.data.of(step.key)) && log.sample.contains(step.value)
+            };
+            let logs = (0..).zip(self.settings.logs()).filter(is_told).map(|(log, _)| Step::Publish(log));
+            let event = if step.is_write() { *step } else { event_of_read(step) };
+            calls.extend(self.sides(Side::Notified, step).chain(logs).map(|call| (call, event)));
+            if step.is_write() {
+                ctx.report(Report::Handles { request: id.0, write: step.as_write() });
+                ctx.output(FrontEvent::Stored { key: step.key, write: step.value });
+            }
         }
         self.fork(id, calls, Then::Reply(client, reply), ctx);
     }
@@ -209,8 +236,13 @@ impl Application {
     }
 }
 
+/// An event that says that a row was read. It has the identity of that read.
+fn event_of_read(read: &Request) -> Request {
+    Request { value: read.value, ..Request::point(read.id, OperationKind::Write, read.key, READ_EVENT_BYTES) }
+}
+
 /// The writes among some steps that these answers confirm, each as the row that it has left.
-pub(super) fn confirmed(steps: &[Request], answers: &[Response]) -> Vec<Request> {
+fn confirmed(steps: &[Request], answers: &[Response]) -> Vec<Request> {
     let write = |answer: &Response| {
         let step = steps
             .iter()

@@ -17,7 +17,7 @@
 //! A client that stops waiting closes its connection, and the connection to the backend closes too. This does not count as
 //! a failure of the backend (nginx's status 499). So if there are no health checks, and users stop waiting sooner than the
 //! load balancer, a dead machine goes on getting its share of the requests. If services have different kinds of data, each
-//! request goes to a service that has its row.
+//! request goes to a service that has its row. A wire with a share gets that share of the requests, as a canary release does.
 //!
 //! A rate limit rejects the requests of a client that sends too many. Each load balancer counts for itself, or all count in one
 //! cache. If that cache does not answer, requests pass uncounted.
@@ -39,6 +39,7 @@ use faultline_engine::{Context, NodeId, PendingTable, SimDuration, SimTime, Stre
 use faultline_workload::holding::{Custody, Holder, Medium, Visit, visit_writes};
 use faultline_workload::operation::{Cause, OperationId, Outcome, Request, Response, Selected};
 use faultline_workload::steps::{Stepped, Steps};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// From a refused connection to the next attempt at the same backend (HAProxy's turn-around timer).
@@ -85,7 +86,9 @@ pub struct Balancer {
     /// By operation.
     passed: Table<Passed>,
     calls: PendingTable<OperationId>,
+    /// The next backend in turn: of the wires without a share, and by wire of those with one.
     next: usize,
+    next_of_wire: BTreeMap<u16, usize>,
     round: u32,
     gate: Option<Gate>,
 }
@@ -102,6 +105,7 @@ impl Balancer {
             passed: Table::default(),
             calls: PendingTable::new(settings.timeout.min(settings.patience), settings.in_flight_max),
             next: 0,
+            next_of_wire: BTreeMap::new(),
             round: 0,
             settings,
         }
@@ -199,16 +203,25 @@ impl Balancer {
         }
     }
 
-    /// The next backend that is well, has the row, and has not failed this request.
+    /// The next backend that is well, has the row, and has not failed this request. If the wire that its share sends the request
+    /// along has none, another wire takes it.
     fn pick(&mut self, passed: &Passed, now: SimTime) -> Option<usize> {
+        let (settings, request) = (&self.settings, &passed.request);
         let count = self.backends.len();
-        let kind = self.settings.data.of(passed.request.key);
-        let writes = usize::from(passed.writes() || passed.request.transaction.is_some());
-        let mut in_turn = (0..count).map(|step| (self.next + step) % count).filter(|at| {
-            self.settings.carried[*at][writes].has(kind)
-                && self.backends[*at].is_usable(&self.settings, now)
+        let kind = settings.data.of(request.key);
+        let writes = usize::from(passed.writes() || request.transaction.is_some());
+        let can_take = |at: &usize| {
+            settings.carried[*at][writes].has(kind)
+                && self.backends[*at].is_usable(settings, now)
                 && !passed.tried.contains(at)
-        });
+        };
+        let identity = request.transaction_id().map_or(request.value, |transaction| transaction.0);
+        let wire = settings.split.choose(identity, (0..count).filter(can_take));
+        let next = wire.map_or(&mut self.next, |wire| self.next_of_wire.entry(wire).or_default());
+        let first = *next;
+        let mut in_turn = (0..count)
+            .map(|step| (first + step) % count)
+            .filter(|at| can_take(at) && settings.split.wire_of(*at) == wire);
         if let Some(transaction) = passed.request.transaction_id() {
             // All statements of a transaction go to one service, as they would on one connection.
             return in_turn.max_by_key(|at| mix(transaction.0 ^ mix(*at as u64)));
@@ -217,7 +230,7 @@ impl Balancer {
             Balancing::InTurn => in_turn.next(),
             Balancing::LeastBusy => in_turn.min_by_key(|at| self.backends[*at].under_way),
         }?;
-        self.next = (chosen + 1) % count;
+        *next = (chosen + 1) % count;
         Some(chosen)
     }
 

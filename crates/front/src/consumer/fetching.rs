@@ -40,8 +40,9 @@ impl Consumer {
     pub(super) fn fetch<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
         match self.settings.source {
             Source::Log(_) => {}
-            Source::Queue { node, .. } => return self.receive(node, partition, ctx),
+            Source::Queue { .. } => return self.receive(partition, ctx),
             Source::Binlog(_) => return self.tail_of_thread(partition, ctx),
+            Source::Sums => return,
         }
         let is_free = |part: &&Part| part.stage == Stage::Idle && !part.is_leaving;
         let Some(part) = self.parts.get(partition.into()).filter(is_free) else { return };

@@ -34,7 +34,7 @@ impl Holder for Consumer {
 
     fn pending(&self, _medium: Medium<Journal>, visit: Visit) {
         visit_writes(self.events(), Custody::Buffered, visit);
-        self.publisher.iter().for_each(|publisher| publisher.pending(Medium::Memory, visit));
+        self.publishers.pending(visit);
     }
 
     fn positions(&self, medium: Medium<Journal>) -> Vec<(u16, u64)> {

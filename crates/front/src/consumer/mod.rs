@@ -31,27 +31,36 @@
 //! a cache or a CDN. In a store that has the last word on other rows, it writes rows of its own, such as a thumbnail, or one row for each
 //! follower (fan-out).
 //!
+//! Before it writes, a worker can ask a service or a store. It can also ask a cache whether the event was done before, and drop it
+//! if so. It tells the cache when it has done an event, so a crash in between still leaves a duplicate. Without an answer from a
+//! cache that is down, it does the event.
+//!
+//! In a loop, a worker sends a follow-up event about another row for a share of its events, as a crawler does for the links on a
+//! page. That ends after ten rounds. Follow-up events about the same row count as duplicates.
+//!
 //! Left out: transactions over log and store, dead letters of an event log.
 
+mod calls;
 pub mod capture;
 mod fetching;
 mod group;
 mod holding;
 mod receiving;
+mod sums;
 mod writing;
 
 use super::feed::FeedMessage;
 use super::journal::Journal;
 use super::message::{FrontHost, FrontTimer, FrontToken};
+use super::publishers::Publishers;
 use super::settings::{Callee, ConsumerSettings, Delivery, Source, Telling};
 use faultline_engine::table::Table;
 use faultline_engine::{Context, Heaviest, NodeId, PendingTable, SimDuration, SimTime, Ticket};
 use faultline_event_log::group::Assignment;
 use faultline_event_log::member::Member;
 use faultline_event_log::message::LogMessage;
-use faultline_event_log::producer::Producer;
 use faultline_event_log::settings::Log;
-use faultline_workload::operation::Request;
+use faultline_workload::operation::{OperationId, Outcome, Request};
 use faultline_workload::route::{Route, Topology};
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -106,6 +115,8 @@ struct Part {
     call: Option<(Ticket, u16)>,
     /// The calls at that store that have succeeded, where an event needs several.
     calls_done: u16,
+    /// The time that it has given the event there, if other workers add it up. Otherwise zero.
+    offered_at: u64,
     /// The first event is on a core, or waits for one.
     is_processing: bool,
 }
@@ -128,16 +139,20 @@ pub struct Consumer {
     asked: PendingTable<Asked>,
     /// By store.
     routes: Vec<Route>,
-    publisher: Option<Producer>,
+    publishers: Publishers,
     /// By shard, if it reads a binlog.
     tails: Vec<capture::Tail>,
     /// By partition and generation.
     calls: PendingTable<(u16, u64)>,
     /// By operation: the partition that waits for it.
     under_way: Table<u16>,
-    /// Events done so far, and failures of stores since one took something.
+    /// Events done so far.
     done: u64,
+    /// Failures since the store that failed last took something, and that store.
     failures: u32,
+    failed_store: usize,
+    /// Sums whose aggregator has yet to hear of their outcome.
+    ended: Vec<(OperationId, Outcome)>,
     pub keys_begun: Heaviest,
 }
 
@@ -152,11 +167,10 @@ impl Consumer {
         let route = |(place, store): (usize, &Callee)| {
             Route::new(Rc::clone(&store.way), seed, (&format!("{name} {place}"), region))
         };
+        let writes_to_source = matches!(&settings.source, Source::Log(log) if settings.logs().any(|to| to.log.brokers == log.brokers));
         Consumer {
             member: Member::default(),
-            publisher: settings.publishing.as_ref().map(|publishing| {
-                Producer::new(Rc::clone(&publishing.log), publishing.producing, node.index())
-            }),
+            publishers: Publishers::new(settings.logs(), node, u8::from(writes_to_source)),
             tails: Vec::new(),
             parts: Table::default(),
             asked: PendingTable::new(ASK_TIMEOUT, ASKED_MAX),
@@ -173,6 +187,8 @@ impl Consumer {
             done: 0,
             keys_begun: Heaviest::default(),
             failures: 0,
+            failed_store: 0,
+            ended: Vec::new(),
             settings,
         }
     }
@@ -237,11 +253,14 @@ impl Consumer {
     pub fn on_start<P: FrontHost>(&mut self, journal: &Journal, ctx: &mut Context<P>) {
         self.asked.restarted(ctx.incarnation());
         self.calls.restarted(ctx.incarnation());
-        self.publisher.iter_mut().for_each(|publisher| publisher.on_start(ctx));
+        self.publishers.on_start(ctx);
         match self.settings.source {
             Source::Log(_) => {}
-            Source::Queue { threads, .. } => return self.start_threads(threads, ctx),
+            Source::Queue { threads, .. } => {
+                return self.start_threads(threads * (1 + self.settings.further_queues.len() as u16), ctx);
+            }
             Source::Binlog(_) => return self.start_tails(journal, ctx),
+            Source::Sums => return,
         }
         ctx.set_timer(SimDuration::ZERO, FrontTimer::Alive);
         if let Telling::Every(interval) = self.settings.telling {
@@ -308,14 +327,6 @@ impl Consumer {
 
     pub fn on_log_message<P: FrontHost>(&mut self, from: NodeId, message: LogMessage, ctx: &mut Context<P>) {
         match message {
-            LogMessage::Produced { ticket, outcome }
-                if self.settings.publishing.as_ref().is_some_and(|to| to.log.brokers.contains(&from)) =>
-            {
-                self.with_publisher(
-                    |publisher, told, ctx| publisher.on_produced(ticket, outcome, told, ctx),
-                    ctx,
-                );
-            }
             LogMessage::Assigned { epoch, target } => self.on_assigned(epoch, &target, ctx),
             LogMessage::NotCoordinator { hint } if self.member.is_sent_on(&self.source_log(), hint) => {
                 self.say_alive(ctx);
@@ -328,10 +339,15 @@ impl Consumer {
                 }
             }
             LogMessage::Produced { ticket, outcome } => {
-                let Some(asked) = self.asked.remove(ticket) else { return };
-                match outcome {
-                    Ok(_) => self.on_told(&asked, ctx),
-                    Err(refusal) => self.on_log_refusal(&asked, refusal, ctx),
+                let is_of_source =
+                    matches!(&self.settings.source, Source::Log(log) if log.brokers.contains(&from));
+                match (is_of_source.then(|| self.asked.remove(ticket)).flatten(), outcome) {
+                    (Some(asked), Ok(_)) => self.on_told(&asked, ctx),
+                    (Some(asked), Err(refusal)) => self.on_log_refusal(&asked, refusal, ctx),
+                    (None, _) => {
+                        let ended = self.publishers.on_produced(from, (ticket, outcome), ctx);
+                        self.published(ended, ctx);
+                    }
                 }
             }
             _ => {}
@@ -346,10 +362,10 @@ impl Consumer {
                 self.member.on_disconnected(&self.source_log(), from);
                 self.reset_questions(from, ctx);
             }
-            Source::Queue { node, .. } if node != from => {}
             _ => self.source_disconnected(from, ctx),
         }
-        self.with_publisher(|publisher, told, ctx| publisher.on_disconnected(from, told, ctx), ctx);
+        let ended = self.publishers.on_disconnected(from, ctx);
+        self.published(ended, ctx);
         self.reset_calls(from, ctx);
         self.give_thread(ctx);
     }
@@ -357,7 +373,8 @@ impl Consumer {
     /// A queue or a server of a database will not answer what it was asked.
     fn source_disconnected<P: FrontHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
         let is_there = |asked: &Asked| {
-            self.tails.get(usize::from(asked.partition)).is_none_or(|tail| tail.server() == from)
+            let tail = self.tails.get(usize::from(asked.partition)).map(capture::Tail::server);
+            tail.or_else(|| self.settings.queue_of(asked.partition)).is_none_or(|source| source == from)
         };
         for asked in self.asked.remove_where(is_there) {
             self.unanswered(&asked, ctx);
@@ -441,6 +458,7 @@ impl Part {
             attempt: 0,
             call: None,
             calls_done: 0,
+            offered_at: 0,
             is_processing: false,
         }
     }

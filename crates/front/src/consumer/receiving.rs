@@ -4,8 +4,8 @@ use super::holding::report_taken;
 use super::{Consumer, Part, Stage};
 use crate::feed::FeedMessage;
 use crate::message::FrontHost;
-use crate::settings::{Source, Telling};
-use faultline_engine::{Context, NodeId, Ticket};
+use crate::settings::Telling;
+use faultline_engine::{Context, Ticket};
 use faultline_event_log::group::Assignment;
 use faultline_workload::operation::Request;
 
@@ -17,7 +17,8 @@ impl Consumer {
         self.try_again(ctx);
     }
 
-    pub(super) fn receive<P: FrontHost>(&mut self, queue: NodeId, thread: u16, ctx: &mut Context<P>) {
+    pub(super) fn receive<P: FrontHost>(&mut self, thread: u16, ctx: &mut Context<P>) {
+        let Some(queue) = self.settings.queue_of(thread) else { return };
         let Some(part) = self.parts.get_mut(thread.into()).filter(|part| part.stage == Stage::Idle) else {
             return;
         };
@@ -56,8 +57,8 @@ impl Consumer {
     /// Tells the queue, if it reads one, that a thread is done with its message.
     pub(super) fn delete<P: FrontHost>(&self, thread: u16, ctx: &mut Context<P>) {
         let number = self.parts.get(thread.into()).and_then(|part| part.next);
-        if let (Source::Queue { node, .. }, Some(number)) = (&self.settings.source, number) {
-            ctx.send(*node, FeedMessage::Delete { number });
+        if let (Some(queue), Some(number)) = (self.settings.queue_of(thread), number) {
+            ctx.send(queue, FeedMessage::Delete { number });
         }
     }
 }

@@ -2,13 +2,14 @@
 
 use super::holding::report_released;
 use super::{Consumer, Part, Stage, TROUBLE_AFTER};
-use crate::message::{FrontEvent, FrontHost, FrontMessage, FrontTimer, FrontToken};
+use crate::counted::{conclude, offer};
+use crate::message::{FrontEvent, FrontHost, FrontTimer, FrontToken};
+use crate::publishers::Published;
 use crate::settings::{Delivery, Source, Telling};
-use faultline_engine::random::mix;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 use faultline_event_log::message::LogTimer;
-use faultline_event_log::producer::{Fate, Producer, Told};
-use faultline_workload::operation::{DERIVED, OperationId, Request, Response};
+use faultline_event_log::producer::Fate;
+use faultline_workload::operation::{Cause, OperationId, Outcome, Request, Response};
 
 impl Consumer {
     /// The first event of a partition is done next.
@@ -21,8 +22,14 @@ impl Consumer {
             part.stage = Stage::Queued;
             return;
         }
-        (part.stage, part.store, part.attempt, part.calls_done) = (Stage::Writing, 0, 0, 0);
-        let Some(event) = part.events.front().copied() else { return };
+        (part.stage, part.store, part.attempt, part.calls_done, part.offered_at) =
+            (Stage::Writing, 0, 0, 0, 0);
+        let Some(event) = part.events.front_mut() else { return };
+        // In a loop, another partition may be at work on an event with the same number.
+        while self.under_way.get(event.id.0).is_some_and(|other| *other != partition) {
+            event.id = event.id.branch(0);
+        }
+        let event = *event;
         if let Some(next) = part.next.filter(|_| self.settings.ordered.has(self.settings.data.of(event.key)))
         {
             ctx.output(FrontEvent::Logged {
@@ -52,9 +59,9 @@ impl Consumer {
     pub(super) fn write<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
         let Some(part) = self.parts.get_mut(partition.into()) else { return };
         let Some(event) = part.events.front().copied() else { return };
-        let kind = self.settings.data.of(event.key);
-        let mut stores = self.settings.stores.iter().enumerate().skip(part.store);
-        let Some((place, _)) = stores.find(|(_, store)| store.written.has(kind)) else {
+        let settings = &self.settings;
+        let Some(place) = (part.store..settings.stores.len()).find(|store| settings.is_for(*store, &event))
+        else {
             return self.is_done(partition, ctx);
         };
         part.store = place;
@@ -62,46 +69,49 @@ impl Consumer {
             ctx.output(FrontEvent::Skipped { worker: ctx.id() });
             return self.is_done(partition, ctx);
         } else if event.is_malformed() {
-            return self.store_failed(partition, ctx);
+            return self.store_failed(partition, Outcome::Failed(Cause::ServerError), ctx);
         }
-        let (calls_done, route) = (part.calls_done, &mut self.routes[place]);
-        let endpoint = match (&self.settings.deliveries[place], &mut self.publisher) {
-            (Delivery::Publish, Some(publisher)) => {
-                return publisher.write(publisher.partition_of(event.key.into()), event, ctx.id(), ctx);
+        let (calls_done, mut request) =
+            (part.calls_done, settings.request_for(place, event, part.calls_done));
+        if let Some(channel) = settings.counted_at(place, &event) {
+            if part.offered_at == 0 {
+                offer(channel, &mut request, ctx);
+                part.offered_at = request.after;
             }
+            request.after = part.offered_at;
+        }
+        if let Some(log) = settings.log_at(place) {
+            return self.publishers.write((log, 0), request, ctx.id(), ctx);
+        }
+        let endpoint = match settings.deliveries[place] {
             // Every edge has a copy of its own.
-            (Delivery::Invalidate, _) if self.settings.stores[place].way.topology.owners.is_none() => {
-                calls_done
-            }
-            (delivery, _) => route.pick(call_of(delivery, event, calls_done).key, true, ctx.monotonic()),
+            Delivery::Invalidate if settings.stores[place].way.topology.owners.is_none() => calls_done,
+            _ => self.routes[place].pick(request.key, request.is_write(), ctx.monotonic()),
         };
         self.send(partition, endpoint, ctx);
     }
 
-    /// Lets its producer act, if it has one, and goes on with the events whose fate is known then.
-    pub(super) fn with_publisher<P: FrontHost>(
-        &mut self,
-        act: impl FnOnce(&mut Producer, Told<P>, &mut Context<P>),
-        ctx: &mut Context<P>,
-    ) {
-        let Some(publisher) = &mut self.publisher else { return };
-        let mut ended = Vec::new();
-        act(publisher, &mut |event, _, fate, _| ended.push((event.id, fate)), ctx);
-        for (id, fate) in ended {
+    /// Goes on with the events whose fate in a log is known.
+    pub(super) fn published<P: FrontHost>(&mut self, ended: Vec<Published>, ctx: &mut Context<P>) {
+        for (log, id, fate) in ended {
             let part = self.under_way.get(id.0).and_then(|partition| self.parts.get((*partition).into()));
-            let waits = |part: &&Part| {
-                self.settings.deliveries.get(part.store) == Some(&Delivery::Publish) && !part.is_processing
-            };
+            let waits = |part: &&Part| self.settings.log_at(part.store) == Some(log) && !part.is_processing;
             match (part.filter(waits).map(|part| part.partition), fate) {
                 (Some(partition), Fate::Written(_)) => self.is_written(partition, ctx),
-                (Some(partition), _) => self.store_failed(partition, ctx),
+                (Some(partition), Fate::NeverSent(cause)) => {
+                    self.store_failed(partition, Outcome::Failed(cause), ctx)
+                }
+                (Some(partition), Fate::Unknown(cause)) => {
+                    self.store_failed(partition, Outcome::Unknown(cause), ctx)
+                }
                 (None, _) => {}
             }
         }
     }
 
     pub fn on_log_timer<P: FrontHost>(&mut self, timer: LogTimer, ctx: &mut Context<P>) {
-        self.with_publisher(|publisher, told, ctx| publisher.on_timer(timer, told, ctx), ctx);
+        let ended = self.publishers.on_timer(timer, ctx);
+        self.published(ended, ctx);
         self.give_thread(ctx);
     }
 
@@ -112,11 +122,14 @@ impl Consumer {
         let Ok(ticket) = self.calls.insert(ctx.monotonic(), (partition, part.generation)) else { return };
         part.call = Some((ticket, endpoint));
         let route = &mut self.routes[part.store];
-        match &self.settings.deliveries[part.store] {
-            Delivery::Invalidate => {
-                ctx.send(route.node(endpoint), FrontMessage::Remove { id: event.id, key: event.key })
+        match self.settings.message_for(part.store, &event) {
+            Some(message) => ctx.send(route.node(endpoint), message),
+            None => {
+                let request = self.settings.request_for(part.store, event, part.calls_done);
+                let after =
+                    self.settings.counted_at(part.store, &event).map_or(request.after, |_| part.offered_at);
+                route.send(endpoint, Request { after, ..request }, ctx);
             }
-            delivery => route.send(endpoint, call_of(delivery, event, part.calls_done), ctx),
         }
         if let Some(at) = self.calls.arm() {
             ctx.set_timer_at(at, FrontTimer::Calls);
@@ -139,7 +152,7 @@ impl Consumer {
     pub fn on_response<P: FrontHost>(&mut self, from: NodeId, response: &Response, ctx: &mut Context<P>) {
         match self.take_call(response.id, from) {
             Some((partition, _)) if response.outcome.is_ok() => self.is_written(partition, ctx),
-            Some((partition, _)) => self.store_failed(partition, ctx),
+            Some((partition, _)) => self.store_failed(partition, response.outcome, ctx),
             None => {}
         }
         self.give_thread(ctx);
@@ -153,13 +166,29 @@ impl Consumer {
         self.give_thread(ctx);
     }
 
+    /// A cache has said whether an event was done before. One whose process is gone has seen nothing.
+    pub fn on_seen<P: FrontHost>(
+        &mut self,
+        from: NodeId,
+        id: OperationId,
+        is_seen: bool,
+        ctx: &mut Context<P>,
+    ) {
+        match self.take_call(id, from) {
+            Some((partition, _)) if is_seen => self.is_done(partition, ctx),
+            Some((partition, _)) => self.is_written(partition, ctx),
+            None => {}
+        }
+        self.give_thread(ctx);
+    }
+
     /// No process listens where an event went: it goes to another endpoint, if there is one.
     pub fn on_refused<P: FrontHost>(&mut self, from: NodeId, event: &Request, ctx: &mut Context<P>) {
         let Some((partition, endpoint)) = self.take_call(event.id, from) else { return };
         let Some(part) = self.parts.get(partition.into()) else { return };
         match self.routes[part.store].instead_of(endpoint, event, ctx.monotonic()) {
             Some(other) => self.send(partition, other, ctx),
-            None => self.store_failed(partition, ctx),
+            None => self.store_failed(partition, Outcome::REFUSED, ctx),
         }
         self.give_thread(ctx);
     }
@@ -178,7 +207,10 @@ impl Consumer {
         if let Some((ticket, endpoint)) = part.call.take() {
             self.calls.remove(ticket);
             self.routes[part.store].avoid(endpoint, ctx.monotonic());
-            self.store_failed(partition, ctx);
+            match self.settings.deliveries[part.store] {
+                Delivery::DropIfSeen { .. } | Delivery::Remember { .. } => self.is_written(partition, ctx),
+                _ => self.store_failed(partition, Outcome::TIMED_OUT, ctx),
+            }
         }
     }
 
@@ -191,8 +223,21 @@ impl Consumer {
             Delivery::Replicate => (1, true),
             Delivery::Derive { rows, .. } => (*rows, true),
             Delivery::Invalidate if way.topology.owners.is_none() => (way.endpoints.len() as u16, false),
-            Delivery::Invalidate | Delivery::Publish => (1, false),
+            Delivery::Invalidate
+            | Delivery::Publish
+            | Delivery::Consult
+            | Delivery::DropIfSeen { .. }
+            | Delivery::Remember { .. }
+            | Delivery::Requeue { .. } => (1, false),
         };
+        if let Some(event) = part.events.front()
+            && let Some(channel) = self.settings.counted_at(part.store, event)
+        {
+            let sent = self.settings.request_for(part.store, *event, part.calls_done);
+            conclude(channel, &Request { after: part.offered_at, ..sent }, Outcome::Ok, ctx);
+            part.offered_at = 0;
+        }
+        let has_recovered = part.store == self.failed_store;
         (part.calls_done, part.attempt) = (part.calls_done + 1, 0);
         if part.calls_done == calls {
             (part.store, part.calls_done) = (part.store + 1, 0);
@@ -204,21 +249,26 @@ impl Consumer {
                 });
             }
         }
-        if self.is_in_trouble() {
-            ctx.output(FrontEvent::StoreBack { worker: ctx.id() });
+        if has_recovered {
+            if self.is_in_trouble() {
+                ctx.output(FrontEvent::StoreBack { worker: ctx.id() });
+            }
+            self.failures = 0;
         }
-        self.failures = 0;
         self.write(partition, ctx);
     }
 
     /// It is asked again later.
-    fn store_failed<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
+    fn store_failed<P: FrontHost>(&mut self, partition: u16, outcome: Outcome, ctx: &mut Context<P>) {
+        if self.give_back(partition, outcome, ctx) {
+            return;
+        }
         let Some(part) = self.parts.get_mut(partition.into()) else { return };
         let Some(id) = part.events.front().map(|event| event.id) else { return };
         let doublings = part.attempt.min(20);
         part.attempt = part.attempt.wrapping_add(1);
         let attempt = part.attempt;
-        self.failures = self.failures.saturating_add(1);
+        (self.failures, self.failed_store) = (self.failures.saturating_add(1), part.store);
         if self.failures == TROUBLE_AFTER {
             ctx.output(FrontEvent::StoreGone { worker: ctx.id() });
         }
@@ -264,7 +314,10 @@ impl Consumer {
             self.delete(partition, ctx);
         }
         let Some(part) = self.parts.get_mut(partition.into()) else { return };
-        report_released(part.events.pop_front(), ctx);
+        match (part.events.pop_front(), &self.settings.source) {
+            (Some(sum), Source::Sums) => self.ended.push((sum.id, Outcome::Ok)),
+            (event, _) => report_released(event, ctx),
+        }
         part.next = part.next.map(|next| next + 1);
         self.done += 1;
         if self.settings.telling == Telling::Each {
@@ -290,17 +343,4 @@ impl Consumer {
             self.begin(partition, ctx);
         }
     }
-}
-
-/// What a store is asked for an event, after so many calls for it.
-fn call_of(delivery: &Delivery, event: Request, calls_done: u16) -> Request {
-    let key = match delivery {
-        // A row always leads to the same others, as an author has the same followers.
-        Delivery::Derive { among, .. } => {
-            among[(mix(u64::from(event.key) << 16 | u64::from(calls_done)) % among.len() as u64) as usize]
-        }
-        Delivery::Replicate => event.key,
-        _ => return event,
-    };
-    Request { key, end: key, value: event.value | DERIVED, ..event }
 }

@@ -129,22 +129,28 @@ impl Describe for Autoscaler {
     }
 }
 
+impl CacheNode {
+    /// Of rows and of seen events together.
+    fn hits_and_lookups(&self) -> (u64, u64) {
+        let hits = self.rows().hits + self.seen.hits;
+        (hits, hits + self.rows().misses + self.seen.misses)
+    }
+}
+
 impl Describe for CacheNode {
     fn profile(&self) -> Profile {
         Profile { is_cache: true, ..Profile::default() }
     }
 
     fn activity(&self, _time: Time) -> Option<Activity> {
-        let (hits, lookups) = (self.rows().hits, self.rows().hits + self.rows().misses);
+        let (hits, lookups) = self.hits_and_lookups();
         (lookups > 0).then_some(Activity::Caching { hits, lookups })
     }
 
     fn facts(&self, _time: Time) -> Vec<Fact> {
-        let cache = self.rows();
-        let mut facts = vec![
-            Count::Rows.is(cache.len()),
-            Fact::Answered { hits: cache.hits, lookups: cache.hits + cache.misses },
-        ];
+        let (hits, lookups) = self.hits_and_lookups();
+        let mut facts =
+            vec![Count::Rows.is(self.rows().len() + self.seen.len()), Fact::Answered { hits, lookups }];
         if let Some(behind) = self.behind() {
             let (writes, rows) = behind.taken_and_written();
             facts.extend([
@@ -157,14 +163,16 @@ impl Describe for CacheNode {
     }
 
     fn awaited(&self, _own: NodeId) -> Vec<NodeId> {
-        self.behind().into_iter().flat_map(WriteBehind::awaited).collect()
+        let fetching = self.store_client().into_iter().flat_map(Application::awaited);
+        self.behind().into_iter().flat_map(WriteBehind::awaited).chain(fetching).collect()
     }
 
     fn gauges(&self) -> Gauges {
+        let (hits, lookups) = self.hits_and_lookups();
         Gauges {
-            cached_rows: Some(self.rows().len()),
+            cached_rows: Some(self.rows().len() + self.seen.len()),
             unwritten_rows: Some(self.behind().map_or(0, WriteBehind::len)),
-            lookups: Some((self.rows().hits, self.rows().misses)),
+            lookups: Some((hits, lookups - hits)),
             ..Gauges::default()
         }
     }

@@ -13,7 +13,7 @@ use faultline_engine::custody::Write;
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_workload::holding::{Custody, Held};
 use faultline_workload::operation::{DERIVED, KeyId, Number, Versioned};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use surveys::Schedule;
 
@@ -83,6 +83,16 @@ impl WriteLedger {
         lost
     }
 
+    /// A client has the answer to a read. If a service has published an event about that read, the copies are owed it from now on.
+    pub fn answer_read(&mut self, id: u64, now: SimTime) {
+        if let Some(deliveries) = &mut self.deliveries
+            && self.plan.copies.iter().any(|copy| copy.has_read_events)
+        {
+            deliveries.commit(&self.plan, id, now);
+            self.schedule_doubts(now);
+        }
+    }
+
     /// A client is about to write a value that builds upon one that it has read: the first of these, or a further sibling.
     pub fn builds_upon(&mut self, key: KeyId, id: u64, basis: u64, is_first: bool, now: SimTime) {
         self.sources.builds_upon(key, id, basis, is_first, now);
@@ -101,7 +111,9 @@ impl WriteLedger {
         let is_meant = |copy: &DerivedCopy| {
             copy.part == part && copy.via.unwrap_or(part) == by && copy.copying != Copying::DualWrite
         };
-        if let Some(copy) = self.plan.copies.iter().position(is_meant) {
+        if let Some(copy) =
+            self.plan.copies.iter().position(is_meant).filter(|_| (key as usize) < self.plan.keys)
+        {
             self.deliver(copy, key, id & !DERIVED, now);
         }
     }
@@ -130,7 +142,12 @@ impl WriteLedger {
                 Change::Stored { id, .. } if id & DERIVED != 0 => {}
                 Change::Stored { key, id, store } => {
                     let binlog = self.plan.feeds_from(store, None) & place_of_feed(store);
-                    deliveries.hold((key, id), binlog, self.plan.owed[store][self.plan.kind_of(key)], now);
+                    deliveries.hold(
+                        (key, id),
+                        binlog,
+                        self.plan.owed[store][self.plan.kind_of(key)].of(id),
+                        now,
+                    );
                     deliveries.commit(&self.plan, id, now);
                     self.sources.mark_copies(
                         key,
@@ -253,6 +270,21 @@ impl WriteLedger {
         newest
     }
 
+    /// The number in a row at a store. That of a counter is the sum of each actor's newest share.
+    fn number_at(&self, seen: Observed, part: usize, key: KeyId) -> i64 {
+        if !self.plan.counters.contains(&part) {
+            return self.row_at(seen, part, key).number.unwrap_or(0).into();
+        }
+        let mut shares: BTreeMap<u64, Versioned> = BTreeMap::new();
+        self.authorities.visit_row(&self.plan, seen, part, key, &mut |held: Held| {
+            let share = shares.entry(held.content.value).or_default();
+            if held.custody == Custody::Table && held.content.version > share.version {
+                *share = held.content;
+            }
+        });
+        shares.values().filter_map(|share| share.number).map(i64::from).sum()
+    }
+
     /// Reads the value that people see in a row: that of its source of truth, or that of the latest write that waits to replace it.
     pub fn values<'l>(&'l self, seen: Observed<'l>) -> impl Fn(KeyId) -> Option<Number> + 'l {
         let is_waiting = |key: KeyId| self.sources.is_unsettled(key);
@@ -293,18 +325,24 @@ impl WriteLedger {
     pub fn diverged_rows(&self, seen: Observed) -> Option<u64> {
         let plan = &*self.plan;
         let compared = || {
-            plan.copies
-                .iter()
-                .enumerate()
-                .filter(|(_, copy)| matches!(copy.copying, Copying::Rows | Copying::DualWrite))
+            plan.copies.iter().enumerate().filter(|(_, copy)| {
+                matches!(copy.copying, Copying::Rows | Copying::DualWrite) && !copy.has_read_events
+            })
         };
         compared().next()?;
         let survey = Survey::take(plan, &self.authorities, seen, &|_| true);
         let is_write = |found: &&Found| !found.is_at_rest() && found.place != 0;
         let mut open: BTreeSet<KeyId> = survey.all().iter().filter(is_write).map(|found| found.key).collect();
         open.extend(self.deliveries.iter().flat_map(Deliveries::waiting_rows));
-        let (now, value_at) =
-            (seen.world.now(), |part: usize, key: KeyId| self.row_at(seen, part, key).value & !DERIVED);
+        let now = seen.world.now();
+        // A counter does not say which write came last, so only its number can be compared.
+        let are_equal = |parts: [usize; 2], key: KeyId| {
+            let [one, other] = match parts.iter().any(|part| plan.counters.contains(part)) {
+                true => parts.map(|part| self.number_at(seen, part, key) as u64),
+                false => parts.map(|part| self.row_at(seen, part, key).value & !DERIVED),
+            };
+            one == other
+        };
         let differs = |key: &KeyId| {
             let (home, owed) = (plan.home_of(*key), self.sources.owed_of_head(*key));
             let is_settled =
@@ -317,7 +355,7 @@ impl WriteLedger {
                     && owed.is_none_or(|owed| owed >> index & 1 == 1)
             };
             let is_other = |(_, copy): (usize, &DerivedCopy)| {
-                home.stores.iter().any(|store| value_at(*store, *key) != value_at(copy.part, *key))
+                home.stores.iter().any(|store| !are_equal([*store, copy.part], *key))
             };
             is_settled && compared().filter(is_compared).any(is_other)
         };

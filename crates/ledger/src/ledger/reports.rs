@@ -41,6 +41,14 @@ impl WriteLedger {
             at: now,
         };
         match report {
+            Report::Stored { write: Write { key, .. }, .. }
+            | Report::Counted { write: Write { key, .. }, .. }
+            | Report::Buffered { write: Write { key, .. }, .. }
+            | Report::Handles { write: Write { key, .. }, .. }
+            | Report::Released { key, .. }
+            | Report::Discarded { key: Some(key), .. }
+            | Report::Purged { key: Some(key) }
+                if key as usize >= self.plan.keys => {}
             Report::Stored { write, .. } if write.id == 0 => {}
             Report::Stored { shard, write, version } => self.stored(applied(write, shard, version), seen),
             Report::Counted { write, actor, count } => {
@@ -238,7 +246,7 @@ impl WriteLedger {
         let (key, id) = (write.key, write.id & !DERIVED);
         // Nothing is owed of a row that was made of another write, and a database passes on only what its connector has read.
         let is_own = write.id == id && places != place_of_feed(part);
-        let reach = if is_own { self.plan.owed[part][self.plan.kind_of(key)] } else { 0 };
+        let reach = if is_own { self.plan.owed[part][self.plan.kind_of(key)].of(id) } else { 0 };
         let is_new = reach & !deliveries.reach_of(id) != 0;
         deliveries.hold((key, id), places, reach, now);
         if is_new && self.sources.is_committed(key, id) && !self.sources.has_lost(key, id) {

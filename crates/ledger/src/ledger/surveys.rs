@@ -151,8 +151,9 @@ impl WriteLedger {
     fn compact(&mut self, seen: Observed) {
         let plan = &*self.plan;
         let wants_all = self.deliveries.is_some() || self.sources.has_intents();
-        let survey =
-            Survey::take(plan, &self.authorities, seen, &|key| wants_all || self.sources.is_crowded(key));
+        let survey = Survey::take(plan, &self.authorities, seen, &|key| {
+            (key as usize) < plan.keys && (wants_all || self.sources.is_crowded(key))
+        });
         let floors = floors(plan, seen);
         let mirrors = self.mirrors.iter_mut().map(|(copy, book)| (book, plan.copies[*copy].home.as_ref()));
         for (book, own_home) in std::iter::once((&mut self.sources, None)).chain(mirrors) {

@@ -34,11 +34,17 @@ pub(super) fn on_refused(role: &mut Role, from: NodeId, refused: &Message, ctx: 
                 ctx,
             );
         }
-        (Role::Consumer(consumer), Message::Front(FrontMessage::Remove { id, .. })) => {
-            consumer.on_invalidated(from, *id, ctx)
+        (
+            Role::Consumer(consumer),
+            Message::Front(FrontMessage::Remove { id, .. } | FrontMessage::Remember { id, .. }),
+        ) => consumer.on_invalidated(from, *id, ctx),
+        (Role::Consumer(consumer), Message::Front(FrontMessage::HasSeen { id, .. })) => {
+            consumer.on_seen(from, *id, false, ctx)
         }
         (Role::Index(index), Message::Front(_)) => index.on_disconnected(from, ctx),
-        (Role::Service(service), Message::Front(question)) => service.on_cache_refused(*question, ctx),
+        (Role::Service(service), Message::Front(question)) => {
+            service.on_refused_by_cache(from, *question, ctx)
+        }
         // Producers and consumers have one connection to a broker, and ask the next broker whatever has ended it.
         (role, Message::Log(_) | Message::Feed(_)) => on_reset(role, from, ctx),
         _ => {}
@@ -50,9 +56,7 @@ fn on_request_refused(role: &mut Role, from: NodeId, request: &Request, ctx: &mu
         Role::Client(client) => client.on_refused(from, request.id, ctx),
         Role::LoadBalancer(balancer) => balancer.on_refused(from, request.id, ctx),
         Role::Service(service) => service.on_refused(from, request.id, ctx),
-        Role::Cache(cache) => {
-            cache.behind_mut().into_iter().for_each(|behind| behind.on_refused(from, request.id, ctx))
-        }
+        Role::Cache(cache) => cache.on_refused(from, request.id, ctx),
         Role::Consumer(consumer) => consumer.on_refused(from, request, ctx),
         Role::Edge(edge) => edge.on_refused(from, request.id, ctx),
         Role::Worker(worker) => worker.on_refused(from, *request, ctx),
@@ -67,7 +71,7 @@ pub(super) fn on_reset(role: &mut Role, from: NodeId, ctx: &mut Context<Role>) {
         Role::Client(client) => client.on_reset(from, ctx),
         Role::LoadBalancer(balancer) => balancer.on_reset(from, ctx),
         Role::Service(service) => service.on_reset(from, ctx),
-        Role::Cache(cache) => cache.behind_mut().into_iter().for_each(|behind| behind.on_reset(from, ctx)),
+        Role::Cache(cache) => cache.on_reset(from, ctx),
         Role::Consumer(consumer) => consumer.on_disconnected(from, ctx),
         Role::QueryProxy(proxy) => proxy.on_reset(from, ctx),
         Role::ShardProxy(proxy) => proxy.on_reset(from, ctx),
@@ -77,6 +81,7 @@ pub(super) fn on_reset(role: &mut Role, from: NodeId, ctx: &mut Context<Role>) {
         }
         Role::Collector(collector) => collector.on_disconnected(from, ctx),
         Role::Worker(worker) => worker.on_disconnected(from, ctx),
+        Role::Aggregator(node) => node.on_disconnected(from, ctx),
         Role::Reader(reader) => reader.on_reset(from, ctx),
         Role::Edge(edge) => edge.on_reset(from, ctx),
         Role::Queue(queue) => queue.on_reset(from),

@@ -84,6 +84,7 @@ pub(super) fn deliver(role: &mut Role, from: NodeId, message: Message, ctx: &mut
             Role::Client(client) => client.on_selected(&selected, ctx),
             Role::LoadBalancer(balancer) => balancer.on_selected(from, selected, ctx),
             Role::Edge(edge) => edge.on_selected(selected, ctx),
+            Role::Cache(cache) => cache.on_selected(from, selected, ctx),
             Role::Service(service) => service.on_selected(from, selected, ctx),
             _ => {}
         },
@@ -97,7 +98,7 @@ pub(super) fn deliver(role: &mut Role, from: NodeId, message: Message, ctx: &mut
             Role::Broker(broker) => broker.on_message(from, message, ctx),
             Role::Collector(collector) => collector.on_message(message, ctx),
             Role::Worker(worker) => worker.on_log_message(message, ctx),
-            Role::Service(service) => service.on_log_message(message, ctx),
+            Role::Service(service) => service.on_broker_message(from, message, ctx),
             Role::Consumer(consumer) => consumer.on_log_message(from, message, ctx),
             _ => {}
         },
@@ -138,6 +139,9 @@ fn on_front_message(role: &mut Role, from: NodeId, message: FrontMessage, ctx: &
         }
         (Role::Autoscaler(autoscaler), FrontMessage::Polled { requests }) => autoscaler.on_polled(requests),
         (Role::Consumer(consumer), FrontMessage::Done { id }) => consumer.on_invalidated(from, id, ctx),
+        (Role::Consumer(consumer), FrontMessage::Seen { id, is_seen }) => {
+            consumer.on_seen(from, id, is_seen, ctx)
+        }
         (Role::Consumer(consumer), FrontMessage::Primary { pair }) => consumer.on_arranged(from, pair),
         _ => {}
     }
@@ -167,6 +171,7 @@ fn on_request(role: &mut Role, from: NodeId, request: Request, ctx: &mut Context
         | Role::BackupStore(_)
         | Role::Broker(_)
         | Role::Worker(_)
+        | Role::Aggregator(_)
         | Role::Consumer(_) => {}
     }
 }

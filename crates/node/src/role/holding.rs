@@ -47,8 +47,10 @@ macro_rules! ask {
             Role::Cache(cache) => in_memory!(cache),
             Role::Edge(edge) => in_memory!(edge),
             Role::ThirdParty(provider) => in_memory!(provider),
-            // Views are followed by the counting service's own checker.
-            Role::Collector(_) | Role::Worker(_) | Role::Reader(_) => Default::default(),
+            // Events that are added up have a checker of their own.
+            Role::Collector(_) | Role::Worker(_) | Role::Aggregator(_) | Role::Reader(_) => {
+                Default::default()
+            }
             Role::Config(_) | Role::Autoscaler(_) => Default::default(),
         }
     }};

@@ -41,13 +41,12 @@ impl App {
 
     pub(super) fn find(&mut self) -> bool {
         let run = self.player.run.as_ref().filter(|_| self.page == Page::Playground);
-        let has_service =
-            run.is_some_and(|run| run.clusters.iter().any(|cluster| !cluster.partitions.is_empty()));
+        let of_counting = run.map(|run| run.faults_of_counting()).unwrap_or_default();
         let send = self.send.clone();
         self.popup = None;
         let typed = Rc::<RefCell<String>>::default();
         self.sought = Some(typed.clone());
-        self.show_panel(later!(finder, Finder { has_run: run.is_some(), has_service, typed, send }))
+        self.show_panel(later!(finder, Finder { has_run: run.is_some(), of_counting, typed, send }))
     }
 
     pub(super) fn show_panel(&mut self, panel: Html) -> bool {

@@ -46,7 +46,7 @@ impl App {
             Popup::Menu | Popup::Shortcuts | Popup::Languages | Popup::ByHand(..) | Popup::Designs => {
                 Html::default()
             }
-            Popup::Faults => later!(panels, AllFaults { has_service, send }),
+            Popup::Faults => later!(panels, AllFaults { of_counting: run.faults_of_counting(), send }),
             Popup::Charts => later!(panels, AllCharts { data: self.player.charts.clone(), send }),
             Popup::Playback => {
                 let (asked_speed, seed, trace_hash, events) =

@@ -8,11 +8,13 @@ use super::state::Editor;
 use super::{BoardEditor, BoardEditors, Order, saving, start};
 use crate::design::{Change, SwitchPlace};
 use faultline_board::Kind;
+use faultline_board::load::type_load;
 use faultline_board::refusal::Fix;
+use faultline_board::user_groups::{toggle_request, type_load_of};
 use faultline_scenario::document::parse_tree;
 use faultline_scenario::draft::as_on_board;
 use faultline_scenario::limits::FAN_OUT_MAX;
-use faultline_scenario::meaning::Meaning;
+use faultline_scenario::meaning::{Meaning, Operations};
 use faultline_texts::text;
 use web_sys::{KeyboardEvent, MouseEvent, PointerEvent};
 
@@ -35,6 +37,9 @@ pub enum Act {
     /// How a service uses a cache, in the words of files.
     SetCaching(String, String, String),
     SetMeaning(String, String, Option<Meaning>),
+    SetOperations(String, String, Option<Operations>),
+    /// The percentage that takes a wire, as it was typed.
+    SetShare(String, String, String),
     /// How many rows workers write for each event, as it was typed.
     SetFanOut(String, String, String),
     /// The kind of data that those rows are.
@@ -46,6 +51,12 @@ pub enum Act {
     AddRequest(faultline_board::ready_made::ReadyMade),
     /// How much they ask, in words.
     TypeLoad(String),
+    /// The same for one part of users.
+    TypeLoadOf(String, String),
+    /// A part of users begins or ceases to make a kind of request.
+    ToggleRequest(String, String),
+    /// How many nodes a part has, as it was typed.
+    TypeCount(String, String),
     /// One more, or one fewer. Of users: twice or half as many requests.
     Count(String, i64),
     Rename(String, String),
@@ -124,6 +135,13 @@ impl Editor {
                 drawing.set_meaning((&from, &to), meaning);
                 Ok(text!("board.set").to_string())
             }),
+            Act::SetOperations(from, to, operations) => self.draw(props, &to, |drawing| {
+                drawing.set_operations((&from, &to), operations);
+                Ok(text!("board.set").to_string())
+            }),
+            Act::SetShare(from, to, typed) => self.draw(props, &to, |drawing| {
+                drawing.type_share((&from, &to), &typed).map(|()| text!("board.set").to_string())
+            }),
             Act::SetFanOut(from, to, typed) => self.draw(props, &to, |drawing| {
                 let rows = typed.trim().parse().ok().filter(|rows| (1..=FAN_OUT_MAX).contains(rows));
                 drawing.set_fan_out(
@@ -139,7 +157,22 @@ impl Editor {
             }),
             Act::AddRequest(ready) => self.add_request(props, ready),
             Act::WriteRequests(written) => self.write_requests(props, &written),
-            Act::TypeLoad(typed) => self.type_load(props, &typed),
+            Act::TypeLoad(typed) => {
+                self.change_load(props, text!("board.load.changed"), |draft, _| type_load(draft, &typed))
+            }
+            Act::TypeLoadOf(users, typed) => {
+                self.change_load(props, text!("board.load.changed"), |draft, cluster| {
+                    type_load_of(draft, cluster, &users, &typed)
+                })
+            }
+            Act::ToggleRequest(users, request) => {
+                self.change_load(props, text!("board.load.changed"), |draft, cluster| {
+                    toggle_request(draft, cluster, &users, &request)
+                })
+            }
+            Act::TypeCount(key, typed) => self.draw(props, &key, |drawing| {
+                drawing.count_as_typed(&key, &typed).map(|()| text!("board.set").to_string())
+            }),
             Act::Count(key, step) => self.count(props, &key, step),
             Act::Rename(key, name) => self.draw(props, &key, |drawing| {
                 drawing.rename(&key, &name);

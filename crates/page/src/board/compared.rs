@@ -32,6 +32,8 @@ pub enum Tone {
     Refused,
     /// The change was made, and the drawing cannot run.
     Stuck,
+    /// The same, but only because a new part has no wire yet.
+    Unfinished,
 }
 
 impl Said {
@@ -50,7 +52,7 @@ impl Said {
     }
 
     pub fn is_refusal(&self) -> bool {
-        matches!(self.tone, Tone::Refused | Tone::Stuck)
+        matches!(self.tone, Tone::Refused | Tone::Stuck | Tone::Unfinished)
     }
 }
 

@@ -14,6 +14,7 @@ use crate::route::Route;
 use crate::shared::Shared;
 use crate::view::{View, draw};
 use faultline_board::load::load_as_typed;
+use faultline_board::user_groups::{has_several_users, load_of, requests_of};
 use faultline_board::wire::why_not;
 use faultline_board::{Drawing, Kind};
 use faultline_scenario::document::parse_tree;
@@ -53,11 +54,14 @@ impl Editor {
 
     fn part_panel(&self, props: &BoardEditor, key: &str, kind: Kind, drawing: &Drawing) -> Html {
         let is_interview = matches!(Route::current(), Route::Interview(_));
+        let running =
+            self.cluster(props).and_then(|cluster| cluster.parts.iter().find(|part| part.key == key));
+        let why_idle = running.map(|part| part.why_idle.clone()).filter(|why| !why.is_empty());
         html! {
             <section key={key.to_string()} class="board-part" aria-label={text!("board.settings-of", part = drawing.name(key))}>
                 { self.head(key, kind, drawing) }
-                if kind == Kind::Users && !is_interview { { load_field(&self.design.draft, &self.act) } }
-                { self.count_row(key, kind, drawing) }
+                if let Some(why) = why_idle { <p class="hint" role="status">{ why }</p> }
+                if kind != Kind::Users { { self.count_row(key, kind, drawing) } } else if !is_interview { { self.own_load(props, key) } }
                 if kind == Kind::Users && !is_interview { { super::requests::requests(&self.design.draft, true, &self.act) } }
                 { self.ways(props, key, drawing) }
                 { self.wires(key, drawing) }
@@ -99,27 +103,63 @@ impl Editor {
         }
     }
 
-    /// One more, one fewer; of users, twice and half as many requests.
-    fn count_row(&self, key: &str, kind: Kind, drawing: &Drawing) -> Html {
-        let rate = || self.design.draft["workload"]["rate_per_s"].as_f64().unwrap_or(0.0);
-        let (words, count) = match (kind, drawing.count(key)) {
-            (Kind::Users, _) => (text!("board.requests"), format!("{:.0}", rate())),
-            (Kind::Database, Some((count, ..))) => (text!("board.copies"), count.to_string()),
-            (_, Some((count, ..))) => (text!("board.nodes"), count.to_string()),
-            (_, None) => return Html::default(),
-        };
+    /// A field between the buttons − and +.
+    fn stepped(&self, key: &str, words: &'static str, field: Html) -> Html {
         let step = |sign: &'static str, label: &'static str, step: i64| {
             let key = key.to_string();
             let onclick = self.act.reform(move |_: MouseEvent| Act::Count(key.clone(), step));
             html! { <button class="plain" aria-label={label} {onclick}>{ sign }</button> }
         };
         html! {
-            <div class="board-count">
-                <span>{ words }</span>
-                <span class="board-step" role="group" aria-label={words}>
-                    { step("−", text!("board.fewer"), -1) }<output>{ count }</output>{ step("+", text!("board.more"), 1) }
-                </span>
-            </div>
+            <span class="board-step" role="group" aria-label={words}>
+                { step("−", text!("board.fewer"), -1) }{ field }{ step("+", text!("board.more"), 1) }
+            </span>
+        }
+    }
+
+    fn count_row(&self, key: &str, kind: Kind, drawing: &Drawing) -> Html {
+        let Some((count, ..)) = drawing.count(key) else { return Html::default() };
+        let (words, part) = (
+            if kind == Kind::Database { text!("board.copies") } else { text!("board.nodes") },
+            key.to_string(),
+        );
+        let field = NameField {
+            class: "board-number",
+            label: words.to_string(),
+            hint: "",
+            text: count.to_string(),
+            done: self.act.reform(move |typed| Act::TypeCount(part.clone(), typed)),
+        };
+        html! { <div class="board-count"><span>{ words }</span>{ self.stepped(key, words, name_field(format!("count-{key}"), field)) }</div> }
+    }
+
+    /// The load of one part of users, and the kinds of request that it makes.
+    fn own_load(&self, props: &BoardEditor, key: &str) -> Html {
+        let (scenario, cluster, users) = (&*self.design.draft, usize::from(props.cluster), key.to_string());
+        let field = NameField {
+            class: "",
+            label: text!("board.load").to_string(),
+            hint: "",
+            text: load_of(scenario, cluster, key),
+            done: self.act.reform(move |typed| Act::TypeLoadOf(users.clone(), typed)),
+        };
+        let request = |(name, checked): (String, bool)| {
+            let (users, request) = (key.to_string(), name.clone());
+            let onchange =
+                self.act.reform(move |_: Event| Act::ToggleRequest(users.clone(), request.clone()));
+            html! { <label class="chip-choice"><input type="checkbox" {checked} {onchange} /><span>{ name }</span></label> }
+        };
+        let requests = requests_of(scenario, cluster, key);
+        html! {
+            <>
+                <div class="board-count board-load">
+                    <span>{ text!("board.load") }</span>
+                    { self.stepped(key, text!("board.requests"), name_field(format!("load-{key}"), field)) }
+                </div>
+                if requests.len() > 1 && has_several_users(scenario, cluster) {
+                    <fieldset class="field"><legend>{ text!("board.load.own-requests") }</legend><div class="chips">{ for requests.into_iter().map(request) }</div></fieldset>
+                }
+            </>
         }
     }
 
@@ -152,7 +192,7 @@ impl Editor {
         }
         html! {
             <div class="board-wires">
-                <span>{ text!("board.calls") }</span>
+                <span>{ if drawing.kind(key).is_some_and(Kind::is_channel) { text!("board.read-by") } else { text!("board.calls") } }</span>
                 { for all.iter().map(called) }
                 if !free.is_empty() {
                     <select aria-label={text!("board.wire-to")} {onchange}>

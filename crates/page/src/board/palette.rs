@@ -14,7 +14,7 @@ use yew::prelude::*;
 impl Editor {
     pub(super) fn palette(&self, props: &BoardEditor) -> Html {
         let part = |kind: Kind| {
-            let name = if kind.counts_views() { text!("board.counting-service") } else { kind.title() };
+            let name = kind.title();
             let press = self.act.reform(move |event: PointerEvent| Act::Press(Held::New(kind), event));
             let add = self.act.reform(move |_: MouseEvent| Act::Add(kind));
             html! {
@@ -24,8 +24,8 @@ impl Editor {
                 </button>
             }
         };
-        // Collectors stand for all of the counting service, and come last.
-        let offered = Kind::ALL.into_iter().filter(|kind| !kind.counts_views()).chain([Kind::Collectors]);
+        // Collectors and readers are only in designs that come from a file.
+        let offered = Kind::ALL.into_iter().filter(|kind| !kind.counts_views());
         html! {
             <div class="board-adds">
                 if props.layout.clusters.len() > 1 {

@@ -7,7 +7,7 @@ use super::selection::Selected;
 use super::state::{Editor, designs};
 use super::{BoardEditor, BoardEditors};
 use crate::design::{Change, Switch};
-use faultline_board::refusal::{Fix, fixes, in_words, part_of, wire_of};
+use faultline_board::refusal::{Fix, fixes, in_words, part_of, wire_fixes, wire_of};
 use faultline_board::{Drawing, Kind};
 use faultline_scenario::document::parse_tree;
 use faultline_texts::text;
@@ -53,12 +53,13 @@ impl Editor {
         let fixes = if place.is_none() && !key.is_empty() {
             fixes(&self.design.draft, usize::from(cluster), key)
         } else {
-            wire.into_iter()
-                .map(|(from, to)| Fix::Unwire { from: from.to_string(), to: to.to_string() })
-                .collect()
+            wire.map_or_else(Vec::new, |wire| wire_fixes(&self.design.draft, usize::from(cluster), wire))
         };
+        let is_unwired = place.is_none()
+            && drawing.kind(key).is_some()
+            && drawing.wires().iter().all(|(from, to)| *from != key && *to != key);
         self.said = Some(Said {
-            tone: Tone::Stuck,
+            tone: if is_unwired { Tone::Unfinished } else { Tone::Stuck },
             fixes,
             setting: named.filter(|named| Some(*named) != place),
             ..Said::refusal(cluster, key, words)
@@ -100,6 +101,9 @@ impl Editor {
             Fix::QueryProxy(ref key) => self.draw(props, key, |drawing| {
                 fix.make(drawing).map(|()| text!("board.proxy-added").to_string())
             }),
+            Fix::Mean { ref to, .. } => {
+                self.draw(props, to, |drawing| fix.make(drawing).map(|()| text!("board.set").to_string()))
+            }
             Fix::Remove(key) => {
                 self.selected = Selected::part(key);
                 self.remove_selected(props);

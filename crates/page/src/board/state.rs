@@ -14,8 +14,9 @@ use crate::shared::Shared;
 use crate::size_watch::SizeWatch;
 use crate::{gallery, instance, route};
 use faultline_board::data::forget_lost_kinds;
-use faultline_board::load::type_load;
 use faultline_board::replication::{RAFT_FOLLOWERS, add_raft_followers};
+use faultline_board::user_groups::{follow_drawing, scale_load_of};
+use faultline_board::wire::is_way_of_events;
 use faultline_board::{Drawing, Kind, Place};
 use faultline_scenario::alike::run_alike;
 use faultline_session::frame::ClusterLayout;
@@ -271,20 +272,24 @@ impl Editor {
         }
         // Of users there are as many as ask.
         let factor = if step > 0 { 2.0 } else { 0.5 };
-        let mut draft = (*self.design.draft).clone();
-        let Some(rate) = draft.pointer_mut("/workload/rate_per_s") else { return };
-        *rate = Value::from((rate.as_f64().unwrap_or(1.0) * factor).max(1.0).round());
-        self.apply(props, draft, text!("board.asked", is_more = step > 0));
-        self.before.iter_mut().for_each(|before| before.expect(factor));
+        self.change_load(props, &text!("board.asked", is_more = step > 0), |draft, cluster| {
+            scale_load_of(draft, cluster, key, factor)
+        });
     }
 
-    pub(super) fn type_load(&mut self, props: &BoardEditor, typed: &str) {
+    /// `change` gets the scenario and the number of the design.
+    pub(super) fn change_load(
+        &mut self,
+        props: &BoardEditor,
+        what: &str,
+        change: impl FnOnce(&mut Value, usize) -> Result<(), String>,
+    ) {
         let mut draft = (*self.design.draft).clone();
-        match type_load(&mut draft, typed) {
+        match change(&mut draft, props.cluster.into()) {
             Ok(()) => {
                 let rate = |scenario: &Value| scenario["workload"]["rate_per_s"].as_f64().unwrap_or(1.0);
                 let factor = rate(&draft) / rate(&self.design.draft);
-                self.apply(props, draft, text!("board.load.changed").to_string());
+                self.apply(props, draft, what.to_string());
                 self.before.iter_mut().for_each(|before| before.expect(factor));
             }
             Err(why) => self.said = Some(Said::refusal(props.cluster, "", why)),
@@ -294,14 +299,22 @@ impl Editor {
     pub(super) fn wire(&mut self, props: &BoardEditor, from: &str, to: &str) {
         self.draw(props, to, |drawing| {
             drawing.wire(from, to)?;
-            Ok(text!("board.wired", from = drawing.name(from), to = drawing.name(to)))
+            let (is_read, from, to) =
+                (is_way_of_events(drawing, from, to), drawing.name(from), drawing.name(to));
+            Ok(if is_read { text!("board.wired-source", from, to) } else { text!("board.wired", from, to) })
         });
     }
 
     pub(super) fn unwire(&mut self, props: &BoardEditor, from: &str, to: &str) {
         self.draw(props, from, |drawing| {
             drawing.unwire(from, to);
-            Ok(text!("board.unwired", from = drawing.name(from), to = drawing.name(to)))
+            let (is_read, from, to) =
+                (is_way_of_events(drawing, from, to), drawing.name(from), drawing.name(to));
+            Ok(if is_read {
+                text!("board.unwired-source", from, to)
+            } else {
+                text!("board.unwired", from, to)
+            })
         });
     }
 
@@ -322,6 +335,9 @@ impl Editor {
                     *design = drawing.design().clone();
                     forget_lost_kinds(&self.design.draft, &mut draft);
                     faultline_board::regions::forget_lost_regions(&self.design.draft, &mut draft);
+                    if !matches!(self.home, route::Route::Challenge(_) | route::Route::Interview(_)) {
+                        follow_drawing(&self.design.draft, &mut draft, props.cluster.into());
+                    }
                     // The traffic is set at the users. Without them it could not be seen, and would refuse the next drawing.
                     if drawing.parts().is_empty()
                         && self.home == route::Route::Build

@@ -38,6 +38,9 @@ impl Editor {
                     text!("board.fix-wire", from = drawing.name(from), to = drawing.name(to))
                 }
                 Fix::Unwire { to, .. } => text!("board.unwire", part = drawing.name(to)),
+                Fix::Mean { to, meaning, .. } => {
+                    text!("board.fix-mean", to = drawing.name(to), meaning = meaning.words().0)
+                }
                 Fix::Add { kind, .. } => text!("board.fix-add", part = kind.title()),
                 Fix::QueryProxy(_) => text!("board.fix-proxy").to_string(),
                 Fix::Remove(key) => text!("board.design-remove", design = drawing.name(key)),
@@ -49,9 +52,10 @@ impl Editor {
             let place = switch.place;
             html! { <button onclick={act.reform(move |_| Act::LeadTo(place))}>{ text!("board.fix-setting", setting = switch.text("label")) }</button> }
         });
-        let can_go_back = self.is_edit_last && matches!(said.tone, Tone::Changed | Tone::Stuck);
+        let can_go_back =
+            self.is_edit_last && matches!(said.tone, Tone::Changed | Tone::Stuck | Tone::Unfinished);
         html! {
-            <div class={classes!("board-toast", said.is_refusal().then_some("refusal"))}>
+            <div class={classes!("board-toast", (said.is_refusal() && said.tone != Tone::Unfinished).then_some("refusal"))}>
                 <p role={if said.is_refusal() { "alert" } else { "status" }}>{ marked(&said.words) }</p>
                 { for setting }
                 { for said.fixes.iter().map(fix) }

@@ -5,7 +5,7 @@ use super::state::Editor;
 use super::{BoardEditor, Order};
 use crate::name_field::{NameField, name_field};
 use faultline_board::{Drawing, Kind};
-use faultline_scenario::meaning::{Meaning, meanings};
+use faultline_scenario::meaning::{Meaning, Operations, meanings};
 use faultline_texts::text;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
@@ -28,6 +28,8 @@ impl Editor {
             .said_on((from, to), "as")
             .and_then(|name| meanings_of((from, to), drawing).iter().find(|meaning| name == meaning.name()));
         let meaning = stated.copied().or(running);
+        // Narrowing a wire may be what lets it run.
+        let scoped = meaning.or(meanings_of((from, to), drawing).first().copied());
         html! {
             <section key={format!("{from} {to}")} class="board-part" aria-label={title.clone()}>
                 <div class="section-head"><h3>{ title }</h3>{ self.closes() }</div>
@@ -36,6 +38,7 @@ impl Editor {
                 if drawing.kind(to) == Some(Kind::Cache) && meaning.is_none_or(|meaning| meaning == Meaning::Caches) {
                     { self.caching((from, to), drawing) }
                 }
+                { for scoped.zip(drawing.kind(from)).map(|(meaning, kind)| self.scope((from, to), meaning, kind, drawing)) }
                 { self.data_of_wire(props, (from, to), drawing) }
                 <div class="board-ways">
                     { self.order(text!("board.remove-wire"), Order::Remove) }
@@ -62,7 +65,57 @@ impl Editor {
                 if possible.len() > 1 {
                     <label class="board-field"><span>{ text!("board.meaning") }</span><select {onchange}>{ for possible.iter().map(option) }</select></label>
                 }
-                if possible != [Meaning::Asks] { <p class="hint">{ chosen.words().1 }</p> }
+                if possible != [Meaning::Asks] { <p class="hint">{ chosen.words_from(drawing.kind(wire.0)).1 }</p> }
+            </>
+        }
+    }
+
+    /// The operations that the wire applies to, and its share of them.
+    fn scope(&self, wire: (&str, &str), meaning: Meaning, kind: Kind, drawing: &Drawing) -> Html {
+        let usual = if meaning == Meaning::Notifies || meaning == Meaning::Instead {
+            Operations::Writes
+        } else {
+            Operations::Both
+        };
+        let said = drawing.said_on(wire, "on");
+        let chosen = Operations::ALL
+            .into_iter()
+            .find(|on| said.is_some_and(|said| said == on.name()))
+            .unwrap_or(usual);
+        let (from, to) = (wire.0.to_string(), wire.1.to_string());
+        let onchange = self.act.reform(move |event: Event| {
+            let name = event.target_unchecked_into::<HtmlSelectElement>().value();
+            Act::SetOperations(
+                from.clone(),
+                to.clone(),
+                Operations::ALL.into_iter().find(|on| on.name() == name && *on != usual),
+            )
+        });
+        let option = |on: Operations| html! { <option value={on.name()} selected={on == chosen}>{ on.words() }</option> };
+        let (from, to) = (wire.0.to_string(), wire.1.to_string());
+        let share = drawing.said_on(wire, "share").and_then(|share| share.as_f64());
+        let field = NameField {
+            class: "",
+            label: text!("board.share").to_string(),
+            hint: if meaning == Meaning::Requeues {
+                text!("board.share-half")
+            } else {
+                text!("board.share-all")
+            },
+            text: share.map(|share| format!("{} %", (share * 1e4).round() / 1e2)).unwrap_or_default(),
+            done: self.act.reform(move |typed| Act::SetShare(from.clone(), to.clone(), typed)),
+        };
+        // A log or a queue that takes the writes is told of them instead, once its wire is for reads or for a share.
+        let can_notify =
+            meaning == Meaning::Instead && kind == Kind::Service && drawing.said_on(wire, "as").is_none();
+        html! {
+            <>
+                if meaning.takes_operations(kind) || can_notify {
+                    <label class="board-field"><span>{ text!("board.operations") }</span><select {onchange}>{ for Operations::ALL.map(option) }</select></label>
+                }
+                if meaning.takes_share(kind) || can_notify {
+                    <label class="board-field"><span>{ text!("board.share") }</span>{ name_field(format!("share-{}-{}", wire.0, wire.1), field) }</label>
+                }
             </>
         }
     }

@@ -1,8 +1,13 @@
 //! A part of a design, a cluster, or what all clusters share: where the paths of switches begin.
 
-use faultline_board::{Drawing, Kind, OF_COUNTING_WORKERS, OF_PLAIN_WORKERS};
+use faultline_board::{Drawing, Kind, OF_COUNTING_WORKERS};
+use faultline_scenario::aggregation::section_adds_up;
 use faultline_texts::text;
 use serde_json::Value;
+
+/// The settings of workers that those of a counting service lack, and those that other workers lack while they add events up.
+const NOT_OF_COUNTING_SERVICE: [&str; 4] = ["task", "attempts", "one_thread", "threads"];
+const NOT_OF_AGGREGATORS: [&str; 4] = ["attempts", "one_thread", "hot_windows", "enrichment"];
 
 pub struct Scope {
     pub name: String,
@@ -56,7 +61,7 @@ impl Scope {
             kind: kind.to_string(),
             part: None,
             stem: "",
-            without: &["workers.attempts", "workers.one_thread"],
+            without: &["workers.task", "workers.attempts", "workers.one_thread"],
             path: path.iter().map(|field| field.to_string()).collect(),
             number,
         };
@@ -76,7 +81,8 @@ impl Scope {
             let (of, stem) = switches_of(kind);
             let name = kind.name_of(key, given);
             let without = match kind {
-                Kind::Workers if counts_views => &OF_PLAIN_WORKERS[..],
+                Kind::Workers if counts_views => &NOT_OF_COUNTING_SERVICE[..],
+                Kind::Workers if section_adds_up(section) => &NOT_OF_AGGREGATORS[..],
                 Kind::Workers => &OF_COUNTING_WORKERS[..],
                 _ => &[],
             };
@@ -106,7 +112,7 @@ impl Scope {
 
     /// Whether it is the workers of a counting service, for which no real system stands.
     pub fn counts_views(&self) -> bool {
-        self.without == OF_PLAIN_WORKERS
+        self.without == NOT_OF_COUNTING_SERVICE
     }
 
     /// Where a path of the list leads from here; none if it belongs to another scope.

@@ -79,6 +79,9 @@ impl Draft {
 
     /// The nodes that it acts on.
     pub fn nodes(&self, layout: &Layout) -> Result<Selector, &'static str> {
+        if layout.clusters.iter().all(|cluster| cluster.nodes.is_empty()) {
+            return Err(text!("faults.no-effect"));
+        }
         find(layout, false, &self.target).ok_or(text!("faults.choose-target"))
     }
 

@@ -34,7 +34,9 @@ impl View for FaultForm {
 /// It has a state of its own: what was answered so far.
 #[component]
 fn Form(props: &FaultForm) -> Html {
-    let layout = use_memo((), |()| Shared::new(target::at_present(&props.layout, &props.primaries)));
+    let layout = use_memo((), |()| {
+        Shared::new(target::affected_by(props.kind, target::at_present(&props.layout, &props.primaries)))
+    });
     let draft = use_state(|| Draft::new(props.kind, &layout, props.for_ms));
     // Changes one thing of the draft.
     let change = |apply: fn(&mut Draft, String)| {

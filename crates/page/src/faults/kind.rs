@@ -5,6 +5,7 @@
 use super::draft::Draft;
 use faultline_engine::Distribution;
 use faultline_scenario::fault::{FaultSpec, Selector};
+use faultline_scenario::names::{BROKER, READER};
 use faultline_session::frame::Layout;
 use faultline_texts::text;
 
@@ -173,6 +174,19 @@ impl Kind {
         Kind::ALL.iter().copied().filter(move |kind| kind.face().shelf == shelf)
     }
 
+    /// Those on the shelf of counting that can happen in a run whose workers count.
+    pub fn of_counting(layout: &Layout) -> Vec<Kind> {
+        let has = |role: &str| {
+            layout.clusters.iter().flat_map(|cluster| &cluster.nodes).any(|node| node.role == role)
+        };
+        let applies = |kind: &Kind| match kind {
+            Kind::DatabaseDown | Kind::SlowDatabase | Kind::Rename | Kind::AddField => has(READER),
+            Kind::Rebalance => has(BROKER),
+            _ => true,
+        };
+        Kind::on(Shelf::Service).filter(applies).collect()
+    }
+
     /// The one that is meant by a name of scenario files.
     pub fn named(name: &str) -> Option<Kind> {
         Kind::ALL.iter().copied().find(|kind| kind.face().name == name)
@@ -249,15 +263,7 @@ impl Kind {
             })
             .with(slower(&[5.0, 20.0, 100.0], 20.0)),
             Kind::Errors => ask(text!("faults.errors-about"), Whom::Nodes, |draft, layout| {
-                let nodes = draft.nodes(layout)?;
-                let mut all = layout.clusters.iter().flat_map(|cluster| &cluster.nodes);
-                let is_meant = |name: &String| nodes.nodes.is_empty() || nodes.nodes.contains(name);
-                if !all.any(|node| {
-                    ["service", "third-party"].contains(&node.role.as_str()) && is_meant(&node.name)
-                }) {
-                    return Err(text!("faults.choose-service"));
-                }
-                Ok(FaultSpec::Errors { nodes, share: draft.share() })
+                Ok(FaultSpec::Errors { nodes: draft.nodes(layout)?, share: draft.share() })
             })
             .with(percent(text!("faults.how-many"), &[5.0, 20.0, 50.0, 100.0], 20.0)),
             Kind::OneWayCut => ask(text!("faults.one-way-cut-about"), Whom::WayFromZone, |draft, layout| {

@@ -5,6 +5,7 @@ use crate::app::{Message, Popup};
 use crate::dialog::{self, Dialog};
 use crate::icon::icon;
 use crate::view::View;
+use faultline_session::protocol::ToWorker;
 use faultline_texts::text;
 use web_sys::MouseEvent;
 use yew::prelude::*;
@@ -25,6 +26,12 @@ fn opens(send: &Callback<Message>, popup: Popup) -> Callback<MouseEvent> {
 impl View for Palette {
     fn view(&self) -> Html {
         let tile = |words: &'static str, popup: Popup| html! { <button aria-haspopup="dialog" onclick={opens(&self.send, popup)}>{ words }</button> };
+        let send = self.send.clone();
+        let start_again = move |_: MouseEvent| {
+            [ToWorker::Seek { time_ns: 0 }, ToWorker::Play]
+                .into_iter()
+                .for_each(|order| send.emit(Message::Send(order)));
+        };
         html! {
             <section class="palette" aria-label={text!("faults.title")}>
                 if !self.is_over {
@@ -33,6 +40,8 @@ impl View for Palette {
                         { for FIRST.map(|kind| tile(kind.face().title, Popup::Fault(kind))) }
                         { tile(text!("faults.others"), Popup::Faults) }
                     </div>
+                } else {
+                    <button onclick={start_again}>{ text!("faults.start-again") }</button>
                 }
                 <button class="primary breaker" aria-haspopup="dialog" onclick={opens(&self.send, Popup::Breaking)}>{ text!("break.title") }</button>
             </section>
@@ -43,8 +52,8 @@ impl View for Palette {
 /// Every fault that can be done to the run.
 #[derive(PartialEq)]
 pub struct AllFaults {
-    /// Whether a cluster has a counting service.
-    pub has_service: bool,
+    /// The faults of counting; empty if no workers count.
+    pub of_counting: Vec<Kind>,
     pub send: Callback<Message>,
 }
 
@@ -54,13 +63,13 @@ impl View for AllFaults {
             let onclick = self.send.reform(move |_| Message::OpenPopup(Popup::Fault(kind), None));
             html! { <button class="tile" aria-haspopup="dialog" {onclick}>{ icon(kind.face().icon) }<span>{ kind.face().title }</span></button> }
         };
-        let group = |title: &'static str, shelf: Shelf| html! { <><h3>{ title }</h3><div class="tiles">{ for Kind::on(shelf).map(tile) }</div></> };
+        let group = |title: &'static str, kinds: Vec<Kind>| html! { <><h3>{ title }</h3><div class="tiles">{ for kinds.into_iter().map(tile) }</div></> };
         html! {
             <Dialog title={text!("faults.title")} class="all-faults" on_close={self.send.reform(|()| Message::ClosePopup)}>
-                if self.has_service { { group(text!("faults.of-service"), Shelf::Service) } }
-                { group(text!("faults.of-nodes"), Shelf::Nodes) }
-                { group(text!("faults.of-traffic"), Shelf::Traffic) }
-                { group(text!("faults.of-operators"), Shelf::Operators) }
+                if !self.of_counting.is_empty() { { group(text!("faults.of-service"), self.of_counting.clone()) } }
+                { group(text!("faults.of-nodes"), Kind::on(Shelf::Nodes).collect()) }
+                { group(text!("faults.of-traffic"), Kind::on(Shelf::Traffic).collect()) }
+                { group(text!("faults.of-operators"), Kind::on(Shelf::Operators).collect()) }
             </Dialog>
         }
     }

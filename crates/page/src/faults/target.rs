@@ -1,5 +1,6 @@
 //! What a fault is pointed at, as one choice of a list.
 
+use super::kind::Kind;
 use crate::view::View;
 use faultline_scenario::fault::Selector;
 use faultline_session::frame::{ClusterLayout, Layout, NodeLayout};
@@ -90,6 +91,20 @@ pub fn at_present(layout: &Layout, primaries: &[String]) -> Layout {
             node.ordinal = u16::from(!primaries.contains(&node.name));
         }
         cluster.nodes.sort_by_key(|node| node.role == "mysql" && node.ordinal > 0);
+    }
+    layout
+}
+
+/// The layout without the nodes on which a fault of single nodes would have no effect.
+pub fn affected_by(kind: Kind, mut layout: Layout) -> Layout {
+    use Kind::{ClockDrift, ClockSkew, Crash, Errors, Kill, Pause, Restart, SlowDisk, SlowMachine};
+    if matches!(
+        kind,
+        Crash | Kill | Pause | Restart | SlowMachine | SlowDisk | ClockSkew | ClockDrift | Errors
+    ) {
+        for cluster in &mut layout.clusters {
+            cluster.nodes.retain(|node| node.faults.iter().any(|name| name == kind.face().name));
+        }
     }
     layout
 }

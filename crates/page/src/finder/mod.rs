@@ -24,8 +24,8 @@ const LIST: &str = "found";
 pub struct Finder {
     /// Whether there is something to break, and to set.
     pub has_run: bool,
-    /// Whether it counts views.
-    pub has_service: bool,
+    /// The faults of counting that can happen there.
+    pub of_counting: Vec<Kind>,
     /// What was typed while this was loaded.
     pub typed: Rc<RefCell<String>>,
     pub send: Callback<Message>,
@@ -58,17 +58,12 @@ impl Component for Search {
 
     fn create(context: &Context<Self>) -> Self {
         context.link().send_future(async { Act::Read(entry::read().await) });
-        let Finder { has_run, has_service, .. } = *context.props();
-        let shelves = [
-            (Shelf::Service, has_service),
-            (Shelf::Nodes, true),
-            (Shelf::Traffic, true),
-            (Shelf::Operators, true),
-        ];
-        let kinds = shelves
+        let Finder { has_run, ref of_counting, .. } = *context.props();
+        let others = [Shelf::Nodes, Shelf::Traffic, Shelf::Operators]
             .into_iter()
-            .filter(|(_, is_there)| has_run && *is_there)
-            .flat_map(|(shelf, _)| Kind::on(shelf));
+            .filter(|_| has_run)
+            .flat_map(Kind::on);
+        let kinds = of_counting.iter().copied().chain(others);
         let entries = entry::pages(has_run).into_iter().chain(kinds.map(Entry::fault)).collect();
         Search { entries, is_read: false, wanted: context.props().typed.take(), at: 0 }
     }

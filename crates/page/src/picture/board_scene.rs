@@ -9,10 +9,8 @@ use super::lettering::{NAME_SIZE, width_of, wrapped};
 use super::path_scene::{fill, insert};
 use super::ring_scene;
 use super::scene::{Line, Mark, Scene, Shape};
-use faultline_board::Kind;
 use faultline_board::layout::{Pair, Placed, Wanted, arrange, is_turned, room_for, seen};
 use faultline_board::routes::routes;
-use faultline_scenario::meaning::Meaning;
 use faultline_session::frame::{ClusterLayout, NodeLayout, PartLayout};
 use faultline_session::titles::part_title;
 
@@ -59,8 +57,9 @@ impl Plan {
             size: turn(size(cluster, part)),
             at: part.place.map(|place| turn(seen(place, frame))),
         };
-        let (wanted, ends) = (cluster.parts.iter().map(wanted).collect::<Vec<Wanted>>(), ways(cluster));
-        let placed = arrange(&wanted, &leading_ways(cluster), turn(frame)).into_iter();
+        let (wanted, ends) =
+            (cluster.parts.iter().map(wanted).collect::<Vec<Wanted>>(), cluster.wires.clone());
+        let placed = arrange(&wanted, &cluster.leading_wires(), turn(frame)).into_iter();
         let boxes: Vec<Placed> =
             placed.map(|one| Placed { at: turn(one.at), size: turn(one.size) }).collect();
         let routes = routes(&boxes, &ends, frame, is_turned(frame)).into_iter();
@@ -80,7 +79,7 @@ pub fn room(cluster: &ClusterLayout, frame: Pair) -> Pair {
     let sizes: Vec<Pair> = cluster.parts.iter().map(|part| turn(size(cluster, part))).collect();
     turn(room_for(
         &sizes,
-        &leading_ways(cluster),
+        &cluster.leading_wires(),
         if is_turned(frame) { (GAPS.1 * 1.3, GAPS.1) } else { GAPS },
     ))
 }
@@ -88,28 +87,6 @@ pub fn room(cluster: &ClusterLayout, frame: Pair) -> Pair {
 /// What makes a width of a height and back, if the board is turned in this frame.
 fn turning(frame: Pair) -> fn(Pair) -> Pair {
     if is_turned(frame) { |(x, y)| (y, x) } else { |pair| pair }
-}
-
-/// Which way each wire leads: workers ask an event log or a queue for what others wrote there, and stand behind it.
-fn ways(cluster: &ClusterLayout) -> Vec<(u8, u8)> {
-    let kind = |part: u8| cluster.parts.get(usize::from(part)).and_then(|part| Kind::of(&part.kind));
-    let way = |(&(from, to), meaning): (&(u8, u8), &Option<Meaning>)| {
-        let is_fetched = kind(from) == Some(Kind::Workers)
-            && kind(to).is_some_and(Kind::is_channel)
-            && *meaning != Some(Meaning::Notifies);
-        if is_fetched { (to, from) } else { (from, to) }
-    };
-    cluster.wires.iter().zip(&cluster.wire_meanings).map(way).collect()
-}
-
-/// Those that say which part stands behind which. A CDN that workers purge still stands near its users, and two primaries beside each other.
-fn leading_ways(cluster: &ClusterLayout) -> Vec<(u8, u8)> {
-    let is_aside =
-        |meaning: &Option<Meaning>| matches!(meaning, Some(Meaning::Invalidates | Meaning::Replicates));
-    let all: Vec<((u8, u8), bool)> =
-        ways(cluster).into_iter().zip(cluster.wire_meanings.iter().map(is_aside)).collect();
-    let is_asked = |part: u8| all.iter().any(|((_, to), is_aside)| *to == part && !is_aside);
-    all.iter().filter(|((_, to), is_aside)| !is_aside || !is_asked(*to)).map(|(way, _)| *way).collect()
 }
 
 /// The lines of a closed part's name.

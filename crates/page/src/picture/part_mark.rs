@@ -38,15 +38,18 @@ pub struct PartMark {
 /// The state of a part in a frame. One that the run does not have yet says so.
 fn state_of(part: &PartLayout, frames: &[PartFrame]) -> PartFrame {
     let frame = frames.iter().find(|frame| frame.key == part.key).filter(|_| !part.nodes.is_empty());
-    frame.cloned().unwrap_or_else(|| PartFrame {
-        words: text!("board.not-running").to_string(),
-        ..PartFrame::default()
-    })
+    match frame {
+        None => PartFrame { words: text!("board.not-running").to_string(), ..PartFrame::default() },
+        Some(frame) if !part.why_idle.is_empty() && sign_of(frame.condition).is_none() => {
+            PartFrame { words: text!("part.no-work").to_string(), ..frame.clone() }
+        }
+        Some(frame) => frame.clone(),
+    }
 }
 
 /// Users are people, and have no machines here.
 fn count(part: &PartLayout) -> usize {
-    if part.kind == "users" { 0 } else { part.nodes.len() }
+    if part.kind == "users" { 0 } else { part.nodes.len() - part.assistants }
 }
 
 /// All that the picture shows of a part, in words.

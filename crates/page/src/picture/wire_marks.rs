@@ -71,7 +71,8 @@ impl WireMarks {
         let per_second = now.map_or(0.0, |wire| wire.per_second);
         let does = cluster.wire_meanings[number];
         let meaning = match (cluster.wire_data[number].as_str(), does, from.kind.as_str(), to.kind.as_str()) {
-            ("", Some(Meaning::Reads), ..) | ("", None, "workers", "event_log") => text!("wire.delivers"),
+            ("", _, "event_log" | "queue", _) => text!("wire.delivers"),
+            ("", None, "workers", "event_log" | "queue") => "",
             ("", None, _, "event_log") => text!("wire.publishes"),
             ("", None, "workers", _) => text!("wire.writes"),
             ("", Some(does), ..) if does != Meaning::Asks => does.words().0,
@@ -81,10 +82,16 @@ impl WireMarks {
         // A long label would lie under the boxes on both sides.
         let (first, second) =
             meaning.rsplit_once(' ').filter(|_| meaning.len() > LABEL_CHARS).unwrap_or((meaning, ""));
-        let lines: Vec<&str> =
-            [first, second].into_iter().chain(rate.as_deref()).filter(|line| !line.is_empty()).collect();
-        let widest =
-            [first, second, RATE].map(|line| width_of(line, LABEL_SIZE)).into_iter().fold(0.0, f32::max);
+        let scope = cluster.wire_scopes[number].as_str();
+        let lines: Vec<&str> = [first, second, scope]
+            .into_iter()
+            .chain(rate.as_deref())
+            .filter(|line| !line.is_empty())
+            .collect();
+        let widest = [first, second, scope, RATE]
+            .map(|line| width_of(line, LABEL_SIZE))
+            .into_iter()
+            .fold(0.0, f32::max);
         let size = (widest * 0.85, LINE * lines.len() as f32);
         let place = label_place(curve.points(), size, taken, frame);
         taken.push(place);
@@ -98,7 +105,9 @@ impl WireMarks {
             "wire",
             now.is_some_and(|wire| wire.is_troubled).then_some("troubled"),
             // Nobody waits for what goes this way.
-            ["workers", "cache", "database"].contains(&from.kind.as_str()).then_some("later"),
+            (["workers", "cache", "database", "event_log", "queue"].contains(&from.kind.as_str())
+                && does != Some(Meaning::ReadsThrough))
+            .then_some("later"),
         );
         html! {
             <g {class}>

@@ -135,7 +135,11 @@ fn figures(figures: &Figures) -> Vec<Figure> {
         Tone::Plain,
     );
     match &figures.service {
-        Some(service) => of_service(figures, service, failed, cost),
+        Some(service) => {
+            let mut all = of_service(figures, service, failed, cost);
+            all.extend(of_other_rows(figures));
+            all
+        }
         None => of_database(figures, failed, cost),
     }
 }
@@ -205,6 +209,22 @@ fn of_database(figures: &Figures, failed: Figure, cost: Figure) -> Vec<Figure> {
             .chain(figures.copies.into_iter().flat_map(of_copies)),
     );
     all
+}
+
+/// What is wrong with the rows of a design that also adds events up.
+fn of_other_rows(figures: &Figures) -> impl Iterator<Item = Figure> {
+    let counts = [
+        ("stale reads", text!("cluster.stale"), figures.stale_reads, text!("cluster.stale-about")),
+        (
+            "lost writes",
+            text!("cluster.lost"),
+            figures.views.as_ref().map_or(0, |views| views.lost_rows),
+            text!("cluster.lost-about"),
+        ),
+    ];
+    let found = counts.into_iter().filter(|(_, _, count, _)| *count > 0);
+    let copies = figures.copies.filter(|copies| copies.wrong().is_some()).into_iter().flat_map(of_copies);
+    found.map(|(key, label, count, about)| none_is_right(key, label, count, about)).chain(copies)
 }
 
 fn of_copies(of: CopyFigures) -> Vec<Figure> {

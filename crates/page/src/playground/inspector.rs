@@ -44,7 +44,7 @@ impl View for InspectorPanel {
             text!("node.free").to_string()
         };
         // Workers that count views do more than those that only write what others have published.
-        let is_alone = node.role == "worker" && !cluster.nodes.iter().any(|node| node.role == "collector");
+        let is_alone = node.role == "worker" && !node.adds_up;
         let is_own = |part: u8| {
             cluster.parts[usize::from(part)]
                 .nodes

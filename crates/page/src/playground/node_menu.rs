@@ -79,8 +79,7 @@ impl View for NodeMenu {
             let onclick = self.send.reform(move |_| Message::Begin(fault.clone(), for_ms));
             html! { <button {onclick}>{ icon(name) }<span>{ words }</span></button> }
         };
-        // Users have no machines here, and an object store or a provider has those of somebody else: they can only be cut off.
-        let has_machine = faultline_scenario::names::role_has_machine(&first.role);
+        let feels = |fault: &str| first.faults.iter().any(|name| name == fault);
         let has_crashed =
             self.faults.iter().filter(acts_on).any(|fault| ["crash", "kill"].contains(&fault.name.as_str()));
         let for_ms = self.for_ms;
@@ -95,23 +94,29 @@ impl View for NodeMenu {
                 { list(html! { <>
                     <button onclick={inspect}>{ icon("inspect") }<span>{ text!("node.inspect") }</span></button>
                     { for self.faults.iter().filter(acts_on).map(lift) }
-                    if !has_machine && first.role != "client" {
+                    if !feels("crash") && first.role != "client" {
                         <p>{ text!("node.no-machine") }</p>
                     }
-                    if has_machine && !has_crashed {
+                    if feels("crash") && !has_crashed {
                         { begin("crash", text!("node.crash"), FaultSpec::Crash { nodes: all(), disk_lost: false }, for_ms) }
-                        { begin("crash", text!("node.crash-disk"), FaultSpec::Crash { nodes: all(), disk_lost: true }, for_ms) }
+                        if feels("slow_disk") {
+                            { begin("crash", text!("node.crash-disk"), FaultSpec::Crash { nodes: all(), disk_lost: true }, for_ms) }
+                        }
                         { begin("kill", text!("node.kill"), FaultSpec::Kill { nodes: all() }, for_ms) }
                         { begin("restart_node", text!("node.restart"), FaultSpec::Restart { nodes: all() }, None) }
                         { begin("pause_node", text!("node.pause"), FaultSpec::Pause { nodes: all() }, for_ms) }
                     }
-                    if has_machine {
+                    if feels("slow_machine") {
                         { begin("slow_machine", text!("node.slow"), FaultSpec::SlowMachine { nodes: all(), factor: 10.0 }, for_ms) }
+                    }
+                    if feels("slow_disk") {
                         { begin("slow_disk", text!("node.slow-disk"), FaultSpec::SlowDisk { nodes: all(), factor: 20.0 }, for_ms) }
+                    }
+                    if feels("clock_skew") {
                         { begin("clock_skew", text!("node.clock-ahead"), FaultSpec::ClockSkew { nodes: all(), offset_ms: 5_000.0 }, for_ms) }
                         { begin("clock_skew", text!("node.clock-back"), FaultSpec::ClockSkew { nodes: all(), offset_ms: -5_000.0 }, for_ms) }
                     }
-                    if ["service", "third-party"].contains(&first.role.as_str()) {
+                    if feels("errors") {
                         { begin("warning", text!("node.errors"), FaultSpec::Errors { nodes: all(), share: 0.5 }, for_ms) }
                     }
                     { begin("isolate", text!("node.isolate"), FaultSpec::Partition { groups: vec![all(), Selector::all()] }, for_ms) }

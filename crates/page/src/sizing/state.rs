@@ -141,7 +141,7 @@ impl Sizing {
             count_views: scenario
                 .clusters
                 .iter()
-                .map(|cluster| Design::of(cluster).service().is_some())
+                .map(|cluster| Design::of(cluster).counts_events())
                 .collect(),
             back: route::hash(),
             form,

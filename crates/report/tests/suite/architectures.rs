@@ -46,44 +46,44 @@ pub fn drawn(wires: &str) -> Value {
 }
 
 #[derive(Clone)]
-struct Drawn(Value);
+pub struct Drawn(pub Value);
 
-fn draw(wires: &str) -> Drawn {
+pub fn draw(wires: &str) -> Drawn {
     Drawn(drawn(wires))
 }
 
 impl Drawn {
-    fn set(mut self, key: &str, settings: Value) -> Drawn {
+    pub fn set(mut self, key: &str, settings: Value) -> Drawn {
         let part = self.0["clusters"][0]["design"]["parts"][key].as_object_mut().unwrap();
         merge(part.values_mut().next().unwrap(), &settings);
         self
     }
 
-    fn traffic(mut self, workload: Value) -> Drawn {
+    pub fn traffic(mut self, workload: Value) -> Drawn {
         merge(&mut self.0["workload"], &workload);
         self
     }
 
-    fn at(mut self, pointer: &str, fields: Value) -> Drawn {
+    pub fn at(mut self, pointer: &str, fields: Value) -> Drawn {
         merge(self.0.pointer_mut(pointer).unwrap(), &fields);
         self
     }
 
-    fn lasting(self, duration_ms: u32) -> Drawn {
+    pub fn lasting(self, duration_ms: u32) -> Drawn {
         self.at("", json!({"duration_ms": duration_ms}))
     }
 
-    fn fault(mut self, at_ms: u32, for_ms: u32, fault: Value) -> Drawn {
+    pub fn fault(mut self, at_ms: u32, for_ms: u32, fault: Value) -> Drawn {
         self.0["faults"].as_array_mut().unwrap().push(json!({"at_ms": at_ms, "for_ms": for_ms, "do": fault}));
         self
     }
 
-    fn run(&self) -> ClusterReport {
+    pub fn run(&self) -> ClusterReport {
         RunReport::of(&run(scenario(&self.0)), None, None).clusters.remove(0)
     }
 }
 
-fn kill(part: &str) -> Value {
+pub fn kill(part: &str) -> Value {
     json!({"kill": {"nodes": {"parts": [part]}}})
 }
 
@@ -91,11 +91,11 @@ fn errors(part: &str, share: f64) -> Value {
     json!({"errors": {"nodes": {"parts": [part]}, "share": share}})
 }
 
-fn unanswered(report: &ClusterReport) -> u64 {
+pub fn unanswered(report: &ClusterReport) -> u64 {
     report.operations.invoked - report.operations.ok - report.operations.under_way
 }
 
-fn handled(report: &ClusterReport, part: &str) -> u64 {
+pub fn handled(report: &ClusterReport, part: &str) -> u64 {
     report.parts[part].handled
 }
 

@@ -317,7 +317,6 @@ fn what_cannot_be_is_refused_with_the_part_the_reason_and_what_would_be_right() 
         ),
         (json!([["people", "app"], ["db", "app"]]), "draw the wire the other way"),
         (json!([["people", "app"], ["app", "dbb"]]), "there is no part `dbb`; did you mean `db`?"),
-        (json!([["people", "app"], ["people", "db"], ["app", "db"]]), "put a service between them"),
     ] {
         let found = refusal(parts.clone(), wires);
         assert!(found.contains(wanted), "{found}\nlacks: {wanted}");

@@ -9,6 +9,7 @@ use faultline_scenario::design::Design;
 use faultline_scenario::idle::without_idle;
 use faultline_scenario::meaning::meanings;
 use faultline_scenario::{Scenario, ScenarioError};
+use faultline_session::layout::layout;
 use faultline_test_runs::run;
 
 /// Wires that grow out from the users, as people draw them. A few lead where none can, or join parts that are there already.
@@ -80,9 +81,14 @@ fn a_thousand_graphs_run_or_say_in_plain_words_what_is_idle() {
 /// What is wrong with a short run without faults.
 fn trouble(scenario: Scenario) -> Option<String> {
     let design = Design::of(&scenario.clusters[0]);
-    let report = RunReport::of(&run(scenario), None, None).clusters.remove(0);
+    let session = run(scenario);
+    let report = RunReport::of(&session, None, None).clusters.remove(0);
     let (operations, reached) = (&report.operations, design.reached());
-    let keys = reached.iter().map(|part| &design.parts[*part].key);
+    // The page says why these get no work.
+    let explained =
+        layout(&session).clusters.remove(0).parts.into_iter().filter(|part| !part.why_idle.is_empty());
+    let explained: Vec<String> = explained.map(|part| part.key).collect();
+    let keys = reached.iter().map(|part| &design.parts[*part].key).filter(|key| !explained.contains(key));
     let without_work: Vec<&String> = keys.filter(|key| report.parts[*key].handled == 0).collect();
     // Where two ways lead to a provider, it is drawn to act twice.
     let is_tree = design.wires.iter().filter(|wire| reached.contains(&wire.from)).count() < reached.len();

@@ -1,5 +1,6 @@
 //! The tests of this crate, in one binary.
 
+mod aggregation;
 mod architectures;
 mod backups;
 mod behaviours;
@@ -26,6 +27,7 @@ mod ring_mechanisms;
 mod ring_scenarios;
 mod ring_systems;
 mod schema_change;
+mod sensible_designs;
 mod service;
 mod service_mechanisms;
 mod service_scenarios;
@@ -42,3 +44,4 @@ mod twins;
 mod verdicts;
 mod versions;
 mod view_verdicts;
+mod wires;

@@ -27,6 +27,9 @@ pub(super) fn check(scenario: &Scenario, prices: &PriceSheet) -> Checked {
             ClusterSection::Design(drawn) => design::check(&path, scenario, drawn, prices)?,
         }
         let design = Design::of(cluster);
+        if let ClusterSection::Design(drawn) = cluster {
+            design::reach(&path, scenario, drawn, &design)?;
+        }
         super::wires::check(index, &design, scenario)?;
         super::traffic::check(index, &design, scenario)?;
         super::events::check(index, &design, scenario)?;

@@ -1,5 +1,6 @@
 //! A drawn design: what its parts are called, who may call whom, and that everybody who asks can get an answer.
 
+use super::aggregation::gets_additions;
 use super::clusters::machine;
 use super::events::asks_for;
 use super::{Checked, gossip_ring, sharded_sql};
@@ -36,8 +37,12 @@ pub(super) fn check(path: &str, scenario: &Scenario, design: &DesignSection, pri
         }
     }
     counting(path, design)?;
-    wires(path, scenario, design)?;
-    let known = Known { path, design };
+    wires(path, scenario, design)
+}
+
+/// Checks that every part that asks gets somewhere. `built` is the same design with the meanings of its wires.
+pub(super) fn reach(path: &str, scenario: &Scenario, design: &DesignSection, built: &Design) -> Checked {
+    let known = Known { path, design, built };
     design.parts.iter().try_for_each(|(key, part)| known.reaches(key, part, scenario))
 }
 
@@ -144,13 +149,13 @@ fn wires(path: &str, scenario: &Scenario, design: &DesignSection) -> Checked {
 /// What would be right, if one part may not call another.
 fn who_is_called(from: &PartSection, to: &PartSection) -> Option<&'static str> {
     let right = match from.kind() {
-        Kind::Users => "users call a CDN, a load balancer, a service or a store",
+        Kind::Users => "users call a CDN, a load balancer, a service, a store, a queue or an event log",
         Kind::Cdn => "a CDN calls a load balancer, a service, an object store or readers",
         Kind::LoadBalancer => "a load balancer calls services",
         Kind::Service => {
             "a service calls caches, stores, logs, queues, search indexes, providers and other services"
         }
-        Kind::Cache => "a cache calls only a store, which it writes to later; wire the service to the cache",
+        Kind::Cache => "a cache calls only the store whose rows it keeps; wire the service to the cache",
         Kind::Database if may_call(to.kind(), Kind::Database) => {
             "a database calls nobody; draw the wire the other way"
         }
@@ -161,8 +166,8 @@ fn who_is_called(from: &PartSection, to: &PartSection) -> Option<&'static str> {
         Kind::Workers => "workers read a log or a queue, and write to what stands behind them",
         Kind::Readers => "readers call a store and the object store",
         Kind::Ring => "a ring is only called; draw the wire the other way",
-        Kind::EventLog => "an event log is only called; draw the wire the other way",
-        Kind::Queue => "a queue is only called; draw the wire the other way",
+        Kind::EventLog => "an event log gives its events only to workers; draw the wire the other way",
+        Kind::Queue => "a queue gives its messages only to workers; draw the wire the other way",
         Kind::ObjectStore => "an object store is only called; draw the wire the other way",
         Kind::SearchIndex => "a search index is only called; draw the wire the other way",
         Kind::ThirdParty => "a provider is only called; draw the wire the other way",
@@ -179,6 +184,7 @@ fn who_is_called(from: &PartSection, to: &PartSection) -> Option<&'static str> {
 struct Known<'a> {
     path: &'a str,
     design: &'a DesignSection,
+    built: &'a Design,
 }
 
 impl<'a> Known<'a> {
@@ -195,7 +201,7 @@ impl<'a> Known<'a> {
     /// Whether a part that asks gets somewhere.
     fn reaches(&self, key: &str, part: &PartSection, scenario: &Scenario) -> Checked {
         match part {
-            PartSection::Users(_) => self.users(key),
+            PartSection::Users(_) => self.users(key, scenario),
             PartSection::LoadBalancer(_) | PartSection::Cdn(_)
                 if self.called_by(key).all(|(_, called)| called.kind() == Kind::Cache) =>
             {
@@ -207,7 +213,7 @@ impl<'a> Known<'a> {
         }
     }
 
-    fn users(&self, key: &str) -> Checked {
+    fn users(&self, key: &str, scenario: &Scenario) -> Checked {
         // A CDN before the readers stands for them.
         let origin = |(key, part): (&'a String, &'a PartSection)| {
             let mut behind = self.called_by(key).filter(|_| part.kind() == Kind::Cdn);
@@ -221,7 +227,9 @@ impl<'a> Known<'a> {
                 self.wrong(key, format!("reach nothing: {right}"))
             }
             [(_, one)] if !counts(one) => Ok(()),
-            _ if called.iter().all(|(_, part)| !counts(part) && !part.kind().is_store()) => Ok(()),
+            _ if called.iter().all(|(_, part)| !counts(part)) => {
+                called.iter().try_for_each(|(store, part)| self.one_of_several(key, store, part, scenario))
+            }
             [(_, one), (_, other)] if counts(one) && counts(other) && one.kind() != other.kind() => Ok(()),
             [(only, _)] => self.wrong(
                 key,
@@ -231,9 +239,30 @@ impl<'a> Known<'a> {
             ),
             [(one, _), (other, _), ..] => self.wrong(
                 key,
-                format!("reach {one} and {other}; people cannot choose between a store and another part: put a service between them and the store"),
+                format!("reach {one} and {other}; views go to collectors, and counts come from readers: wire them to these two alone"),
             ),
         }
+    }
+
+    /// Users with several wires have no driver for a store: any node that they call has to be able to answer.
+    fn one_of_several(&self, users: &str, key: &str, part: &PartSection, scenario: &Scenario) -> Checked {
+        let problem = match part {
+            PartSection::Database(sql)
+                if sql.query_proxies == 0
+                    && (sql.shard_count_in_all() > 1 || sql.replicas > 0 || sql.shard_proxies > 0) =>
+            {
+                "is one of several parts that {users} call, so they cannot know which of its servers to ask: set `query_proxies` to 1"
+            }
+            PartSection::Ring(ring)
+                if matches!(ring.versions, VersionsMode::Siblings | VersionsMode::CompareAndSet)
+                    || ring.versions == VersionsMode::LastWriteWins
+                        && gets_additions(self.built, key, scenario) =>
+            {
+                "is one of several parts that {users} call, and with its `versions` they would have to read before they write: let them call only this part"
+            }
+            _ => return Ok(()),
+        };
+        self.wrong(key, problem.replace("{users}", users))
     }
 
     fn service(&self, key: &str, scenario: &Scenario) -> Checked {
@@ -249,25 +278,27 @@ impl<'a> Known<'a> {
             let problem = "has nowhere to keep data: draw a wire from it to a store, or to another service";
             return self.wrong(key, problem.to_string());
         }
-        for (store, part) in called {
-            let PartSection::Ring(ring) = part else { continue };
-            let problem = match ring.versions {
-                VersionsMode::Siblings => {
-                    "keeps siblings, and a service cannot tell which of them is right (users who call a ring directly merge them)"
-                }
-                VersionsMode::CompareAndSet if scenario.workload.requests.is_empty() => {
-                    "sets on a condition, which a service does only as a step of `workload.requests`"
-                }
-                VersionsMode::LastWriteWins if scenario.workload.counts => {
-                    "keeps the last write, and `workload.counts` adds to rows: two services would overwrite each other (to see \
+        called.into_iter().try_for_each(|(store, part)| self.can_call(key, (store, part), scenario))
+    }
+
+    /// Whether a service or a cache can use a ring with its kind of versions.
+    fn can_call(&self, key: &str, (store, part): (&str, &PartSection), scenario: &Scenario) -> Checked {
+        let PartSection::Ring(ring) = part else { return Ok(()) };
+        let problem = match ring.versions {
+            VersionsMode::Siblings => {
+                "keeps siblings, and a service cannot tell which of them is right (users who call a ring directly merge them)"
+            }
+            VersionsMode::CompareAndSet if scenario.workload.requests.is_empty() => {
+                "sets on a condition, which a service does only as a step of `workload.requests`"
+            }
+            VersionsMode::LastWriteWins if gets_additions(self.built, store, scenario) => {
+                "keeps the last write, and `workload.counts` adds to rows: two services would overwrite each other (to see \
                      that, leave `counts` out and let `workload.requests` read a row and then write it)"
-                }
-                _ => continue,
-            };
-            let problem = format!("calls {store}, which {problem}; choose other `versions` for {store}");
-            return self.wrong(key, problem);
-        }
-        Ok(())
+            }
+            _ => return Ok(()),
+        };
+        let problem = format!("calls {store}, which {problem}; choose other `versions` for {store}");
+        self.wrong(key, problem)
     }
 
     /// A cache that writes behind has one store, and every write to that comes through it.
@@ -284,10 +315,19 @@ impl<'a> Known<'a> {
             [store] => *store,
             [(one, _), (other, _), ..] => {
                 let problem =
-                    format!("writes behind to {one} and {other}; it can have one store: leave a wire out");
+                    format!("has wires to {one} and {other}; it can have one store: leave a wire out");
                 return self.wrong(key, problem);
             }
         };
+        if self
+            .built
+            .parts
+            .iter()
+            .position(|part| part.key == key)
+            .is_some_and(|cache| self.built.reads_through(cache))
+        {
+            return self.reading_through(key, (store, kind), scenario);
+        }
         let is_other =
             |caching: Option<Caching>| caching.is_some_and(|caching| caching != Caching::WriteBehind);
         if let Some(wire) = callers.iter().find(|wire| is_other(wire.cache)) {
@@ -324,6 +364,25 @@ impl<'a> Known<'a> {
             return self.wrong(key, problem.to_string());
         }
         Ok(())
+    }
+
+    /// A read-through cache calls its store as a service does, one row at a time.
+    fn reading_through(
+        &self,
+        key: &str,
+        (store, part): (&str, &PartSection),
+        scenario: &Scenario,
+    ) -> Checked {
+        if let Some(wire) =
+            self.design.wires.iter().find(|wire| wire.to == key && wire.cache == Some(Caching::WriteBehind))
+        {
+            let problem = format!(
+                "reads through to {store}, and {} wants it to write behind: draw a wire from each service that calls it to {store} too",
+                wire.from
+            );
+            return self.wrong(key, problem);
+        }
+        self.can_call(key, (store, part), scenario)
     }
 
     /// Who writes to the store of a cache that writes behind, but not through that cache; or reads elsewhere first.
@@ -399,7 +458,14 @@ pub(super) fn one_record(path: &str, design: &Design, scenario: &Scenario) -> Ch
             .clone()
             .filter(|users| !design.has_own_kinds() || design.asked_for(*users, data).next().is_some());
         if let Some(part) = asking.find_map(|users| design.dead_end(users, data, is_read)) {
+            let lacks = |is_write: bool| design.asked(part, data, is_write).next().is_none();
             let problem = match data {
+                _ if lacks(false) != lacks(true) && design.called_by(part).any(|wire| wire.on.is_some()) => {
+                    let (missing, only) = if lacks(true) { ("writes", "reads") } else { ("reads", "writes") };
+                    format!(
+                        "gets {missing}, and has wires only for {only}: draw one for {missing}, or let one apply to both"
+                    )
+                }
                 _ if design.has_own_kinds() => {
                     format!("is asked for the rows of {data}, and has no way there: draw a wire to it")
                 }

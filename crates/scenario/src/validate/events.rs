@@ -1,9 +1,8 @@
 //! Event logs and queues of a drawn design, the workers that read them, and who writes what they are for.
 
-use super::{Checked, part_path};
+use super::{Checked, aggregation, part_path};
 use crate::design::{Content, Design};
 use crate::error::ScenarioError;
-use crate::flow::closure;
 use crate::kind::{Kind, OF_COUNTING_WORKERS};
 use crate::meaning::Meaning;
 use crate::requests::steps;
@@ -42,20 +41,23 @@ impl Known<'_> {
         &self.design.parts[part].key
     }
 
+    /// The stores to which the workers of a log or a queue bring the writes that it takes.
+    fn stores_of(&self, channel: usize, data: &str) -> Vec<usize> {
+        let written = self.design.written_from(channel, data).into_iter();
+        written.flat_map(|part| self.design.stores_behind(part, data)).collect()
+    }
+
     fn channel(&self, channel: usize) -> Checked {
         let readers = self.design.readers(channel).count();
         if readers == 0 && self.design.callers_of(channel).next().is_some() {
-            let problem = "keeps events that nobody reads: add workers, and draw a wire from them to it";
+            let problem = "keeps events that nobody reads: add workers, and draw a wire from it to them";
             return self.wrong(channel, problem.to_string());
         }
         let takes_writes = self.design.wires_to(channel).any(|wire| wire.meaning == Meaning::Instead);
         match self.design.writers(channel).next() {
             Some(workers)
                 if takes_writes
-                    && self
-                        .design
-                        .named_kinds()
-                        .all(|data| self.design.stores_behind(workers, data).is_empty()) =>
+                    && self.design.named_kinds().all(|data| self.stores_of(channel, data).is_empty()) =>
             {
                 self.wrong(
                     workers,
@@ -71,16 +73,18 @@ impl Known<'_> {
         if self.design.source_of(part).is_none() {
             return self.wrong(
                 part,
-                "have nothing to do: draw a wire from them to an event log or a queue".to_string(),
+                "have nothing to do: draw a wire to them from an event log or a queue".to_string(),
             );
         }
-        if self.design.called_by(part).count() == 1 {
+        if self.design.called_by(part).all(|wire| wire.meaning == Meaning::Reads) {
             let problem = "read events, and have nowhere to write them: draw a wire from them to a store";
             return self.wrong(part, problem.to_string());
         }
+        if self.design.adds_up(part) {
+            return aggregation::check(self.index, self.design, part, self.scenario);
+        }
         if let Some(field) = of_counting(workers) {
-            let problem =
-                "is for workers that count views, in a design with `collectors` and `readers`; leave it out";
+            let problem = "is for workers that add events up: set their `task` to `add_up`, or leave it out";
             let path = format!("{}.{field}", part_path(self.index, self.design, part));
             return Err(ScenarioError::wrong(path, problem));
         }
@@ -88,7 +92,8 @@ impl Known<'_> {
     }
 
     fn object_store(&self, store: usize) -> Checked {
-        self.one_row_at_a_time(store, &[("counts", f64::from(u8::from(self.scenario.workload.counts)))])?;
+        let is_added_to = aggregation::gets_additions(self.design, self.key(store), self.scenario);
+        self.one_row_at_a_time(store, &[("counts", f64::from(u8::from(is_added_to)))])?;
         self.conditional(store)
     }
 
@@ -96,7 +101,7 @@ impl Known<'_> {
     fn one_row_at_a_time(&self, store: usize, also: &[(&str, f64)]) -> Checked {
         let workload = &self.scenario.workload;
         let queries = [("scans", workload.scans), ("tops", workload.tops), ("joins", workload.joins)];
-        let is_called = self.design.callers_of(store).next().is_some();
+        let is_called = self.design.callers_of(store).any(|caller| !self.design.adds_up(caller));
         match also.iter().chain(&queries).find(|(_, value)| *value > 0.0 && is_called) {
             Some((field, _)) => {
                 let problem = format!(
@@ -130,9 +135,9 @@ impl Known<'_> {
     /// What is published, everybody publishes, and its workers bring it to where it is read.
     fn published(&self, data: &str) -> Checked {
         let design = self.design;
-        let services = 0..design.parts.len();
-        let publisher = services.clone().find_map(|part| Some((part, design.published_to(part, data)?)));
-        let Some((publisher, log)) = publisher else {
+        let mut publishing =
+            (0..design.parts.len()).filter_map(|part| Some((part, design.published_to(part, data)?)));
+        let Some((publisher, log)) = design.publishers(data).next().or_else(|| publishing.next()) else {
             let is_told = design.wires.iter().any(|wire| {
                 design.kind_of(wire.to).is_channel()
                     && wire.meaning != Meaning::Reads
@@ -155,9 +160,9 @@ impl Known<'_> {
             };
         };
         let what = if data.is_empty() || design.has_own_kinds() { "rows" } else { data };
-        if self.scenario.workload.counts {
+        if self.scenario.workload.counts && design.aggregator_of(data).is_none() {
             let problem = "takes events that workers do again after a crash, and `workload.counts` adds to rows: they would count \
-                           twice; draw a counting service, or leave `counts` out";
+                           twice; let the workers add events up (`window_ms`), or leave `counts` out";
             return self.wrong(log, problem.to_string());
         }
         if asks_for(self.scenario, Act::WriteIfUnchanged, data) {
@@ -170,13 +175,12 @@ impl Known<'_> {
         let Some(record) = design.record_of(data) else { return Ok(()) };
         let Some(workers) = design.writers(log).next() else { return Ok(()) };
         let is_read = self.scenario.workload.requests.is_empty() || asks_for(self.scenario, Act::Read, data);
-        let read = design.asked_for(publisher, data).next().filter(|_| is_read);
-        if let Some(read) = read.filter(|read| {
-            !design
-                .stores_behind(*read, data)
-                .iter()
-                .any(|store| design.stores_behind(workers, data).contains(store))
-        }) {
+        let is_service = design.kind_of(publisher) == Kind::Service;
+        let read = design.asked_for(publisher, data).next().filter(|_| is_read && is_service);
+        let written = self.stores_of(log, data);
+        if let Some(read) =
+            read.filter(|read| !design.stores_behind(*read, data).iter().any(|store| written.contains(store)))
+        {
             let problem = format!(
                 "take {what} out of {}, and people read {what} from {}: draw a wire from them to {1}",
                 self.key(log),
@@ -184,14 +188,8 @@ impl Known<'_> {
             );
             return self.wrong(workers, problem);
         }
-        let written_later = closure(design.writers(log), |part| design.asked_for(part, data).collect());
-        let passed = design.passed(design.parts_of(Kind::Users), data, true);
-        let writes = |part: &usize| {
-            let asks = design.asked_for(*part, data).any(|store| store == record);
-            let is_reached = passed.contains(part) || design.behind(*part).is_some();
-            !written_later.contains(part) && asks && is_reached && design.published_to(*part, data).is_none()
-        };
-        match design.callers_of(record).find(writes) {
+        let leads_to_record = design.publishers(data).next().is_some();
+        match design.competing_writer(log, data).filter(|_| leads_to_record) {
             Some(cache) if matches!(design.parts[cache].content, Content::Cache(_)) => {
                 let problem = format!(
                     "writes behind to {}, and {} takes the writes: leave the wire from {} to {0} out",
@@ -213,12 +211,11 @@ impl Known<'_> {
             }
             Some(other) => {
                 let problem = format!(
-                    "writes {what} to {} itself, and {} does so by way of {}; then nobody knows which write was the last: draw a \
-                     wire from {} to {2}, too",
+                    "writes {what} to {} itself, and {} does so by way of {}; then nobody knows which write was the last: let the \
+                     wire from {1} to {2} mean `notify`",
                     self.key(record),
                     self.key(publisher),
                     self.key(log),
-                    self.key(other)
                 );
                 self.wrong(other, problem)
             }
@@ -235,7 +232,7 @@ pub(super) fn asks_for(scenario: &Scenario, act: Act, data: &str) -> bool {
     steps.flatten().any(|step| step.act == act && Some(step.data) == kind)
 }
 
-/// A setting that only means something to workers of a counting service.
+/// A setting that only means something to workers that add events up.
 fn of_counting(workers: &WorkersSection) -> Option<&'static str> {
     let plain = WorkersSection::default();
     let is_set = |field: &&str| match *field {

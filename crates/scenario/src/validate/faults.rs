@@ -73,10 +73,10 @@ fn fault(known: &Known, path: &str, fault: &FaultSpec) -> Checked {
         | FaultSpec::CountingBug { .. }
         | FaultSpec::Recount {}
         | FaultSpec::Rebalance {}
-        | FaultSpec::AddField { .. }
-        | FaultSpec::Rename { .. } => known.check_service(path),
+        | FaultSpec::AddField { .. } => known.check_counting(path),
+        FaultSpec::Rename { .. } => known.check_service(path),
         FaultSpec::ScaleWorkers { workers } => {
-            known.check_service(path)?;
+            known.check_counting(path)?;
             known.check_workers(&at("workers"), *workers)
         }
         FaultSpec::LoadSpike { .. }
@@ -217,6 +217,16 @@ impl Known<'_> {
         self.is_drawn() && !name.is_empty() && name.bytes().all(is_of_name)
     }
 
+    /// There have to be workers that count.
+    fn check_counting(&self, path: &str) -> Checked {
+        if self.designs.iter().any(|design| design.counting_workers().next().is_some()) {
+            return Ok(());
+        }
+        let problem =
+            "concerns workers that add events up, and no cluster has any; give workers a `window_ms`";
+        Err(ScenarioError::wrong(path, problem))
+    }
+
     /// There has to be a counting service.
     fn check_service(&self, path: &str) -> Checked {
         if self.designs.iter().any(|design| design.service().is_some()) {
@@ -228,8 +238,8 @@ impl Known<'_> {
 
     /// One cluster at least has to have so many workers, with those that stand by.
     fn check_workers(&self, path: &str, workers: u32) -> Checked {
-        let services = self.designs.iter().filter_map(Design::service);
-        let there = services.map(|service| service.workers.nodes + service.workers.spares).max().unwrap_or(0);
+        let counting = self.designs.iter().flat_map(Design::counting_workers);
+        let there = counting.map(|workers| workers.nodes + workers.spares).max().unwrap_or(0);
         if (1..=there).contains(&workers) {
             return Ok(());
         }

@@ -5,6 +5,7 @@
 //! the file. A scenario that passes can be built and run: nothing later needs to
 //! doubt a number or a name.
 
+mod aggregation;
 mod clusters;
 mod design;
 mod events;

@@ -96,7 +96,7 @@ fn log(path: &str, log: &LogSection) -> Checked {
     Ok(())
 }
 
-fn spares(field: &str, workers: &WorkersSection) -> Checked {
+pub(super) fn spares(field: &str, workers: &WorkersSection) -> Checked {
     if workers.nodes + workers.spares <= SERVICE_NODES_MAX {
         return Ok(());
     }

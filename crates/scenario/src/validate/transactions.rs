@@ -150,9 +150,10 @@ impl Stores<'_> {
         let (design, subject) = (self.design, &self.subject);
         let Some(store) = data.first().and_then(|data| design.record_of(data)) else { return Ok(()) };
         let is_written_twice = |data: &str| {
-            design
-                .callers_of(store)
-                .any(|caller| design.asked_for(caller, data).filter(|to| design.is_store(*to)).count() > 1)
+            design.callers_of(store).any(|caller| {
+                !design.chooses(caller)
+                    && design.asked(caller, data, true).filter(|wire| design.is_store(wire.to)).count() > 1
+            })
         };
         let problem = match &design.parts[store].content {
             _ if let Some(other) = data.iter().find(|other| design.record_of(other) != Some(store)) => {
@@ -164,6 +165,16 @@ impl Stores<'_> {
             _ if data.iter().any(|data| design.is_written_later(data)) => {
                 format!(
                     "gets its writes later, from a log or a cache, and {subject} needs a transaction; let the service write here itself"
+                )
+            }
+            _ if let Some(cache) = design.callers_of(store).find(|cache| {
+                design.reads_through(*cache)
+                    && design.wires_to(*cache).any(|wire| wire.meaning.asks() && wire.applies_to(true))
+            }) =>
+            {
+                format!(
+                    "gets its writes through {}, and {subject} needs a transaction; draw a wire from the service to this store too",
+                    design.parts[cache].key
                 )
             }
             _ if data.iter().any(|data| is_written_twice(data)) => {

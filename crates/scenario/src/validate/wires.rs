@@ -12,7 +12,7 @@ use crate::schema::{Scenario, VersionsMode};
 pub(super) fn check(index: usize, design: &Design, scenario: &Scenario) -> Checked {
     for (place, wire) in design.wires.iter().enumerate() {
         if let Some(problem) = wrong_with(design, wire, scenario) {
-            let [from, to] = [wire.from, wire.to].map(|end| &design.parts[end].key);
+            let [from, to] = <[usize; 2]>::from(wire.drawn()).map(|end| &design.parts[end].key);
             return Err(ScenarioError::wrong(
                 format!("clusters[{index}].design.wires[{place}]"),
                 format!("leads from {from} to {to}, {problem}"),
@@ -26,50 +26,58 @@ pub(super) fn check(index: usize, design: &Design, scenario: &Scenario) -> Check
         if design.service().is_some() && matches!(kind, Kind::Queue | Kind::SearchIndex | Kind::ThirdParty) {
             return wrong("has no work beside a counting service: give it a design of its own");
         }
-        let further = |part: usize| -> Vec<usize> {
-            let goes_on = |wire: &&Wire| {
-                !matches!(wire.meaning, Meaning::Reads | Meaning::Replicates | Meaning::Invalidates)
-            };
-            // A connector does not send on what was made of another write.
-            let ends = |wire: &&Wire| wire.meaning == Meaning::Derives && design.is_store(wire.to);
-            design
-                .called_by(part)
-                .filter(goes_on)
-                .filter(|wire| !ends(wire))
-                .map(|wire| wire.to)
-                .chain(design.readers(part))
-                .collect()
-        };
+        let further = |part: usize| design.downstream(part);
         if matches!(kind, Kind::Service | Kind::Workers | Kind::LoadBalancer)
             && closure(further(part), further).contains(&part)
         {
             return wrong(&format!(
-                "{is} in a circle of wires, so a request would go round without end: take one of them away"
+                "{is} in a circle of calls, so a request would wait for itself: take one of the wires away, or put a queue and workers into the circle"
             ));
+        }
+        if let Some(problem) = wrong_shares(design, part, scenario) {
+            return wrong(&problem);
         }
     }
     Ok(())
 }
 
+/// The routes of a part cannot have more than all of its requests.
+fn wrong_shares(design: &Design, part: usize, scenario: &Scenario) -> Option<String> {
+    let sum = |(data, is_write): (&str, bool)| {
+        design.asked(part, data, is_write).filter_map(|wire| wire.share).sum::<f64>()
+    };
+    let requests = design.kinds(&scenario.workload).flat_map(|data| [(data, false), (data, true)]);
+    let most = requests.filter(|_| design.chooses(part)).map(sum).fold(0.0, f64::max);
+    (most > 1.0 + 1e-9).then(|| {
+        format!("would send {:.0} % of the requests along wires with a `share`: lower these until they add up to at most 100 %", most * 100.0)
+    })
+}
+
 /// Continues "leads from one to the other, ".
 fn wrong_with(design: &Design, wire: &Wire, scenario: &Scenario) -> Option<String> {
     let (from, to) = (design.kind_of(wire.from), design.kind_of(wire.to));
-    let possible = meanings(from, to);
-    let is_before = |other: &&Wire| other.to != wire.to;
-    let has_earlier =
-        |is_meant: &dyn Fn(&Wire) -> bool| design.called_by(wire.from).take_while(is_before).any(is_meant);
-    let writes_to_log =
-        |wire: &Wire| design.kind_of(wire.to) == Kind::EventLog && wire.meaning != Meaning::Reads;
+    let (tail, head) = wire.drawn();
+    let possible = meanings(design.kind_of(tail), design.kind_of(head));
+    let earlier = || design.called_by(wire.from).take_while(|other| !std::ptr::eq(*other, wire));
+    let takes_writes =
+        |channel: usize| design.wires_to(channel).any(|other| other.meaning == Meaning::Instead);
+    let is_only_requeued = |channel: usize| {
+        design.wires_to(channel).all(|other| matches!(other.meaning, Meaning::Reads | Meaning::Requeues))
+    };
+    let is_restricted = wire.on.is_some() || wire.share.is_some();
     let has_own_rows = wire.fan_out.is_some() || wire.into.is_some();
     let problem = match wire.meaning {
         _ if design.service().is_some()
             && matches!((from, to), (Kind::Users, Kind::Cdn) | (Kind::Cdn, Kind::Readers))
             && !has_own_rows
+            && !is_restricted
             && wire.meaning == Meaning::Asks =>
         {
             return None;
         }
-        _ if design.service().is_some() && (!is_basic(from, to) || wire.is_stated || has_own_rows) => {
+        _ if design.service().is_some()
+            && (!is_basic(from, to) || wire.is_stated || has_own_rows || is_restricted) =>
+        {
             "which has no meaning beside a counting service: take it away"
         }
         _ if design.service().is_some() => return None,
@@ -84,21 +92,53 @@ fn wrong_with(design: &Design, wire: &Wire, scenario: &Scenario) -> Option<Strin
                 names.join(", ")
             ));
         }
-        _ if writes_to_log(wire) && has_earlier(&writes_to_log) => {
-            "a second event log to write to; one is enough, and several groups of workers can read it"
+        _ if let Some(problem) = super::aggregation::wrong_wire(design, wire) => problem,
+        meaning if wire.on.is_some() && !meaning.takes_operations(from) => {
+            "which is not for reads or writes of its own choosing; only wires that ask, and those by which a service consults or notifies, are: leave `on` out"
         }
-        Meaning::Reads if has_earlier(&|other| other.meaning == Meaning::Reads) => {
-            "and workers read only one log or queue: add other workers for it"
+        meaning if wire.share.is_some() && !meaning.takes_share(from) => {
+            "which has to carry everything that it is for: leave `share` out"
         }
-        Meaning::Caches if has_earlier(&|other| other.meaning == Meaning::Caches) => {
-            "a second cache to look into; one is enough, and it can have more nodes. For data of its own, such as feeds, let the wire mean `store`"
+        Meaning::Writes if wire.share.is_some() && design.is_writer(wire.from) => {
+            "and the writes that do not take it would never be stored: leave `share` out"
         }
-        Meaning::Searches | Meaning::Indexes
-            if has_earlier(&|other| design.kind_of(other.to) == Kind::SearchIndex) =>
+        _ if wire.share.is_some()
+            && design.chooses(wire.from)
+            && design.is_route(wire)
+            && design.called_by(wire.from).filter(|other| design.is_route(other)).count() == 1 =>
         {
-            "a second index to search; one is enough, and it can have more shards"
+            "and no other wire takes the rest of the requests: draw a second one, or leave `share` out"
         }
-        Meaning::Caches | Meaning::Invalidates if design.is_store(wire.to) => {
+        Meaning::Reads
+            if earlier().any(|other| {
+                other.meaning == Meaning::Reads && [to, design.kind_of(other.to)].contains(&Kind::EventLog)
+            }) =>
+        {
+            "and workers read either one event log or several queues: add other workers for it"
+        }
+        Meaning::Reads
+            if !is_only_requeued(wire.to)
+                && earlier().any(|other| {
+                    other.meaning == Meaning::Reads
+                        && !is_only_requeued(other.to)
+                        && takes_writes(other.to) != takes_writes(wire.to)
+                }) =>
+        {
+            "and one of their queues takes writes in place of a store while the other only hears of them: add other workers for it"
+        }
+        Meaning::Instead if from == Kind::Workers && !design.is_writer(wire.from) => {
+            "and these workers only hear of writes that are stored already: let the wire mean `notify`"
+        }
+        Meaning::Asks if to == Kind::Cache && !design.reads_through(wire.to) => {
+            "which has no store to fetch rows from: draw a wire from it to a store, and let that mean `read_through`"
+        }
+        Meaning::Consults if to == Kind::Cache && !design.is_store(wire.to) => {
+            "which is nobody's store and has no rows to ask for: let the wire mean `deduplicate`"
+        }
+        Meaning::Stores if design.reads_through(wire.to) => {
+            "which only has copies of the rows of its store: let the wire mean `ask`"
+        }
+        Meaning::Caches | Meaning::Invalidates | Meaning::Deduplicates if design.is_store(wire.to) => {
             "which is the store of others and so cannot be a cache too: add a second cache"
         }
         Meaning::Invalidates if design.behind(wire.to).is_some() => {
@@ -110,15 +150,17 @@ fn wrong_with(design: &Design, wire: &Wire, scenario: &Scenario) -> Option<Strin
         Meaning::Writes if design.would_overwrite(wire) => {
             "where the rows are written already, and old events would overwrite newer writes: let the workers write rows of their own"
         }
-        Meaning::Notifies | Meaning::Captures
-            if design.wires_to(wire.to).any(|other| other.meaning == Meaning::Instead) =>
-        {
+        Meaning::Notifies | Meaning::Captures if takes_writes(wire.to) => {
             "which takes the writes of others in place of their stores: add a second log or queue"
         }
-        Meaning::Notifies | Meaning::Consults if from == Kind::Service && overwrites(design, wire) => {
+        Meaning::Notifies | Meaning::Consults
+            if from == Kind::Service && design.passes_writes(wire) && overwrites(design, wire) =>
+        {
             "which would write the same rows to the same store again: take one of the two ways away"
         }
-        Meaning::Replicates | Meaning::Derives | Meaning::Writes if merges(design, wire.to) => {
+        Meaning::Replicates | Meaning::Derives | Meaning::Writes
+            if merges(design, wire.to) && !design.sends_sums(wire.from) =>
+        {
             "a ring that must keep the last write then: choose `last_write_wins` for its `versions`"
         }
         Meaning::Derives if let Some(data) = &wire.into => return wrong_kind(data, scenario),

@@ -16,6 +16,9 @@ use std::rc::Rc;
 
 impl Worker {
     pub(super) fn say_alive<P: ServiceHost>(&mut self, ctx: &mut Context<P>) {
+        if self.reads_queue() {
+            return self.leave_queue_if_done(ctx);
+        }
         let working =
             self.parts.iter().filter(|(_, part)| matches!(part.stage, Stage::Processing | Stage::Stuck));
         match self.member.belonging(&self.settings.log, working.map(|(_, part)| part.began_at).min(), ctx) {

@@ -1,4 +1,4 @@
-//! Worker: the processing service, which turns views into counts.
+//! A worker that adds events up. It turns the views of videos into counts, and any other events alike.
 //!
 //! Models: a stream processor such as Flink 1.20 or Kafka Streams. The coordinator of the workers' group gives each worker
 //! some partitions of the log. The worker fetches their views, counts them in memory by video and time window, and writes
@@ -27,6 +27,9 @@
 //! exponentially and varies at random (jitter). Workers can also run in jobs (batch processing): each job takes the views
 //! that were there when it began. Workers can be added and removed at any time.
 //!
+//! A worker can also read a queue. It then deletes a message once a checkpoint covers it, and keeps sums of its own, which a read adds
+//! to those of the other workers.
+//!
 //! Simplified: a checkpoint holds the whole state of a partition. Each row is one write, because rows of the database are
 //! small, and many writes run at once. A worker waits for all lookups of a chunk together. Rows that wait on disk are read
 //! back in the order in which they came. A restarted worker forgets the rows on its disk, because the checkpoint has them.
@@ -36,6 +39,7 @@
 
 pub mod checkpoint;
 pub mod counting;
+mod inbox;
 mod membership;
 mod partition;
 #[doc(hidden)]
@@ -54,6 +58,7 @@ use faultline_event_log::member::Member;
 use faultline_event_log::message::{LogMessage, LogRefusal};
 use faultline_workload::operation::Response;
 use faultline_workload::tally::Tally;
+use inbox::Inbox;
 use partition::{DeadLetters, Part};
 use putting_aside::Asked;
 use scaling::Standing;
@@ -100,6 +105,7 @@ pub struct Worker {
     objects: PendingTable<Asked>,
     dead_letters: PendingTable<DeadLetters>,
     store: Store,
+    inbox: Inbox,
     /// Version of the code that is out, and what it leaves out.
     code: u64,
     leaves_out_device: Option<u8>,
@@ -126,6 +132,7 @@ impl Worker {
             objects: PendingTable::new(OBJECT_TIMEOUT, REQUESTS_MAX),
             dead_letters: PendingTable::new(FETCH_TIMEOUT, REQUESTS_MAX),
             store,
+            inbox: Inbox::default(),
             code: 0,
             leaves_out_device: None,
             standing: if runs { Standing::Runs } else { Standing::StandsBy },
@@ -209,6 +216,9 @@ impl Worker {
             Trigger::Every(every) => {
                 ctx.set_timer_at(next_multiple(ctx.monotonic(), every), ServiceTimer::Job)
             }
+        }
+        if self.reads_queue() {
+            self.open_inbox(ctx);
         }
         if !ctx.is_first_start() {
             ctx.output(ServiceEvent::Restarted { node: ctx.id(), is_on: self.is_working });

@@ -3,7 +3,7 @@
 use super::counting::{Counted, Counts};
 use super::{AGAIN, Worker, ticket_of};
 use crate::message::{ServiceEvent, ServiceHost, ServiceTimer, ServiceToken};
-use crate::settings::{Delivery, ServiceSettings, Stored, Trigger};
+use crate::settings::{Delivery, Intake, ServiceSettings, Stored, Trigger};
 use crate::view::View;
 use faultline_engine::{Context, SimDuration, SimTime, Ticket};
 use faultline_event_log::batch::Batch;
@@ -157,6 +157,10 @@ impl Worker {
             self.ask_for_segment(partition, ctx);
             return;
         }
+        if settings.processing.intake == Intake::Queue {
+            let next = part.next;
+            return self.take_inbox(next, ctx);
+        }
         let generation = part.generation;
         let (to, offset) = (settings.log.brokers[part.leader], part.next);
         if let Some(ticket) =
@@ -179,12 +183,13 @@ impl Worker {
             Ok(fetched) => fetched,
             Err(refusal) => return self.fetch_failed(partition, generation, refusal, ctx),
         };
-        let is_job = self.settings.processing.trigger != Trigger::Stream;
+        let settings = Rc::clone(&self.settings);
+        let is_job = settings.processing.trigger != Trigger::Stream;
         let Some(part) = self.part(partition, generation) else { return };
         part.end = fetched.committed;
         part.stage = Stage::Idle;
         let job_end = *part.job_end.get_or_insert(fetched.committed);
-        let views = views_from(&fetched.batches, part.next);
+        let views = views_from(&settings, &fetched.batches, (partition, part.next));
         if views.is_empty() {
             part.has_caught_up = is_job && part.next >= job_end;
             self.recount_if_wanted(partition, ctx);
@@ -366,6 +371,9 @@ impl Worker {
     // Dead letters.
 
     pub(super) fn send_dead_letters<P: ServiceHost>(&mut self, dead: DeadLetters, ctx: &mut Context<P>) {
+        if self.reads_queue() {
+            return self.set_aside(&dead, ctx);
+        }
         let brokers = &self.settings.log.brokers;
         let events = dead.letters.iter().map(|(view, _)| view.event());
         let batch = Rc::new(Batch::new(0, 0, events));
@@ -384,7 +392,12 @@ impl Worker {
         is_taken: bool,
         ctx: &mut Context<P>,
     ) {
-        let Some(dead) = is_taken.then(|| self.dead_letters.remove(ticket)).flatten() else { return };
+        if let Some(dead) = is_taken.then(|| self.dead_letters.remove(ticket)).flatten() {
+            self.set_aside(&dead, ctx);
+        }
+    }
+
+    fn set_aside<P: ServiceHost>(&mut self, dead: &DeadLetters, ctx: &mut Context<P>) {
         for (view, is_late) in dead.letters.iter() {
             let node = ctx.id();
             ctx.output(ServiceEvent::DeadLetter { node, video: view.video, at: view.at, is_late: *is_late });
@@ -405,11 +418,15 @@ fn work_on<P: ServiceHost>(part: &mut Part, ctx: &mut Context<P>) {
 }
 
 /// The views of some batches from an offset on.
-fn views_from(batches: &[StoredBatch], from: u64) -> Vec<View> {
+fn views_from(
+    settings: &ServiceSettings,
+    batches: &[StoredBatch],
+    (partition, from): (u16, u64),
+) -> Vec<View> {
     let mut views = Vec::with_capacity(batches.iter().map(|stored| stored.batch.events.len()).sum());
     for stored in batches {
         let known = from.saturating_sub(stored.base) as usize;
-        views.extend(stored.batch.events.iter().skip(known).map(|event| View::logged(&event)));
+        views.extend(stored.batch.events.iter().skip(known).map(|event| settings.view_of(&event, partition)));
     }
     views
 }

@@ -29,10 +29,10 @@ pub(super) struct Asked {
 #[derive(Clone)]
 enum What {
     Resume,
-    /// Views up to an offset; then the checkpoint.
+    /// Views up to an offset; then the checkpoint, unless offsets are committed before the work.
     Views {
         end: u64,
-        then: Rc<Checkpoint>,
+        then: Option<Rc<Checkpoint>>,
     },
     Checkpoint {
         offset: u64,
@@ -61,50 +61,67 @@ impl Worker {
         }
     }
 
+    /// The number of a partition in the object store.
+    fn slot(&self, partition: u16) -> u16 {
+        self.settings.processing.first_slot + partition
+    }
+
     /// Asks for the checkpoint of a partition, and shuts its former owner out.
     pub(super) fn resume<P: ServiceHost>(&mut self, assigned: Assignment, ctx: &mut Context<P>) {
         let Assignment { partition, generation } = assigned;
-        let name = ObjectName::Checkpoint { partition, generation };
+        let name = ObjectName::Checkpoint { partition: self.slot(partition), generation };
         let asked = Asked { partition, generation, what: What::Resume };
         self.ask(asked, |ticket| ServiceMessage::Get { ticket, name }, ctx);
     }
 
     pub(super) fn put_all_aside<P: ServiceHost>(&mut self, ctx: &mut Context<P>) {
-        if self.settings.processing.delivery == Delivery::AtMostOnce {
-            return;
-        }
+        let is_committed = self.settings.processing.delivery == Delivery::AtMostOnce;
         let due = self.parts.iter().filter(|(_, part)| {
             let is_there = part.stage != Stage::Resuming;
             is_there && (part.is_changed || !part.raw.is_empty()) && part.dead_letters_open == 0
         });
         let due: Vec<u16> = due.map(|(partition, _)| *partition as u16).collect();
         for partition in due {
-            self.put_aside(partition, ctx);
+            match is_committed {
+                true => self.put_views(partition, None, ctx),
+                false => self.put_aside(partition, ctx),
+            }
         }
     }
 
     /// Puts offset and state of a partition aside, as they are now.
     pub(super) fn put_aside<P: ServiceHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
-        let stores_views = self.settings.processing.stored == Stored::Both;
-        let delivery = self.settings.processing.delivery;
-        let Some(part) = self.parts.get_mut(u64::from(partition)) else { return };
-        if part.is_putting_aside {
+        let Some(part) = self.parts.get(u64::from(partition)).filter(|part| !part.is_putting_aside) else {
             return;
-        }
-        part.is_putting_aside = true;
-        part.is_changed = false;
-        let generation = part.generation;
-        let then = Rc::new(match delivery {
+        };
+        let state = match self.settings.processing.delivery {
             Delivery::AtMostOnce => {
                 Checkpoint { offset: part.next, code: part.counts.code, ..Checkpoint::default() }
             }
             _ => part.counts.checkpoint(part.next),
-        });
-        if stores_views && !part.raw.is_empty() {
-            let segment = Segment { partition, base: part.raw_base, views: part.raw.as_slice().into() };
+        };
+        self.put_views(partition, Some(Rc::new(state)), ctx);
+    }
+
+    /// Stores the single views that the object store lacks, and then a checkpoint.
+    fn put_views<P: ServiceHost>(
+        &mut self,
+        partition: u16,
+        then: Option<Rc<Checkpoint>>,
+        ctx: &mut Context<P>,
+    ) {
+        let slot = self.slot(partition);
+        let Some(part) = self.parts.get_mut(u64::from(partition)).filter(|part| !part.is_putting_aside)
+        else {
+            return;
+        };
+        (part.is_putting_aside, part.is_changed) = (then.is_some() || !part.raw.is_empty(), false);
+        let generation = part.generation;
+        if !part.raw.is_empty() {
+            let segment = Segment { partition: slot, base: part.raw_base, views: part.raw.as_slice().into() };
             let asked = Asked { partition, generation, what: What::Views { end: segment.end(), then } };
             self.ask(asked, |ticket| ServiceMessage::Put { ticket, object: Object::Segment(segment) }, ctx);
-        } else {
+        } else if let Some(then) = then {
             self.put_checkpoint(partition, generation, then, false, ctx);
         }
     }
@@ -119,7 +136,7 @@ impl Worker {
     ) {
         let offset = state.offset;
         let what = if is_before_work { What::Commit { offset } } else { What::Checkpoint { offset } };
-        let object = Object::Checkpoint { partition, generation, state };
+        let object = Object::Checkpoint { partition: self.slot(partition), generation, state };
         let asked = Asked { partition, generation, what };
         self.ask(asked, |ticket| ServiceMessage::Put { ticket, object }, ctx);
     }
@@ -149,7 +166,13 @@ impl Worker {
                 let stored = end.saturating_sub(part.raw_base) as usize;
                 part.raw.drain(..stored.min(part.raw.len()));
                 part.raw_base = end;
-                self.put_checkpoint(partition, generation, then, false, ctx);
+                if let Some(then) = then {
+                    return self.put_checkpoint(partition, generation, then, false, ctx);
+                }
+                part.is_putting_aside = false;
+                self.let_go(ctx);
+                self.recount_if_wanted(partition, ctx);
+                self.look_at_job(ctx);
             }
             What::Checkpoint { offset } => {
                 part.is_putting_aside = false;
@@ -305,7 +328,7 @@ impl Worker {
         let Some(part) = self.parts.get(u64::from(partition)) else { return };
         let (generation, offset) = (part.generation, part.next);
         let asked = Asked { partition, generation, what: What::Segment };
-        let name = ObjectName::Segment { partition, offset };
+        let name = ObjectName::Segment { partition: self.slot(partition), offset };
         self.ask(asked, |ticket| ServiceMessage::Get { ticket, name }, ctx);
     }
 }

@@ -64,6 +64,8 @@ pub(super) struct Store {
     pub endpoints: Endpoints,
     /// Videos that were looked up.
     remembered: Option<(LruList, usize)>,
+    /// Writes that its host has yet to take.
+    outbox: Vec<Request>,
 }
 
 impl Store {
@@ -83,6 +85,7 @@ impl Store {
             failures: 0,
             blocked_until: SimTime::ZERO,
             endpoints: Endpoints::default(),
+            outbox: Vec::new(),
             remembered: settings.processing.lookups.map(|entries| (LruList::default(), entries)),
         }
     }
@@ -124,12 +127,17 @@ impl Store {
         ctx: &mut Context<P>,
     ) {
         let is_metadata = matches!(asked, Asked::LookUp { .. });
-        let endpoint = self.endpoints.pick(settings.nodes.store(is_metadata), ctx);
+        let all = settings.nodes.store(is_metadata);
+        let endpoint = if all.is_empty() { ctx.id() } else { self.endpoints.pick(all, ctx) };
         let id = OperationId::new(self.client, self.next_number);
         let until = ctx.monotonic() + settings.processing.write_timeout;
         self.open.entry(self.next_number, || Open { asked, until, endpoint, is_metadata });
         self.next_number += 1;
-        ctx.send(endpoint, Request { value, ..Request::point(id, kind, key, bytes) });
+        let request = Request { value, ..Request::point(id, kind, key, bytes) };
+        if all.is_empty() {
+            return self.outbox.push(request);
+        }
+        ctx.send(endpoint, request);
         if let Some(at) = self.arm() {
             ctx.set_timer_at(at, ServiceTimer::DatabaseTimeOut);
         }
@@ -137,6 +145,12 @@ impl Store {
 }
 
 impl Worker {
+    /// The writes that it has begun since the last call, if it knows no database itself. Its host brings each to the stores, and
+    /// answers by [`Worker::on_response`].
+    pub fn take_writes(&mut self) -> Vec<Request> {
+        std::mem::take(&mut self.store.outbox)
+    }
+
     /// Everything that was counted and is not stored is to be written.
     pub(super) fn flush<P: ServiceHost>(&mut self, ctx: &mut Context<P>) {
         let writes_tops = self.settings.processing.writes_tops;

@@ -107,10 +107,6 @@ fn every_wire_that_is_not_legal_has_a_sentence_and_leaves_the_drawing_as_it_was(
             }
             let before = drawing.clone();
             match drawing.wire(&caller, &called) {
-                // Whoever draws the way of events gets the wire that leads there.
-                Ok(()) if from.is_channel() && to == Kind::Workers => {
-                    assert!(drawing.has_wire(&called, &caller));
-                }
                 Ok(()) => {
                     assert!(may_call(from, to) && drawing.has_wire(&caller, &called), "{from:?} {to:?}")
                 }
@@ -129,21 +125,21 @@ fn requests_never_go_in_a_circle() {
     let mut drawing = drawn(&[Kind::Service, Kind::Service, Kind::Service]);
     assert_eq!(wires(&drawing), ["app>app-2", "app-2>app-3"]);
     let why = drawing.wire("app-3", "app").expect_err("it would be a circle");
-    assert!(why.contains("circle"), "{why}");
+    assert!(why.contains("a request would wait for itself"), "{why}");
     assert!(why_not(&drawing, "app", "app").is_some(), "a part that calls itself");
     assert!(why_not(&drawing, "app", "app-2").is_some(), "a wire that is there already");
     assert_eq!(why_not(&drawing, "app", "app-3"), None);
 }
 
 #[test]
-fn users_ask_in_one_place_but_for_a_counting_service() {
+fn users_keep_their_wires_unless_a_counting_service_takes_them() {
     let mut drawing = drawn(&[Kind::Users, Kind::Database]);
     drawing.add(Kind::Ring, None, None).expect("there is room");
     drawing.wire("people", "ring").expect("users may ask a ring");
-    assert_eq!(wires(&drawing), ["people>ring"]);
+    assert_eq!(wires(&drawing), ["people>db", "people>ring"]);
     drawing.add(Kind::Collectors, Some("db"), None).expect("there is room");
     assert_eq!(drawing.called("people"), ["collectors", "readers"]);
-    assert_eq!(drawing.called("workers"), ["log", "objects", "db"]);
+    assert_eq!(drawing.called("workers"), ["objects", "db"]);
     drawing.remove("workers");
     assert_eq!(wires(&drawing), ["people>db"]);
 }
@@ -165,11 +161,11 @@ fn an_event_log_takes_writes_and_its_workers_bring_them_where_they_are_read() {
     drawing.add(Kind::EventLog, Some("db"), None).expect("there is room");
     assert!(drawing.has_wire("app", "log"), "{:?}", wires(&drawing));
     drawing.add(Kind::Workers, Some("log"), None).expect("there is room");
-    assert_eq!(drawing.called("workers"), ["log", "db"]);
+    assert_eq!((drawing.called("log"), drawing.called("workers")), (vec!["workers"], vec!["db"]));
     assert_eq!(drawing.count("workers"), Some((1, 1, 64)));
     // From left to right it is the same: the service reads where the workers write.
     let row = drawn(&[Kind::Users, Kind::Service, Kind::EventLog, Kind::Workers, Kind::Database]);
-    assert_eq!((row.called("app"), row.called("workers")), (vec!["log", "db"], vec!["log", "db"]));
+    assert_eq!((row.called("app"), row.called("workers")), (vec!["log", "db"], vec!["db"]));
     let why = drawing.add(Kind::Collectors, None, None).expect_err("it brings a log of its own");
     assert!(why.contains("Remove Event log first"), "{why}");
     // Without the log nothing is left for the workers, and the rest goes on.

@@ -197,20 +197,17 @@ fn what_cannot_be_says_which_part_why_and_what_would_be_right() {
         ),
         (
             refused(&wires(json!([["people", "app"], ["app", "db"], ["workers", "db"]]))),
-            "have nothing to do: draw a wire from them to an event log",
+            "have nothing to do: draw a wire to them from an event log",
         ),
         (
             refused(&wires(json!([["people", "app"], ["app", "log"], ["app", "db"], ["workers", "log"]]))),
             "read events, and have nowhere to write them",
         ),
         (
-            refused(&wires(json!([["people", "app"], ["app", "log"], ["app", "db"], ["log", "workers"]]))),
-            "an event log is only called; draw the wire the other way",
+            refused(&wires(json!([["people", "app"], ["app", "log"], ["app", "db"], ["log", "db"]]))),
+            "an event log gives its events only to workers",
         ),
-        (
-            refused(&part("workers", json!({"workers": {"window_ms": 1_000}}))),
-            "window_ms: is for workers that count views",
-        ),
+        (refused(&part("workers", json!({"workers": {"flush_ms": 100}}))), "flush_ms: is for workers that"),
         (refused(&|file: &mut Value| file["workload"]["counts"] = json!(true)), "they would count twice"),
         (
             refused(&|file: &mut Value| {
@@ -225,6 +222,9 @@ fn what_cannot_be_says_which_part_why_and_what_would_be_right() {
                 design["parts"]["other"] = json!({"service": {}});
                 design["parts"]["more"] = json!({"users": {}});
                 let wires = design["wires"].as_array_mut().expect("a list");
+                let to_log =
+                    wires.iter_mut().find(|wire| **wire == json!(["app", "log"])).expect("it is there");
+                *to_log = json!({"from": "app", "to": "log", "as": "instead"});
                 wires.extend([json!(["more", "other"]), json!(["other", "db"])]);
             }),
             "writes rows to db itself, and app does so by way of log",

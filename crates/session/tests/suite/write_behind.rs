@@ -200,7 +200,12 @@ fn a_cache_that_cannot_write_behind_is_refused_with_what_would_be_right() {
             json!({"data": {"photos": {}, "others": {}}}),
             "only where all rows are of one kind",
         ),
-        ("aside", vec![json!(["memory", "other"])], json!({}), "a cache calls only a store"),
+        (
+            "aside",
+            vec![json!(["memory", "other"])],
+            json!({}),
+            "a cache calls only the store whose rows it keeps",
+        ),
     ] {
         let found = refusal(caching, &wires, workload);
         assert!(found.contains(wanted), "{found}\nlacks: {wanted}");

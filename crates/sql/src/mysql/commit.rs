@@ -180,11 +180,7 @@ impl MySql {
         let request = &asked.request;
         let Cell { content, count, .. } = self.row(request.key);
         let before = if count > 0 { content.value } else { 0 };
-        let value = match request.kind {
-            OperationKind::Add => Tally(before).plus(Tally(request.value)).0,
-            OperationKind::Raise => request.value.max(before),
-            _ => request.value,
-        };
+        let value = request.value_after(before);
         let content = Versioned { value, ..request.written(content.number, self.next_position().version()) };
         let cell = Cell { content, bytes: request.bytes, count: request.count_after(count) };
         self.prepare(request.key, Change::Write, cell, Some(asked), ctx);

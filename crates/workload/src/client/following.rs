@@ -33,18 +33,26 @@ impl Client {
         written: &Versioned,
         ctx: &mut Context<P>,
     ) {
-        let Some(service) = self.settings.service else { return };
         let request = &waiting.request;
-        let is_asked = request.is_write() && service.follow_every > 0 && written.version > 0;
+        let (follow_every, place) = match (self.settings.service, &self.settings.events) {
+            (Some(service), _) => {
+                let window = ((waiting.invoked.0 / service.window.0) as u32).min(service.windows - 1);
+                (service.follow_every, followed_place(window, written.value as u32))
+            }
+            // These reads are like any other, so caches answer them too.
+            (None, Some(events)) if events.followed.has(events.data.of(request.key)) => {
+                (events.follow_every, 0)
+            }
+            (None, _) => return,
+        };
+        let is_asked = request.is_write() && follow_every > 0 && written.version > 0;
         let is_sound = request.rows != MALFORMED_ROWS;
         if is_asked
             && is_sound
-            && request.id.number().is_multiple_of(service.follow_every)
+            && request.id.number().is_multiple_of(follow_every)
             && self.followed < FOLLOWED_MAX
         {
             self.followed += 1;
-            let window = ((waiting.invoked.0 / service.window.0) as u32).min(service.windows - 1);
-            let place = followed_place(window, written.value as u32);
             let follow = Follow { key: request.key, at: waiting.invoked, place, least: written.version };
             ctx.set_timer(FOLLOW_EVERY, ClientTimer::Follow(follow));
         }

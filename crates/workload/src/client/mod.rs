@@ -28,7 +28,7 @@ pub use following::{Follow, followed};
 pub use scripted::ScriptedRequest;
 
 use super::client_event::{ClientControl, ClientEvent, Completed};
-use super::client_settings::{ClientSettings, Updates};
+use super::client_settings::{ClientSettings, CountedWrites, Updates};
 use super::generator::Generator;
 use super::heartbeat::Heartbeat;
 use super::operation::{
@@ -447,7 +447,8 @@ impl Client {
     #[inline]
     fn within_reach(&self, request: Request) -> Request {
         let Some((data, kinds)) = &self.settings.reach else { return request };
-        let key = data.next_of(*kinds, request.key, self.generator.keys().drawn() as u32);
+        let kinds = self.settings.written.filter(|_| request.is_write()).unwrap_or(*kinds);
+        let key = data.next_of(kinds, request.key, self.generator.keys().drawn() as u32);
         Request { key, end: if request.end == request.key { key } else { request.end }, ..request }
     }
 
@@ -459,6 +460,7 @@ impl Client {
         (probe, follow): (Option<Probe>, Option<Follow>),
         ctx: &mut Context<P>,
     ) {
+        let request = if steps.is_none() { self.as_event(request, ctx) } else { request };
         let mut waiting = Waiting { steps, probe, follow, ..self.invoked(request, ctx) };
         // Only a service does steps, and the way of writes leads to one.
         if waiting.steps.is_some() && self.route.is_to_nearest() {
@@ -467,6 +469,23 @@ impl Client {
         if let Some(ticket) = self.admit(waiting, ctx) {
             self.send_first(ticket, ctx);
             self.arm_time_out(ctx);
+        }
+    }
+
+    /// A write that workers will add up becomes an event, which carries its time.
+    #[inline]
+    fn as_event<P: ClientHost>(&self, request: Request, ctx: &mut Context<P>) -> Request {
+        let Request { id, key, rows, bytes, .. } = request;
+        let is_counted = |events: &CountedWrites| request.is_write() && events.kinds.has(events.data.of(key));
+        if !self.settings.events.as_ref().is_some_and(is_counted) {
+            return request;
+        }
+        ctx.output(ClientEvent::Offered { id, key });
+        // Zero would mean that it has no time yet.
+        Request {
+            rows,
+            after: ctx.monotonic().0.max(1),
+            ..Request::point(id, OperationKind::Write, key, bytes)
         }
     }
 

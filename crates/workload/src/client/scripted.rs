@@ -27,7 +27,7 @@ impl Client {
         if self.settings.service.is_some() && request.is_write() {
             request.after = ctx.monotonic().0;
         }
-        let waiting = self.invoked(request, ctx);
+        let waiting = self.invoked(self.as_event(request, ctx), ctx);
         let waiting = self.scripted(waiting, scripted);
         let Some(ticket) = self.admit(waiting, ctx) else { return };
         // A write replaces the siblings that its client has read, and no others (Dynamo, section 4.4).
@@ -68,6 +68,9 @@ impl Client {
     pub fn on_selected<P: ClientHost>(&mut self, selected: &Selected, ctx: &mut Context<P>) {
         let id = selected.response.id;
         if let Some(waiting) = self.ticket_of(id).and_then(|ticket| self.pending.get(ticket)) {
+            if let Some(total) = self.route.total(waiting.endpoint, &waiting.request, selected) {
+                return self.on_response(total, ctx);
+            }
             if waiting.is_statement {
                 self.note_range(&waiting.request.clone(), selected);
             }

@@ -1,0 +1,268 @@
+//! The load of one *Users* part among several.
+//!
+//! The workload has one rate, and `workload.groups` divides it. A part gets a group of its own when its load is first changed,
+//! so that the others keep theirs. All designs of a scenario still get the same requests.
+
+use super::drawing::{Drawing, fields, inner};
+use super::kind::Kind;
+use super::load::{load_as_typed, type_load};
+use faultline_scenario::limits::CLIENTS_USUAL;
+use faultline_texts::text;
+use serde_json::{Map, Value, json};
+
+/// The requests that one part sends as one group.
+struct Stream {
+    part: String,
+    /// Empty if the workload has no groups.
+    group: String,
+    rate_per_s: f64,
+}
+
+fn drawing(scenario: &Value, cluster: usize) -> Drawing {
+    Drawing::new(scenario["clusters"][cluster]["design"].clone())
+}
+
+/// Whether a design has more than one *Users* part.
+pub fn has_several_users(scenario: &Value, cluster: usize) -> bool {
+    drawing(scenario, cluster).parts().iter().filter(|part| part.kind == Kind::Users).count() > 1
+}
+
+/// A group goes to the parts that name it, or else to those that name none, or else to all.
+fn streams(scenario: &Value, cluster: usize) -> Vec<Stream> {
+    let (drawing, workload) = (drawing(scenario, cluster), &scenario["workload"]);
+    let users: Vec<_> = drawing.parts().into_iter().filter(|part| part.kind == Kind::Users).collect();
+    let share = |section: &Value| section["share"].as_f64().unwrap_or(1.0);
+    let named = |section: &Value| section["group"].as_str().unwrap_or_default().to_string();
+    let mut groups: Vec<(&str, f64)> = workload["groups"]
+        .as_object()
+        .into_iter()
+        .flatten()
+        .map(|(name, group)| (name.as_str(), share(group)))
+        .collect();
+    groups.extend(groups.is_empty().then_some(("", 1.0)));
+    let per_share = workload["rate_per_s"].as_f64().unwrap_or_default()
+        / groups.iter().map(|(_, share)| share).sum::<f64>();
+    let mut streams = Vec::new();
+    for (group, own) in groups {
+        let name = [group, ""].into_iter().find(|name| users.iter().any(|part| named(part.section) == *name));
+        let parts = users.iter().filter(|part| name.is_none_or(|name| named(part.section) == name));
+        let all: f64 = parts.clone().map(|part| share(part.section)).sum();
+        streams.extend(parts.map(|part| Stream {
+            part: part.key.to_string(),
+            group: group.to_string(),
+            rate_per_s: per_share * own * share(part.section) / all,
+        }));
+    }
+    streams
+}
+
+/// The requests a second of one part.
+pub fn rate_of(scenario: &Value, cluster: usize, users: &str) -> f64 {
+    let rate: f64 = streams(scenario, cluster)
+        .iter()
+        .filter(|stream| stream.part == users)
+        .map(|stream| stream.rate_per_s)
+        .sum();
+    // Shares leave rounding errors.
+    (rate * 1e6).round() / 1e6
+}
+
+/// A scenario whose whole workload is the load of one part.
+fn alone(scenario: &Value, cluster: usize, users: &str) -> Value {
+    let (workload, rate) = (&scenario["workload"], rate_of(scenario, cluster, users));
+    let reads = |stream: &Stream| {
+        let share = workload["groups"][&stream.group]["reads"].as_f64().or(workload["reads"].as_f64());
+        share.unwrap_or_default() * stream.rate_per_s / rate
+    };
+    let reads: f64 = streams(scenario, cluster).iter().filter(|stream| stream.part == users).map(reads).sum();
+    let drawing = drawing(scenario, cluster);
+    let called = drawing.called(users);
+    let is_only_for = |operations: &str| {
+        let is_channel = |to: &str| drawing.kind(to).is_some_and(Kind::is_channel) && operations == "writes";
+        !called.is_empty()
+            && called.iter().all(|to| {
+                is_channel(to) || drawing.said_on((users, to), "on").is_some_and(|on| on == operations)
+            })
+    };
+    let reads = if is_only_for("writes") {
+        0.0
+    } else if is_only_for("reads") {
+        1.0
+    } else {
+        (reads * 1e9).round() / 1e9
+    };
+    json!({"workload": {"rate_per_s": rate, "reads": reads, "requests": workload["requests"]}})
+}
+
+/// The load of one part, in the words that [`type_load_of`] reads. Users whose wires take only writes send no reads.
+pub fn load_of(scenario: &Value, cluster: usize, users: &str) -> String {
+    load_as_typed(&alone(scenario, cluster, users))
+}
+
+/// Sets the load of one part, and leaves that of the others. The error says why not; nothing has changed then.
+pub fn type_load_of(scenario: &mut Value, cluster: usize, users: &str, typed: &str) -> Result<(), String> {
+    if !has_several_users(scenario, cluster) && scenario["workload"]["groups"].is_null() {
+        return type_load(scenario, typed);
+    }
+    let before = alone(scenario, cluster, users);
+    let mut own = before.clone();
+    type_load(&mut own, typed)?;
+    let (rate, reads) =
+        (own["workload"]["rate_per_s"].as_f64().unwrap_or_default(), &own["workload"]["reads"]);
+    let factor = rate / rate_of(scenario, cluster, users);
+    change(scenario, cluster, users, |rate, group| {
+        *rate *= factor;
+        if *reads != before["workload"]["reads"] {
+            fields(group).insert("reads".to_string(), reads.clone());
+        }
+    })
+}
+
+/// Multiplies the load of one part, down to one request a second.
+pub fn scale_load_of(scenario: &mut Value, cluster: usize, users: &str, factor: f64) -> Result<(), String> {
+    let before = rate_of(scenario, cluster, users);
+    let after = (before * factor).max(1.0).round();
+    if has_several_users(scenario, cluster) {
+        return change(scenario, cluster, users, |rate, _| *rate *= after / before);
+    }
+    *inner(inner(scenario, "workload"), "rate_per_s") = after.into();
+    Ok(())
+}
+
+/// Each kind of request of the workload, and whether a part makes it.
+pub fn requests_of(scenario: &Value, cluster: usize, users: &str) -> Vec<(String, bool)> {
+    let (workload, streams) = (&scenario["workload"], streams(scenario, cluster));
+    let makes = |request: &str| {
+        let mut named = streams
+            .iter()
+            .filter(|stream| stream.part == users)
+            .map(|stream| workload["groups"][&stream.group]["requests"].as_array());
+        named.any(|names| {
+            names.is_none_or(|names| names.is_empty() || names.iter().any(|name| name == request))
+        })
+    };
+    workload["requests"]
+        .as_object()
+        .into_iter()
+        .flatten()
+        .map(|(name, _)| (name.clone(), makes(name)))
+        .collect()
+}
+
+/// Lets a part make a kind of request, or stop making it. The error says why not; nothing has changed then.
+pub fn toggle_request(
+    scenario: &mut Value,
+    cluster: usize,
+    users: &str,
+    request: &str,
+) -> Result<(), String> {
+    let all = requests_of(scenario, cluster, users).into_iter();
+    let made: Vec<String> =
+        all.filter(|(name, is_made)| *is_made != (name == request)).map(|(name, _)| name).collect();
+    if made.is_empty() {
+        return Err(text!("board.load.one-request").to_string());
+    }
+    change(scenario, cluster, users, |_, group| *inner(group, "requests") = json!(made))
+}
+
+/// Gives every part groups of its own, and changes the rate and the settings of each group of one part.
+fn change(
+    scenario: &mut Value,
+    cluster: usize,
+    users: &str,
+    edit: impl Fn(&mut f64, &mut Value),
+) -> Result<(), String> {
+    let (streams, mut drawing) = (streams(scenario, cluster), drawing(scenario, cluster));
+    let known = scenario["workload"]["groups"].as_object().cloned().unwrap_or_default();
+    let mut groups: Vec<(String, f64, Value)> = Vec::new();
+    for stream in &streams {
+        let is_shared =
+            stream.group.is_empty() || streams.iter().filter(|other| other.group == stream.group).count() > 1;
+        // A part can name only one group.
+        if is_shared && streams.iter().filter(|other| other.part == stream.part).count() > 1 {
+            return Err(text!("board.load.shared-groups").to_string());
+        }
+        let is_taken = |name: &str| {
+            name != stream.group && known.contains_key(name) || groups.iter().any(|(other, ..)| other == name)
+        };
+        let name = if is_shared { free_name(&stream.part, is_taken) } else { stream.group.clone() };
+        if is_shared {
+            drawing.set(&stream.part, "group", name.as_str().into());
+        }
+        let (mut rate, mut group) =
+            (stream.rate_per_s, known.get(&stream.group).cloned().unwrap_or_else(|| json!({})));
+        if stream.part == users {
+            edit(&mut rate, &mut group);
+        }
+        groups.push((name, rate, group));
+    }
+    scenario["clusters"][cluster]["design"] = drawing.design().clone();
+    write_groups(scenario, groups);
+    Ok(())
+}
+
+fn free_name(key: &str, is_taken: impl Fn(&str) -> bool) -> String {
+    let mut names = std::iter::once(key.to_string()).chain((2..).map(|number| format!("group-{number}")));
+    names.find(|name| !is_taken(name)).unwrap_or_default()
+}
+
+/// Each group comes with its name, its rate and its other settings. Shares are written as percentages.
+fn write_groups(scenario: &mut Value, groups: Vec<(String, f64, Value)>) {
+    let total: f64 = groups.iter().map(|(_, rate, _)| rate).sum();
+    let workload = fields(inner(scenario, "workload"));
+    let clients = workload.get("clients").and_then(Value::as_u64).unwrap_or(CLIENTS_USUAL.into());
+    if clients < groups.len() as u64 {
+        workload.insert("clients".to_string(), groups.len().into());
+    }
+    let with_share = |(name, rate, mut group): (String, f64, Value)| {
+        *inner(&mut group, "share") = (100.0 * rate / total).into();
+        (name, group)
+    };
+    workload.insert(
+        "groups".to_string(),
+        Value::Object(groups.into_iter().map(with_share).collect::<Map<_, _>>()),
+    );
+    workload.insert("rate_per_s".to_string(), ((total * 1e6).round() / 1e6).into());
+}
+
+/// Keeps the groups in step with a changed drawing. The load of a part that was removed goes with it, and a new part that would
+/// get no requests gets as many as the smallest group.
+pub fn follow_drawing(before: &Value, scenario: &mut Value, cluster: usize) {
+    let named = |scenario: &Value| -> Vec<String> {
+        let designs = scenario["clusters"].as_array().into_iter().flatten();
+        let parts =
+            designs.filter_map(|cluster| cluster["design"]["parts"].as_object()).flat_map(Map::values);
+        parts.filter_map(|part| part["users"]["group"].as_str().map(str::to_string)).collect()
+    };
+    let Some(known) = scenario["workload"]["groups"].as_object().filter(|groups| !groups.is_empty()) else {
+        return;
+    };
+    let share = |group: &Value| group["share"].as_f64().unwrap_or(1.0);
+    let per_share = scenario["workload"]["rate_per_s"].as_f64().unwrap_or_default()
+        / known.values().map(share).sum::<f64>();
+    let (were_named, are_named, count) = (named(before), named(scenario), known.len());
+    let left = known.iter().filter(|(name, _)| are_named.contains(name) || !were_named.contains(name));
+    let mut groups: Vec<(String, f64, Value)> =
+        left.map(|(name, group)| (name.clone(), per_share * share(group), group.clone())).collect();
+    let Some(least) = groups.iter().map(|(_, rate, _)| *rate).reduce(f64::min) else {
+        fields(inner(scenario, "workload")).remove("groups");
+        return;
+    };
+    let (mut is_changed, mut drawing) = (groups.len() < count, drawing(scenario, cluster));
+    let users =
+        drawing.parts().into_iter().filter(|part| part.kind == Kind::Users).map(|part| part.key.to_string());
+    let is_new = |key: &String| {
+        before["clusters"][cluster]["design"]["parts"][key].is_null()
+            && rate_of(scenario, cluster, key) == 0.0
+    };
+    for key in users.filter(is_new).collect::<Vec<String>>() {
+        let name = free_name(&key, |name| groups.iter().any(|(other, ..)| other == name));
+        drawing.set(&key, "group", name.as_str().into());
+        groups.push((name, least, json!({})));
+        is_changed = true;
+    }
+    if is_changed {
+        scenario["clusters"][cluster]["design"] = drawing.design().clone();
+        write_groups(scenario, groups);
+    }
+}

@@ -1,0 +1,94 @@
+//! The requests of each *Users* part, where a design has several.
+
+use faultline_engine::{SimDuration, SimTime};
+use faultline_measure::latency::Latencies;
+use faultline_workload::client_event::Completed;
+
+/// Recent figures are those of the last whole window.
+const WINDOW: SimDuration = SimDuration::from_ms(1_000);
+
+/// What became of the requests of one part that have ended.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[non_exhaustive]
+pub struct UserFigures {
+    pub requests: u64,
+    /// Those that failed or got no answer. A rejection is an answer.
+    pub failures: u64,
+    /// Of those that succeeded.
+    pub p50_ms: Option<f64>,
+    pub p99_ms: Option<f64>,
+}
+
+#[derive(Clone)]
+struct Tally {
+    requests: u64,
+    failures: u64,
+    latencies: Latencies,
+}
+
+impl Tally {
+    fn new() -> Tally {
+        Tally { requests: 0, failures: 0, latencies: Latencies::with_digits(2) }
+    }
+
+    fn record(&mut self, done: &Completed, now: SimTime) {
+        self.requests += 1;
+        self.failures += u64::from(done.outcome.is_failure());
+        if done.outcome.is_ok() {
+            self.latencies.record(now.since(done.invoked));
+        }
+    }
+
+    fn figures(&self) -> UserFigures {
+        let Tally { requests, failures, ref latencies } = *self;
+        UserFigures {
+            requests,
+            failures,
+            p50_ms: latencies.quantile_ms(0.5),
+            p99_ms: latencies.quantile_ms(0.99),
+        }
+    }
+}
+
+#[derive(Clone)]
+pub(crate) struct UserTally {
+    whole_run: Tally,
+    /// The number of the present window, its requests, and the figures of the window before it.
+    window: u64,
+    present: Tally,
+    previous: UserFigures,
+}
+
+impl UserTally {
+    pub fn new() -> UserTally {
+        UserTally {
+            whole_run: Tally::new(),
+            window: 0,
+            present: Tally::new(),
+            previous: UserFigures::default(),
+        }
+    }
+
+    pub fn record(&mut self, done: &Completed, now: SimTime) {
+        if now.0 / WINDOW.0 > self.window {
+            self.previous = self.recent(now);
+            self.window = now.0 / WINDOW.0;
+            (self.present.requests, self.present.failures) = (0, 0);
+            self.present.latencies.clear();
+        }
+        self.whole_run.record(done, now);
+        self.present.record(done, now);
+    }
+
+    pub fn whole_run(&self) -> UserFigures {
+        self.whole_run.figures()
+    }
+
+    pub fn recent(&self, now: SimTime) -> UserFigures {
+        match now.0 / WINDOW.0 - self.window {
+            0 => self.previous,
+            1 => self.present.figures(),
+            _ => UserFigures::default(),
+        }
+    }
+}

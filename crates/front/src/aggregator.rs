@@ -1,0 +1,114 @@
+//! A worker that adds events up, in a design of ordinary parts.
+//!
+//! It joins two mechanisms. A [`Worker`] reads the log, keeps the sums and checkpoints them. A [`Consumer`] takes each sum that is due
+//! to every part that the workers are wired to, as it would take an event.
+//!
+//! ```text
+//! log or queue ─► Worker: sums by key and window ─flush─► Consumer ─► stores, logs, queues, services, providers
+//!                   └─► object store: checkpoints and single events
+//! ```
+
+use crate::consumer::Consumer;
+use crate::feed::FeedMessage;
+use crate::journal::Journal;
+use crate::message::FrontHost;
+use faultline_engine::{Context, NodeId, PendingTable, SimDuration, SimTime, Ticket};
+use faultline_service::message::ServiceHost;
+use faultline_service::worker::Worker;
+use faultline_workload::operation::{Operand, OperationKind, Request, Response};
+use faultline_workload::tally::Tally;
+
+/// Longer than a queue lets a receiver wait.
+const RECEIVE_TIMEOUT: SimDuration = SimDuration::from_ms(2_000);
+/// A queue that has refused or reset the connection is left alone for at least this long.
+const RECONNECT_AFTER: SimDuration = SimDuration::from_ms(100);
+
+/// The requests for messages that are open at a queue.
+#[derive(Clone)]
+struct Receiver {
+    queue: NodeId,
+    open: PendingTable<()>,
+    threads: usize,
+    paused_until: SimTime,
+}
+
+/// One worker. Its host calls [`settle`](Self::settle) after it has passed anything to one of its halves.
+#[derive(Clone)]
+pub struct Aggregator {
+    pub worker: Worker,
+    pub writer: Consumer,
+    /// The nodes of the log or the queue that it reads.
+    source: Vec<NodeId>,
+    receiver: Option<Receiver>,
+}
+
+impl Aggregator {
+    pub fn of_log(worker: Worker, writer: Consumer, brokers: Vec<NodeId>) -> Aggregator {
+        Aggregator { worker, writer, source: brokers, receiver: None }
+    }
+
+    /// It asks for so many messages at once.
+    pub fn of_queue(worker: Worker, writer: Consumer, queue: NodeId, threads: usize) -> Aggregator {
+        let open = PendingTable::new(RECEIVE_TIMEOUT, threads);
+        let receiver = Some(Receiver { queue, open, threads, paused_until: SimTime::ZERO });
+        Aggregator { worker, writer, source: vec![queue], receiver }
+    }
+
+    pub fn reads_from(&self, node: NodeId) -> bool {
+        self.source.contains(&node)
+    }
+
+    pub fn on_start<P: FrontHost + ServiceHost>(&mut self, ctx: &mut Context<P>) {
+        self.receiver.iter_mut().for_each(|receiver| receiver.open.restarted(ctx.incarnation()));
+        self.worker.on_start(ctx);
+        self.writer.on_start(&Journal::default(), ctx);
+    }
+
+    pub fn on_received<P: FrontHost + ServiceHost>(
+        &mut self,
+        ticket: Ticket,
+        message: Option<(u64, Request)>,
+        ctx: &mut Context<P>,
+    ) {
+        if self.receiver.as_mut().is_some_and(|receiver| receiver.open.remove(ticket).is_some()) {
+            self.worker.on_queue_message(message, ctx);
+        }
+    }
+
+    /// A node has refused or reset the connection.
+    pub fn on_disconnected<P: FrontHost + ServiceHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
+        match &mut self.receiver {
+            _ if !self.source.contains(&from) => self.writer.on_disconnected(from, ctx),
+            None => self.worker.on_disconnected(from, ctx),
+            Some(receiver) => {
+                receiver.open.remove_where(|()| true);
+                receiver.paused_until = ctx.monotonic() + RECONNECT_AFTER;
+            }
+        }
+    }
+
+    /// Passes sums and their outcomes between the two halves, and talks to the queue. The worker's heartbeat calls it regularly.
+    pub fn settle<P: FrontHost + ServiceHost>(&mut self, ctx: &mut Context<P>) {
+        for (id, outcome) in self.writer.take_ended() {
+            self.worker.on_response(&Response::ended(id, outcome), ctx);
+        }
+        for write in self.worker.take_writes() {
+            let count = Tally(write.value).count() as i32;
+            let operand =
+                if write.kind == OperationKind::Add { Operand::Add(count) } else { Operand::Set(count) };
+            // Workers of other parts give their writes the same names.
+            self.writer.offer(Request { id: write.id.branch(ctx.id().0.into()), operand, ..write }, ctx);
+        }
+        let Some(Receiver { queue, open, threads, paused_until }) = &mut self.receiver else { return };
+        let covered = Vec::from_iter(std::iter::from_fn(|| self.worker.pop_deletable()));
+        if !covered.is_empty() {
+            ctx.send(*queue, FeedMessage::DeleteAll { numbers: covered.into() });
+        }
+        let now = ctx.monotonic();
+        while open.pop_expired(now).is_some() {}
+        while open.len() < *threads && now >= *paused_until && self.worker.wants_messages() {
+            let Ok(ticket) = open.insert(now, ()) else { break };
+            ctx.send(*queue, FeedMessage::Receive { ticket });
+        }
+    }
+}

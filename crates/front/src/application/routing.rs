@@ -1,0 +1,63 @@
+//! Chooses the next step of a request: which cache, index, store or log gets it.
+
+use super::{Application, Step, is_plain_read};
+use crate::settings::CacheWay;
+use faultline_engine::random::mix;
+use faultline_workload::operation::{KeyId, Request};
+
+impl Application {
+    /// The search index, if a read is a search. That follows from the read alone, so it is the same in every design.
+    pub(super) fn index_for(&self, request: &Request) -> Option<usize> {
+        let settings = &self.settings;
+        let first = settings.searches.filter(|_| is_plain_read(request))?;
+        let (drawn, mut shares) = (mix(request.id.trunk().0) as f64, 0.0);
+        let mut indexes = std::iter::once(first).chain(settings.further_searches.iter().copied());
+        let (index, _) = indexes.find(|(index, share)| {
+            let is_searched = settings.callees[*index].carried.has(settings.data.of(request.key));
+            shares += if is_searched { *share } else { 0.0 };
+            is_searched && drawn < shares * u64::MAX as f64
+        })?;
+        Some(index)
+    }
+
+    /// The next store or service that is asked for a row, or has it written, from this place among all on.
+    pub(super) fn next_call(&self, request: &Request, from: usize) -> Option<Step> {
+        let (settings, kind) = (&self.settings, self.settings.data.of(request.key));
+        let is_for_it = |place: &usize| {
+            let callee = &settings.callees[*place];
+            if request.is_write() { callee.written } else { callee.carried }.has(kind)
+        };
+        let asked = settings.callees.len() - settings.sides.len();
+        let wire = settings.split.choose(request.value, (0..asked).filter(is_for_it));
+        let place = (from..asked).find(|place| is_for_it(place) && settings.split.wire_of(*place) == wire)?;
+        Some(Step::Call(place as u8))
+    }
+
+    pub(super) fn first_call(&self, request: &Request) -> Step {
+        let kind = self.settings.data.of(request.key);
+        match self.settings.logs().position(|log| request.is_write() && log.carried.has(kind)) {
+            Some(log) => Step::Publish(log as u8),
+            None => self.next_call(request, 0).unwrap_or(Step::Answer),
+        }
+    }
+
+    /// The caches that keep such rows, each with its place among all.
+    pub(super) fn caches_of(&self, key: KeyId) -> impl Iterator<Item = (u8, &CacheWay)> {
+        (0..)
+            .zip(self.settings.caches())
+            .filter(move |(_, cache)| cache.carried.has(self.settings.data.of(key)))
+    }
+
+    /// The next cache that a read looks into, from this place on, or else its store.
+    pub(super) fn next_look(&self, request: &Request, from: u8) -> Step {
+        let cache = self.caches_of(request.key).find(|(place, _)| *place >= from);
+        cache.map_or_else(|| self.first_call(request), |(place, _)| Step::Look(place))
+    }
+
+    /// The next cache that is told of a write, from this place on.
+    pub(super) fn next_tell(&self, key: KeyId, from: u8) -> Option<Step> {
+        let (place, _) =
+            self.caches_of(key).find(|(place, cache)| *place >= from && cache.caching.tells())?;
+        (!self.is_counted(key)).then_some(Step::Tell(place))
+    }
+}

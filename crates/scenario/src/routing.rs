@@ -1,0 +1,171 @@
+//! Which wires a read or a write takes from a part, where wires differ in their operations and shares.
+
+use crate::design::{Design, Wire};
+use crate::flow::closure;
+use crate::kind::Kind;
+use crate::meaning::{Meaning, Operations};
+use std::collections::BTreeSet;
+
+impl Design {
+    /// Whether the requests themselves go along a wire. That includes every wire of users, also one to a log or a queue.
+    pub fn is_route(&self, wire: &Wire) -> bool {
+        wire.meaning.asks() || self.kind_of(wire.from) == Kind::Users
+    }
+
+    /// Whether a part sends each request along one of its routes, and not along all that apply.
+    pub fn chooses(&self, part: usize) -> bool {
+        self.kind_of(part).is_router()
+            || self.kind_of(part) == Kind::Service
+                && self.called_by(part).any(|wire| wire.meaning.asks() && wire.share.is_some())
+    }
+
+    /// The routes of a part that apply to reads or to writes of a kind of data.
+    ///
+    /// A wire that is only for these operations takes them from the plain wires. The exception is a service's writes, which go
+    /// to all its stores.
+    pub fn asked<'d>(
+        &'d self,
+        part: usize,
+        data: &'d str,
+        is_write: bool,
+    ) -> impl Iterator<Item = &'d Wire> + 'd {
+        let all = move || {
+            self.called_by(part).filter(move |wire| {
+                self.is_route(wire)
+                    && self.carries(wire, data)
+                    && wire.applies_to(is_write)
+                    && (is_write || !self.kind_of(wire.to).is_channel())
+            })
+        };
+        let only = Some(if is_write { Operations::Writes } else { Operations::Reads });
+        let is_taken = (!is_write || self.kind_of(part).is_router())
+            && all().any(|wire| wire.on == only && wire.share.is_none());
+        all().filter(move |wire| !is_taken || wire.on.is_some() || wire.share.is_some())
+    }
+
+    /// Those among which users, a CDN or a load balancer choose for a read or a write. Reads go where a store or an index answers them, by
+    /// way of a CDN if they can. Writes go where a log or a queue takes them, and past a CDN, a follower and a search service if they can.
+    /// A wire with a share is always among them.
+    pub fn routes(&self, router: usize, data: &str, is_write: bool) -> Vec<usize> {
+        let (weighted, plain): (Vec<&Wire>, Vec<&Wire>) =
+            self.asked(router, data, is_write).partition(|wire| wire.share.is_some());
+        let mut routes: Vec<usize> = plain.iter().map(|wire| wire.to).collect();
+        let mut prefer = |is_better: &dyn Fn(usize) -> bool| {
+            if routes.iter().any(|part| is_better(*part)) {
+                routes.retain(|part| is_better(*part));
+            }
+        };
+        let behind = |part: usize| closure([part], |part| self.asked_for(part, data).collect());
+        let serves_files = |part: usize| matches!(self.kind_of(part), Kind::Cdn | Kind::ObjectStore);
+        let is_for_searches = |part: usize| self.leads_to_searches(part, data);
+        if is_write {
+            prefer(&|part| !is_for_searches(part));
+            prefer(&|part| {
+                self.published_to(router, data) == Some(part)
+                    || behind(part).into_iter().any(|part| self.published_to(part, data).is_some())
+            });
+            prefer(&|part| !serves_files(part));
+            prefer(&|part| {
+                !self.stores_behind(part, data).into_iter().any(|store| self.is_follower(store, data))
+            });
+        } else {
+            prefer(&|part| !self.stores_behind(part, data).is_empty() || is_for_searches(part));
+            prefer(&serves_files);
+        }
+        prefer(&|part| (self.kind_of(part) == Kind::Cdn) != is_write);
+        routes.extend(weighted.iter().map(|wire| wire.to));
+        routes
+    }
+
+    /// The parts that a read or a write of these users can pass, up to its stores.
+    pub fn passed(
+        &self,
+        users: impl IntoIterator<Item = usize>,
+        data: &str,
+        is_write: bool,
+    ) -> BTreeSet<usize> {
+        closure(users, |part| self.passed_from(part, data, is_write))
+    }
+
+    /// The next parts on that way. A service's log or queue is skipped for its workers.
+    pub(super) fn passed_from(&self, part: usize, data: &str, is_write: bool) -> Vec<usize> {
+        match self.kind_of(part) {
+            kind if kind.is_router() => self.routes(part, data, is_write),
+            kind if kind.is_channel() => self.writers(part).collect(),
+            _ if !is_write => {
+                let (weighted, plain): (Vec<&Wire>, Vec<&Wire>) =
+                    self.asked(part, data, false).partition(|wire| wire.share.is_some());
+                plain.into_iter().take(1).chain(weighted).map(|wire| wire.to).collect()
+            }
+            _ => match self.published_to(part, data) {
+                Some(channel) => self.writers(channel).collect(),
+                None => self.asked(part, data, true).map(|wire| wire.to).collect(),
+            },
+        }
+    }
+
+    /// Whether these users send reads, or writes, of a kind of data. They send none that their own wires exclude. Where the design
+    /// has divided the rows itself, they also send none that could not be answered further on.
+    pub fn sends(&self, users: usize, data: &str, is_write: bool) -> bool {
+        self.asked(users, data, is_write).next().is_some()
+            && !(self.has_own_kinds() && self.stops_at(users, data, is_write).is_some())
+    }
+
+    /// A part that is asked for a kind of data, and has wires only for other kinds. What nobody reads can go to a log or a queue alone.
+    pub fn dead_end(&self, part: usize, data: &str, is_read: bool) -> Option<usize> {
+        let is_one_way = self.kind_of(part) == Kind::Users
+            && self.sends(part, data, false) != self.sends(part, data, true);
+        let stops = |is_write: bool| {
+            self.stops_at(part, data, is_write).filter(|_| !is_one_way || self.sends(part, data, is_write))
+        };
+        is_read.then(|| stops(false)).flatten().or_else(|| stops(true))
+    }
+
+    /// The part at which a read or a write finds no wire, although the part has routes for other requests.
+    pub(super) fn stops_at(&self, start: usize, data: &str, is_write: bool) -> Option<usize> {
+        let passes_on = |wire: &Wire| {
+            wire.meaning == Meaning::Instead && self.carries(wire, data)
+                || wire.meaning == Meaning::Notifies && wire.data.iter().any(|named| named == data)
+        };
+        self.passed([start], data, is_write).into_iter().find(|part| {
+            let has_others = self.called_by(*part).any(|wire| self.is_route(wire)) && !self.is_store(*part);
+            has_others
+                && self.asked(*part, data, is_write).next().is_none()
+                && !(is_write && self.called_by(*part).any(passes_on))
+        })
+    }
+
+    /// Whether users only read a store, and workers keep it up to date with the writes of another one (the read model of CQRS).
+    pub fn is_read_model(&self, store: usize) -> bool {
+        let is_asked = |is_write: bool| {
+            let follows = |wire: &Wire| wire.meaning.asks() && wire.applies_to(is_write);
+            self.parts_of(Kind::Users).any(|users| self.reach(users, follows).contains(&store))
+        };
+        self.wires.iter().any(|wire| wire.on.is_some())
+            && self.wires_to(store).any(|wire| wire.meaning == Meaning::Writes && !self.is_writer(wire.from))
+            && is_asked(false)
+            && !is_asked(true)
+    }
+
+    /// By part: the share of users' requests that arrives there, if plain wires divide equally what the wires with a share leave.
+    pub(super) fn arriving_shares(&self) -> Vec<f64> {
+        let mut arrived = vec![0.0; self.parts.len()];
+        let mut moving: Vec<f64> = (0..self.parts.len())
+            .map(|part| f64::from(u8::from(self.kind_of(part) == Kind::Users)))
+            .collect();
+        // A valid design has no longer path than it has parts.
+        for _ in 0..self.parts.len() {
+            let mut next = vec![0.0; self.parts.len()];
+            for (part, share) in moving.into_iter().enumerate().filter(|(_, share)| *share > 0.0) {
+                arrived[part] += share;
+                let stated = |to: usize| self.called_by(part).find(|wire| wire.to == to)?.share;
+                let further = self.asked_next(part, "");
+                let rest = (1.0 - further.iter().filter_map(|to| stated(*to)).sum::<f64>()).max(0.0);
+                let plain = further.iter().filter(|to| stated(**to).is_none()).count() as f64;
+                further.iter().for_each(|to| next[*to] += share * stated(*to).unwrap_or(rest / plain));
+            }
+            moving = next;
+        }
+        arrived
+    }
+}
