@@ -4,7 +4,8 @@ use crate::error::ScenarioError;
 use crate::kind::{Kind, kind_and_section};
 use crate::parse::{from_tree, parse, tree_of};
 use crate::schema::Scenario;
-use serde_json::Value;
+use serde_json::{Map, Value};
+use std::collections::BTreeSet;
 
 /// A part or a wire that is left out.
 #[derive(Clone, Debug, PartialEq)]
@@ -22,6 +23,7 @@ pub fn without_idle(tree: &Value) -> Result<(Scenario, Vec<Idle>), ScenarioError
     let (mut tree, mut idle) = (tree.clone(), Vec::<Idle>::new());
     // Each round takes a part or a wire away.
     loop {
+        let named = named_groups(&tree);
         let error = match from_tree(&tree, None) {
             Ok(scenario) => return Ok((scenario, idle)),
             Err(error) => error,
@@ -30,12 +32,33 @@ pub fn without_idle(tree: &Value) -> Result<(Scenario, Vec<Idle>), ScenarioError
             Some(found) => idle.push(found),
             None => return Err(idle.into_iter().next().map_or(error, |first| first.why)),
         }
+        for group in named.difference(&named_groups(&tree)) {
+            withhold_load(&mut tree, group);
+        }
     }
 }
 
 /// The same of a text. An error names its line.
 pub fn parse_without_idle(json: &str) -> Result<(Scenario, Vec<Idle>), ScenarioError> {
     without_idle(&tree_of(json)?.0).map_err(|error| parse(json).err().unwrap_or(error))
+}
+
+/// The groups of the workload that a part of users names, in any design.
+fn named_groups(tree: &Value) -> BTreeSet<String> {
+    let designs = tree["clusters"].as_array().into_iter().flatten();
+    let parts = designs.filter_map(|cluster| cluster["design"]["parts"].as_object()).flat_map(Map::values);
+    parts.filter_map(|part| part["users"]["group"].as_str().map(str::to_string)).collect()
+}
+
+/// Takes a group out of the workload with its requests, which would otherwise be sent by the users who are left.
+fn withhold_load(tree: &mut Value, group: &str) -> Option<()> {
+    let rate = tree["workload"]["rate_per_s"].as_f64()?;
+    let groups = tree.pointer_mut("/workload/groups")?.as_object_mut().filter(|groups| groups.len() > 1)?;
+    let share = |group: &Value| group["share"].as_f64().unwrap_or(1.0);
+    let withheld = share(&groups.remove(group)?);
+    let left: f64 = groups.values().map(share).sum();
+    *tree.pointer_mut("/workload/rate_per_s")? = (rate * left / (left + withheld)).into();
+    Some(())
 }
 
 fn leave_out(tree: &mut Value, error: &ScenarioError) -> Option<Idle> {

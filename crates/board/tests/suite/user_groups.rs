@@ -2,6 +2,7 @@
 
 use faultline_board::Drawing;
 use faultline_board::user_groups::{follow_drawing, load_of, rate_of, type_load_of};
+use faultline_scenario::idle::without_idle;
 use faultline_scenario::meaning::Operations;
 use faultline_scenario::parse::from_tree;
 use serde_json::{Value, json};
@@ -48,6 +49,15 @@ fn the_load_of_a_part_goes_with_it() {
     scenario["clusters"][0]["design"] = drawing.design().clone();
     follow_drawing(&before, &mut scenario, 0);
     assert_eq!(from_tree(&scenario, None).unwrap().workload.rate_per_s, 100.0);
+}
+
+#[test]
+fn users_who_cannot_run_yet_do_not_hand_their_load_to_others() {
+    let mut scenario = rides();
+    type_load_of(&mut scenario, 0, "drivers", "5000").unwrap();
+    scenario["clusters"][0]["design"]["wires"].as_array_mut().unwrap().remove(0);
+    let (rest, idle) = without_idle(&scenario).unwrap();
+    assert_eq!((idle[0].part.as_str(), rest.workload.rate_per_s.round()), ("drivers", 100.0));
 }
 
 #[test]
