@@ -3,6 +3,7 @@
 use crate::playback::{Message, MessageState, Place, Playback, Played, Target};
 use crate::scenes::KEYS_SHOWN_MAX;
 use faultline_engine::SimTime;
+use faultline_scenario::design::Design;
 use faultline_scenario::fault::{FaultSpec, ScheduledFault, Selector};
 use faultline_scenario::limits::SELECTED_MAX;
 use faultline_scenario::parse::from_tree;
@@ -157,6 +158,8 @@ pub fn taken_over(run: ShareLink) -> Scenario {
     let kinds = scenario.workload.data.keys().take(KEYS_SHOWN_MAX);
     match kinds.len() {
         _ if scenario.counts_views() => script.watch = vec![Label::Number(0)],
+        // A total of sums has no row that could be given a first value.
+        0 | 1 if has_only_sums(&scenario) => script.watch = vec![Label::Number(0)],
         0 | 1 => script.rows = vec![(Label::of(ROWS[0].0), ROWS[0].1)],
         _ => script.rows = kinds.map(|kind| (Label::of(&format!("{kind}/1")), 10)).collect(),
     }
@@ -168,6 +171,13 @@ pub fn taken_over(run: ShareLink) -> Scenario {
         things_to_try: Vec::new(),
         ..scenario
     }
+}
+
+/// Whether workers add up all writes of users, in every design.
+fn has_only_sums(scenario: &Scenario) -> bool {
+    let adds_up =
+        |design: Design| design.kinds(&scenario.workload).all(|data| design.aggregator_of(data).is_some());
+    scenario.clusters.iter().map(Design::of).all(adds_up)
 }
 
 /// Makes scheduled faults of what was done to a run.
