@@ -4,18 +4,17 @@
 //! it out, prices it or names its nodes works with a [`Design`], and knows of no short forms.
 
 use super::design_schema::{
-    AppSection, BalancerSection, BoardSection, CachePartSection, Caching, CountingSection, DesignSection,
-    PartSection, UsersSection, WireSection,
+    BoardSection, Caching, CountingSection, DesignSection, PartSection, UsersSection, WireSection,
 };
 use super::meaning::{Meaning, Operations};
-use super::names::Seat;
+use super::names::{Post, Seat};
 use super::schema::{
-    CdnSection, ClusterSection, FrameSection, PlacementSection, QueueSection, RateLimitSection, RingSection,
-    Scenario, SearchIndexSection, ServiceSection, SqlSection, ThirdPartySection, VersionsMode,
-    WorkloadSection,
+    ClusterSection, DiskSection, FrameSection, MachineSection, PlacementSection, RateLimitSection,
+    RingSection, Scenario, ServiceSection, SqlSection, VersionsMode, WorkloadSection,
 };
-use super::service_schema::{LogSection, ObjectStoreSection, WorkersSection};
 use crate::kind::Kind;
+use crate::kind::section::Section;
+pub use crate::kind::variants::Content;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -49,27 +48,6 @@ pub struct Part {
     /// What the names of its nodes begin with.
     prefix: String,
     pub content: Content,
-}
-
-/// What a part is.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Content {
-    Users(UsersSection),
-    Ring(Box<RingSection>),
-    Database(Box<SqlSection>),
-    /// By name; their settings are among those of the counting service.
-    Collectors(String),
-    EventLog(Box<LogSection>),
-    Workers(Box<WorkersSection>),
-    Readers(String),
-    ObjectStore(Box<ObjectStoreSection>),
-    LoadBalancer(Box<BalancerSection>),
-    Service(Box<AppSection>),
-    Cache(Box<CachePartSection>),
-    Cdn(Box<CdnSection>),
-    Queue(Box<QueueSection>),
-    SearchIndex(Box<SearchIndexSection>),
-    ThirdParty(Box<ThirdPartySection>),
 }
 
 /// Who calls whom, by places among the parts.
@@ -126,67 +104,8 @@ impl Wire {
 impl Part {
     /// What people read: its own name, or the one by which wires know it.
     pub fn name(&self) -> &str {
-        let name = match &self.content {
-            Content::Users(users) => &users.name,
-            Content::LoadBalancer(balancer) => &balancer.name,
-            Content::Service(service) => &service.name,
-            Content::Cache(cache) => &cache.name,
-            Content::Database(sql) => &sql.name,
-            Content::Ring(ring) => &ring.name,
-            Content::EventLog(log) => &log.name,
-            Content::Workers(workers) => &workers.name,
-            Content::ObjectStore(store) => &store.name,
-            Content::Cdn(cdn) => &cdn.name,
-            Content::Queue(queue) => &queue.name,
-            Content::SearchIndex(index) => &index.name,
-            Content::ThirdParty(provider) => &provider.name,
-            Content::Collectors(name) | Content::Readers(name) => name,
-        };
+        let name = self.content.section().name();
         if name.is_empty() { &self.key } else { name }
-    }
-}
-
-impl Content {
-    /// Its kind in scenario files and reports.
-    pub fn kind(&self) -> Kind {
-        match self {
-            Content::Users(_) => Kind::Users,
-            Content::Ring(_) => Kind::Ring,
-            Content::Database(_) => Kind::Database,
-            Content::Collectors(_) => Kind::Collectors,
-            Content::EventLog(_) => Kind::EventLog,
-            Content::Workers(_) => Kind::Workers,
-            Content::Readers(_) => Kind::Readers,
-            Content::ObjectStore(_) => Kind::ObjectStore,
-            Content::LoadBalancer(_) => Kind::LoadBalancer,
-            Content::Service(_) => Kind::Service,
-            Content::Cache(_) => Kind::Cache,
-            Content::Cdn(_) => Kind::Cdn,
-            Content::Queue(_) => Kind::Queue,
-            Content::SearchIndex(_) => Kind::SearchIndex,
-            Content::ThirdParty(_) => Kind::ThirdParty,
-        }
-    }
-
-    /// Parts are built in this order.
-    fn rank(&self) -> u8 {
-        match self {
-            Content::Users(_) => 0,
-            Content::Ring(_) => 1,
-            Content::Database(_) => 2,
-            Content::Collectors(_) => 3,
-            Content::EventLog(_) => 4,
-            Content::Workers(_) => 5,
-            Content::Readers(_) => 6,
-            Content::ObjectStore(_) => 7,
-            Content::LoadBalancer(_) => 8,
-            Content::Service(_) => 9,
-            Content::Cache(_) => 10,
-            Content::Cdn(_) => 11,
-            Content::Queue(_) => 12,
-            Content::SearchIndex(_) => 13,
-            Content::ThirdParty(_) => 14,
-        }
     }
 }
 
@@ -197,12 +116,13 @@ impl Design {
         let part = |(key, part): (&String, &PartSection)| Part {
             key: key.clone(),
             prefix: if drawn.plain_names { String::new() } else { format!("{key}-") },
-            content: content(part),
+            content: part.content(),
         };
+        let rank = |part: &Part| part.content.kind().spec().rank;
         let mut parts: Vec<Part> = Vec::new();
         for part in drawn.parts.iter().map(part) {
             // Parts of one kind stay in the order of their names.
-            parts.insert(parts.partition_point(|other| other.content.rank() <= part.content.rank()), part);
+            parts.insert(parts.partition_point(|other| rank(other) <= rank(&part)), part);
         }
         let place = |key: &str| parts.iter().position(|part| part.key == key);
         let wires = drawn.wires.iter().filter_map(|wire| {
@@ -268,6 +188,29 @@ impl Design {
     /// What the nodes of a part are called, and everybody who names one.
     pub fn node_name(&self, seat: Seat) -> String {
         format!("{}{}", self.parts[usize::from(seat.part)].prefix, seat.post.name())
+    }
+
+    /// The settings of a part.
+    pub(crate) fn section_of(&self, part: usize) -> &dyn Section {
+        match (&self.parts[part].content, self.service()) {
+            (Content::Collectors(_), Some(service)) => &service.collectors,
+            (Content::Readers(_), Some(service)) => &service.readers,
+            (content, _) => content.section(),
+        }
+    }
+
+    /// The machine that is billed for a node, and its disk where it has one of its own.
+    pub fn machine_of(&self, seat: Seat) -> Option<(&MachineSection, Option<&DiskSection>)> {
+        if matches!(seat.post, Post::Client(_) | Post::BackupStore | Post::ObjectStore | Post::Autoscaler) {
+            return None;
+        }
+        let host = self.section_of(usize::from(seat.part)).host_of(seat.post);
+        Some((host.machine?, host.disk))
+    }
+
+    /// How long the process of a node needs to start.
+    pub fn start_ms_of(&self, seat: Seat) -> f64 {
+        self.section_of(usize::from(seat.part)).host_of(seat.post).start_ms
     }
 
     /// Places of the parts that a part calls, in the order of its wires.
@@ -404,11 +347,6 @@ impl Design {
         self.counting.as_deref()
     }
 
-    /// Settings of the counting service, for its parts.
-    pub(super) fn counting(&self) -> &ServiceSection {
-        self.service().expect("parts of a counting service have its settings")
-    }
-
     /// Whether its rows are counters that replicas add to.
     pub fn has_counters(&self) -> bool {
         self.record_ring()
@@ -453,26 +391,6 @@ fn divided(clients: u32, shares: &[f64]) -> Vec<Range<u32>> {
         given = upto;
     }
     ranges
-}
-
-fn content(part: &PartSection) -> Content {
-    match part {
-        PartSection::Users(users) => Content::Users(users.clone()),
-        PartSection::LoadBalancer(balancer) => Content::LoadBalancer(Box::new(balancer.clone())),
-        PartSection::Service(service) => Content::Service(Box::new(service.clone())),
-        PartSection::Cache(cache) => Content::Cache(Box::new(cache.clone())),
-        PartSection::Database(sql) => Content::Database(sql.clone()),
-        PartSection::Ring(ring) => Content::Ring(ring.clone()),
-        PartSection::Collectors(collectors) => Content::Collectors(collectors.name.clone()),
-        PartSection::EventLog(log) => Content::EventLog(Box::new(log.clone())),
-        PartSection::Workers(workers) => Content::Workers(workers.clone()),
-        PartSection::Readers(readers) => Content::Readers(readers.name.clone()),
-        PartSection::ObjectStore(store) => Content::ObjectStore(Box::new(store.clone())),
-        PartSection::Cdn(cdn) => Content::Cdn(Box::new(cdn.clone())),
-        PartSection::Queue(queue) => Content::Queue(Box::new(queue.clone())),
-        PartSection::SearchIndex(index) => Content::SearchIndex(Box::new(index.clone())),
-        PartSection::ThirdParty(provider) => Content::ThirdParty(Box::new(provider.clone())),
-    }
 }
 
 /// The settings of a counting service, if all its parts are there.

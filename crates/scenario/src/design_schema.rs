@@ -4,15 +4,11 @@
 //! of it is the simplest that there is ([`simplest`](super::simplest)).
 
 use super::limits::*;
-use super::parts_schema::{CdnSection, QueueSection, SearchIndexSection, ThirdPartySection};
-use super::ring_schema::RingSection;
 use super::schema::{MachineSection, PlacementSection, SyncPolicy, lognormal};
-use super::service_schema::{
-    CollectorsSection, LogSection, ModelMode, ObjectStoreSection, ReadersSection, Stored, WorkersSection,
-};
-use super::sql_schema::{CircuitBreakerSection, RetriesSection, SqlSection};
+use super::service_schema::{ModelMode, Stored};
+use super::sql_schema::{CircuitBreakerSection, RetriesSection};
 use super::traffic_schema::{AutoscalingSection, RateLimitSection};
-use crate::kind::Kind;
+pub use crate::kind::variants::PartSection;
 use crate::meaning::{Meaning, Operations};
 use faultline_engine::Distribution;
 pub use faultline_front::settings::{Balancing, Caching, PublishAcks};
@@ -65,66 +61,6 @@ pub struct FrameSection {
     /// Names of parts.
     #[setting(required, range = entries(0, PARTS_MAX, "parts"))]
     pub parts: Vec<String>,
-}
-
-/// One part of a design.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
-#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
-#[serde(rename_all = "snake_case", deny_unknown_fields)]
-pub enum PartSection {
-    /// People, who ask for something.
-    Users(UsersSection),
-    /// Passes requests on to one of those behind it.
-    LoadBalancer(BalancerSection),
-    /// Processes without data of their own: they do the steps of a request.
-    Service(AppSection),
-    /// Memory that answers before a store has to.
-    Cache(CachePartSection),
-    /// MySQL: one server, unless more is said.
-    Database(Box<SqlSection>),
-    /// Equal nodes on a token ring: three with three copies, unless more is said.
-    Ring(Box<RingSection>),
-    /// What viewers report their views to.
-    Collectors(CollectorsSection),
-    /// Keeps views until they are counted.
-    EventLog(LogSection),
-    /// Count views.
-    Workers(Box<WorkersSection>),
-    /// Answer what was counted.
-    Readers(ReadersSection),
-    /// Keeps what is read seldom, and what workers put aside.
-    ObjectStore(ObjectStoreSection),
-    /// Caches near the users.
-    Cdn(CdnSection),
-    /// Keeps messages until a worker has done them.
-    Queue(QueueSection),
-    /// A copy of the rows that is made for finding them.
-    SearchIndex(SearchIndexSection),
-    /// A payment or mail provider.
-    ThirdParty(ThirdPartySection),
-}
-
-impl PartSection {
-    /// Its kind in scenario files and reports.
-    pub fn kind(&self) -> Kind {
-        match self {
-            PartSection::Users(_) => Kind::Users,
-            PartSection::LoadBalancer(_) => Kind::LoadBalancer,
-            PartSection::Service(_) => Kind::Service,
-            PartSection::Cache(_) => Kind::Cache,
-            PartSection::Database(_) => Kind::Database,
-            PartSection::Ring(_) => Kind::Ring,
-            PartSection::Collectors(_) => Kind::Collectors,
-            PartSection::EventLog(_) => Kind::EventLog,
-            PartSection::Workers(_) => Kind::Workers,
-            PartSection::Readers(_) => Kind::Readers,
-            PartSection::ObjectStore(_) => Kind::ObjectStore,
-            PartSection::Cdn(_) => Kind::Cdn,
-            PartSection::Queue(_) => Kind::Queue,
-            PartSection::SearchIndex(_) => Kind::SearchIndex,
-            PartSection::ThirdParty(_) => Kind::ThirdParty,
-        }
-    }
 }
 
 /// People. All parts of them divide the workload's clients.

@@ -208,19 +208,11 @@ impl FaultModel {
 
 /// Names of parts, nodes and roles. A role that stands for a kind of part is called as on the board.
 fn in_words(list: &[String]) -> String {
-    let kinds = [
-        (names::LOAD_BALANCER, PartKind::LoadBalancer),
-        (names::SERVICE, PartKind::Service),
-        (names::CACHE, PartKind::Cache),
-        (names::MYSQL, PartKind::Database),
-        (names::RING_NODE, PartKind::Ring),
-        (names::BROKER, PartKind::EventLog),
-        (names::WORKER, PartKind::Workers),
-        (names::EDGE, PartKind::Cdn),
-        (names::QUEUE, PartKind::Queue),
-        (names::THIRD_PARTY, PartKind::ThirdParty),
-    ];
-    let title = |name: &str| kinds.iter().find(|(role, _)| *role == name).map(|(_, kind)| kind.title());
+    let untitled = [names::CLIENT, names::COLLECTOR, names::READER, names::OBJECT_STORE, names::INDEX_NODE];
+    let title = |name: &str| {
+        let kind = PartKind::ALL.into_iter().find(|kind| kind.spec().role == name);
+        kind.filter(|_| !untitled.contains(&name)).map(PartKind::title)
+    };
     list.iter().map(|name| title(name).unwrap_or(name)).collect::<Vec<&str>>().join(", ")
 }
 

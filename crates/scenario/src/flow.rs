@@ -354,7 +354,7 @@ impl Design {
         let is_copy = |wire: &&Wire| match wire.meaning {
             Meaning::Derives | Meaning::Replicates | Meaning::Indexes => true,
             Meaning::Writes => !self.is_writer(wire.from),
-            _ => matches!(self.kind_of(wire.to), Kind::SearchIndex | Kind::ThirdParty),
+            _ => self.kind_of(wire.to).is_sink(),
         };
         self.wires.iter().filter(is_reached).filter(sends).filter(is_copy).collect()
     }

@@ -1,9 +1,9 @@
 //! What a wire does. Each has a usual meaning for the two parts that it joins, which depends on what else they are wired to.
 //!
-//! **To add a meaning of a wire.** Its variant, and its place in [`meanings`]; `usual_meanings.rs` says when a plain wire takes it. `flow.rs` follows
+//! **To add a meaning of a wire.** Its variant, and its place in `kind/table.rs`; `usual_meanings.rs` says when a plain wire takes it. `flow.rs` follows
 //! data along it, and `crates/cluster/src/building/front_settings.rs` or `consumer_settings.rs` tells the nodes. Test: `crates/report/tests/suite/architectures.rs`.
 
-use crate::kind::{Kind, is_basic};
+use crate::kind::Kind;
 use faultline_setting::Settings;
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
@@ -209,31 +209,6 @@ impl Meaning {
 
 /// What a wire between two kinds of part can mean; nothing if there can be no such wire.
 pub fn meanings(from: Kind, to: Kind) -> &'static [Meaning] {
-    use Kind::*;
-    use Meaning::*;
-    match (from, to) {
-        (Service, Service | LoadBalancer) => &[Asks, OwnData, Consults, Notifies],
-        (Service, Database | Ring | ObjectStore) => &[Asks, OwnData],
-        (Service, Cache) => &[Caches, Stores, Counts, Asks],
-        (Users | Service, EventLog | Queue) => &[Instead, Notifies],
-        (EventLog | Queue, Workers) => &[Reads],
-        (Service, SearchIndex) => &[Searches, Indexes],
-        (Service | Workers, ThirdParty) | (Workers, SearchIndex) => &[Notifies],
-        (Workers, EventLog | Queue) => &[Reads, Notifies, Instead, Requeues],
-        (Workers, Database | Ring) => &[Writes, Derives, Consults],
-        (Workers, ObjectStore) => &[Writes, Derives, Consults, Archives],
-        (Workers, Service | LoadBalancer) => &[Writes, Derives, Consults, Requeues],
-        (Workers, Cache) => &[Invalidates, Writes, Derives, Deduplicates, Consults],
-        (Workers | Database, Cdn) | (Database, Cache) => &[Invalidates],
-        (Database, EventLog | Queue | SearchIndex) => &[Captures],
-        (Database, Database | Ring | ObjectStore) => &[Replicates],
-        (LoadBalancer, Cache) => &[Counts],
-        (Cache, Database | Ring) => &[WritesBehind, ReadsThrough],
-        (Cache, ObjectStore) => &[ReadsThrough],
-        (Users, Cdn)
-        | (Cdn, LoadBalancer | Service | ObjectStore | Readers)
-        | (LoadBalancer, LoadBalancer) => &[Asks],
-        _ if is_basic(from, to) => &[Asks],
-        _ => &[],
-    }
+    let mut wires = to.spec().wires_from.iter();
+    wires.find(|(tails, _)| tails.contains(&from)).map_or(&[], |(_, meanings)| meanings)
 }

@@ -26,6 +26,7 @@
 //! a stretch of the picture; its tokens lie anywhere.
 
 use super::design::{Content, Design};
+use super::kind::Kind;
 use super::schema::WorkloadSection;
 
 /// Role names, as selectors and frames use them.
@@ -51,7 +52,7 @@ pub const THIRD_PARTY: &str = "third-party";
 pub const CONNECTOR: &str = "connector";
 pub const AUTOSCALER: &str = "autoscaler";
 
-/// Every role there is.
+/// The roles that have a variant of [`Post`] to themselves. [`roles`] adds those of [`Post::Node`].
 pub const ROLES: [&str; 21] = [
     CLIENT,
     LOAD_BALANCER,
@@ -76,8 +77,11 @@ pub const ROLES: [&str; 21] = [
     AUTOSCALER,
 ];
 
-/// The HTTP proxies of an event log that users call. With two, one can fail.
-const INGEST_PROXIES: u32 = 2;
+/// Every role there is.
+pub fn roles() -> Vec<&'static str> {
+    let of_kinds = Kind::ALL.into_iter().map(|kind| kind.spec().role);
+    ROLES.into_iter().chain(of_kinds.filter(|role| !ROLES.contains(role))).collect()
+}
 
 /// Whether nodes of a role have machines that can crash or be slow. Others can only be cut off.
 pub fn role_has_machine(role: &str) -> bool {
@@ -137,6 +141,8 @@ pub enum Post {
     /// It reads the binlog of its database.
     Connector,
     Autoscaler,
+    /// One of the equal nodes of a part that needs no variant of its own. The table of kinds has its role.
+    Node(Kind, u32),
 }
 
 impl Post {
@@ -161,6 +167,7 @@ impl Post {
             Post::Cache(number) => format!("cache-{number}"),
             Post::Edge(number) => format!("edge-{number}"),
             Post::IndexNode(number) => format!("index-{number}"),
+            Post::Node(_, number) => format!("{}-{number}", self.role()),
             Post::Queue | Post::ThirdParty | Post::Connector | Post::Autoscaler => self.role().to_string(),
         }
     }
@@ -180,6 +187,7 @@ impl Post {
             | Post::Service(number)
             | Post::Edge(number)
             | Post::IndexNode(number)
+            | Post::Node(_, number)
             | Post::Cache(number) => (None, number),
             Post::BackupStore
             | Post::ObjectStore
@@ -214,6 +222,7 @@ impl Post {
             Post::ThirdParty => THIRD_PARTY,
             Post::Connector => CONNECTOR,
             Post::Autoscaler => AUTOSCALER,
+            Post::Node(kind, _) => kind.spec().role,
         }
     }
 
@@ -229,55 +238,11 @@ pub fn seats(design: &Design, workload: &WorkloadSection) -> Vec<Seat> {
     let mut seats = Vec::new();
     let mut clients = design.clients(workload).into_iter();
     for (part, content) in design.parts.iter().map(|part| &part.content).enumerate() {
-        let mut add = |post| seats.push(Seat { part: part as u8, post });
-        match content {
-            Content::Users(_) => clients.next().into_iter().flatten().map(Post::Client).for_each(add),
-            Content::Ring(ring) => (1..=ring.nodes + ring.spares).map(Post::RingNode).for_each(add),
-            Content::Database(sql) => {
-                (1..=sql.query_proxies).map(Post::QueryProxy).for_each(&mut add);
-                (1..=sql.config_nodes_in_effect()).map(Post::Config).for_each(&mut add);
-                sql.backups.iter().map(|_| Post::BackupStore).for_each(&mut add);
-                for shard in 1..=sql.shard_count_in_all() {
-                    let proxies =
-                        (1..=sql.proxies_per_shard()).map(|member| Post::ShardProxy { shard, member });
-                    proxies.for_each(&mut add);
-                    let servers = (1..=sql.replicas + 1).map(|member| Post::Mysql { shard, member });
-                    servers.for_each(&mut add);
-                }
-                design.has_connector(part).then_some(Post::Connector).into_iter().for_each(add);
-            }
-            Content::Collectors(_) => {
-                (1..=design.counting().collectors.nodes).map(Post::Collector).for_each(add)
-            }
-            Content::EventLog(log) => {
-                let proxies = if design.has_ingest_proxies(part) { INGEST_PROXIES } else { 0 };
-                (1..=log.brokers).map(Post::Broker).chain((1..=proxies).map(Post::Service)).for_each(add);
-            }
-            Content::Workers(workers) => {
-                // Checkpoints need a place, also if none is drawn.
-                let store =
-                    (design.adds_up(part) && design.archive_of(part).is_none()).then_some(Post::ObjectStore);
-                (1..=workers.nodes + workers.spares).map(Post::Worker).chain(store).for_each(add);
-            }
-            Content::Readers(_) => (1..=design.counting().readers.nodes).map(Post::Reader).for_each(add),
-            Content::ObjectStore(_) => add(Post::ObjectStore),
-            Content::LoadBalancer(balancer) => (1..=balancer.nodes).map(Post::LoadBalancer).for_each(add),
-            Content::Service(service) => {
-                let most = service.autoscaling.as_ref().map_or(0, |scaling| scaling.nodes_max);
-                (1..=service.nodes.max(most))
-                    .map(Post::Service)
-                    .chain((most > 0).then_some(Post::Autoscaler))
-                    .for_each(add);
-            }
-            Content::Cache(cache) => {
-                let copies = 1 + u32::from(cache.replica && design.is_store(part));
-                (1..=cache.nodes * copies).map(Post::Cache).for_each(add);
-            }
-            Content::Cdn(cdn) => (1..=cdn.nodes).map(Post::Edge).for_each(add),
-            Content::Queue(_) => add(Post::Queue),
-            Content::SearchIndex(index) => (1..=index.nodes).map(Post::IndexNode).for_each(add),
-            Content::ThirdParty(_) => add(Post::ThirdParty),
-        }
+        let posts = match content {
+            Content::Users(_) => clients.next().into_iter().flatten().map(Post::Client).collect(),
+            _ => design.section_of(part).posts(design, part),
+        };
+        seats.extend(posts.into_iter().map(|post| Seat { part: part as u8, post }));
     }
     seats
 }

@@ -1,7 +1,7 @@
 //! In which group the panel shows a setting, and in which order. A group is named for what its settings are for.
 //!
 //! A path stands for itself and for all that is in it and not named elsewhere. What is named nowhere stands
-//! behind its neighbour in the format, so that a new setting needs no line here.
+//! behind its neighbour in the format, so that a new setting needs no line here. Neither does a new kind of part: its settings form one group.
 
 /// Kind of cluster, group, settings. An empty kind is what all clusters share.
 pub const PARTS: &[(&str, &str, &[&str])] = &[

@@ -13,13 +13,14 @@
 //!
 //! Which part of a cluster a control stands under, and in which order, says [`PARTS`].
 
-use super::schema::{
-    AppSection, BalancerSection, CachePartSection, CdnSection, QueueSection, RingSection, Scenario,
-    SearchIndexSection, ServiceSection, SqlSection, ThirdPartySection, UsersSection,
-};
+use super::kind::Kind as PartKind;
+use super::schema::{RingSection, Scenario, ServiceSection, SqlSection};
 use super::switch_parts::PARTS;
 use faultline_setting::{Content, Field, Kind, Limits, Settings, Shape, Type, Words};
 use serde_json::{Map, Value, json};
+
+/// The group of all settings of a kind of part that [`PARTS`] does not name.
+const ONLY_GROUP: &str = "Settings";
 
 /// The text of the file.
 pub fn switches_file() -> String {
@@ -65,27 +66,25 @@ fn switches() -> Vec<Control> {
         ("gossip_ring", RingSection::described()),
         ("", Scenario::described()),
         ("service", ServiceSection::described()),
-        ("users", UsersSection::described()),
-        ("load_balancer", BalancerSection::described()),
-        ("service_part", AppSection::described()),
-        ("cache", CachePartSection::described()),
-        ("cdn", CdnSection::described()),
-        ("queue", QueueSection::described()),
-        ("search_index", SearchIndexSection::described()),
-        ("third_party", ThirdPartySection::described()),
     ];
+    // The settings of databases, rings and the counting service's parts are among those above.
+    let is_above =
+        |kind: &PartKind| matches!(kind, PartKind::Database | PartKind::Ring) || kind.is_counting();
+    let others = PartKind::ALL.into_iter().filter(|kind| !is_above(kind));
     let mut placed = Vec::new();
-    for (cluster, of) in sections {
+    for (cluster, of) in sections.into_iter().chain(others.map(|kind| (kind.settings(), kind.described()))) {
         let mut controls = Vec::new();
         let section = Section { cluster, ..Section::default() };
         for field in fields(&of).iter().filter(|field| !(cluster == "service" && field.words.apart)) {
             section.controls(field, &mut controls);
         }
         // What is named nowhere stands behind its neighbour.
-        let mut place = (0, 0);
+        let has_groups = PARTS.iter().any(|(of, _, _)| *of == cluster);
+        let mut place = (if has_groups { 0 } else { PARTS.len() }, 0);
         for control in controls {
             place = place_of(cluster, &control.path).unwrap_or(place);
-            placed.push((place, Control { part: PARTS[place.0].1, ..control }));
+            let part = PARTS.get(place.0).map_or(ONLY_GROUP, |(_, group, _)| group);
+            placed.push((place, Control { part, ..control }));
         }
     }
     placed.sort_by_key(|(place, _)| *place);

@@ -273,7 +273,7 @@ fn not_spared(model: &FaultModel, design: &Design, directory: &Directory) -> Res
     let all = 0..directory.seats.len();
     // A role may be missing: a challenge names roles before anybody has drawn a design.
     let mut known: Vec<&str> =
-        all.clone().flat_map(names_of).chain(faultline_scenario::names::ROLES).collect();
+        all.clone().flat_map(names_of).chain(faultline_scenario::names::roles()).collect();
     if let Some(name) = model.only.iter().chain(&model.spare).find(|name| !known.contains(&name.as_str())) {
         known.sort_unstable();
         known.dedup();

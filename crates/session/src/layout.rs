@@ -244,6 +244,7 @@ fn label(database: Option<usize>, map: Option<&ShardMap>, seat: Seat) -> String 
         Post::ThirdParty => "API".to_string(),
         Post::Connector => "CDC".to_string(),
         Post::Autoscaler => "AS".to_string(),
+        Post::Node(_, number) => format!("{:.1}{number}", seat.role().to_uppercase()),
     }
 }
 

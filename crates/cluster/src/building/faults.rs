@@ -29,6 +29,8 @@ pub(super) fn faults_of(post: Post) -> &'static [Fault] {
         Post::IndexNode(_) => faultline_front::search_index::IndexNode::FAULTS,
         Post::ThirdParty => faultline_front::third_party::ThirdParty::FAULTS,
         Post::Autoscaler => faultline_front::autoscaler::Autoscaler::FAULTS,
+        // Only the faults of every machine apply, unless an arm above names the kind.
+        Post::Node(..) => &[],
     }
 }
 

@@ -10,7 +10,7 @@ use faultline_report::run_report::RunReport;
 use faultline_report::service::ServiceReport;
 use faultline_report::table;
 use faultline_scenario::fault::FaultSpec;
-use faultline_scenario::names::{BACKUP_STORE, CLIENT, ROLES};
+use faultline_scenario::names::{BACKUP_STORE, CLIENT, roles};
 use faultline_scenario::prices::PriceSheet;
 use faultline_scenario::schema::EffortSection;
 use faultline_session::Session;
@@ -307,7 +307,7 @@ fn what_is_said_of_effort_names_every_role_and_every_incident_and_the_usual_weig
         entries.iter().map(|entry| entry[field].as_str().expect("text").to_string()).collect()
     };
     let described = names("technologies", "role");
-    for role in ROLES {
+    for role in roles() {
         assert!(described.iter().any(|other| other == role), "what technology is {role}?");
     }
     let weights = serde_json::to_value(EffortSection::default()).expect("serialises");

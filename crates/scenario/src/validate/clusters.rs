@@ -82,7 +82,7 @@ fn placement(path: &str, scenario: &Scenario, design: &Design, nodes: &[(String,
         let is_off = |role: &str| role == names::CONFIG && design.databases().any(|(_, sql)| sql.has_raft());
         let has = |role: &str| nodes.iter().any(|(_, own)| *own == role);
         if let Some(role) = place.roles.iter().find(|role| !has(role) && !is_off(role)) {
-            let possible = names::ROLES.into_iter().filter(|role| has(role)).map(str::to_string).collect();
+            let possible = names::roles().into_iter().filter(|role| has(role)).map(str::to_string).collect();
             return Err(ScenarioError::unknown(at("roles"), "role", role, possible));
         }
     }

@@ -26,14 +26,13 @@ pub(super) fn check(path: &str, scenario: &Scenario, design: &DesignSection, pri
         match part {
             PartSection::Database(sql) => database(&at, sql, prices)?,
             PartSection::Ring(ring) => gossip_ring::check(&at, scenario, ring, prices)?,
-            PartSection::LoadBalancer(balancer) => {
-                machine(&format!("{at}.machine"), &balancer.machine, prices)?
+            // `service.rs` checks their machines.
+            _ if part.kind().is_counting() => {}
+            _ => {
+                if let Some(own) = part.section().host().machine {
+                    machine(&format!("{at}.machine"), own, prices)?;
+                }
             }
-            PartSection::Service(service) => machine(&format!("{at}.machine"), &service.machine, prices)?,
-            PartSection::Cache(cache) => machine(&format!("{at}.machine"), &cache.machine, prices)?,
-            PartSection::Queue(queue) => machine(&format!("{at}.machine"), &queue.machine, prices)?,
-            PartSection::SearchIndex(index) => machine(&format!("{at}.machine"), &index.machine, prices)?,
-            _ => {}
         }
     }
     counting(path, design)?;
@@ -149,28 +148,10 @@ fn wires(path: &str, scenario: &Scenario, design: &DesignSection) -> Checked {
 /// What would be right, if one part may not call another.
 fn who_is_called(from: &PartSection, to: &PartSection) -> Option<&'static str> {
     let right = match from.kind() {
-        Kind::Users => "users call a CDN, a load balancer, a service, a store, a queue or an event log",
-        Kind::Cdn => "a CDN calls a load balancer, a service, an object store or readers",
-        Kind::LoadBalancer => "a load balancer calls services",
-        Kind::Service => {
-            "a service calls caches, stores, logs, queues, search indexes, providers and other services"
-        }
-        Kind::Cache => "a cache calls only the store whose rows it keeps; wire the service to the cache",
         Kind::Database if may_call(to.kind(), Kind::Database) => {
             "a database calls nobody; draw the wire the other way"
         }
-        Kind::Database => {
-            "a database sends its writes only to a log, a queue, a search index, a cache, a CDN or another store"
-        }
-        Kind::Collectors => "collectors write to the event log",
-        Kind::Workers => "workers read a log or a queue, and write to what stands behind them",
-        Kind::Readers => "readers call a store and the object store",
-        Kind::Ring => "a ring is only called; draw the wire the other way",
-        Kind::EventLog => "an event log gives its events only to workers; draw the wire the other way",
-        Kind::Queue => "a queue gives its messages only to workers; draw the wire the other way",
-        Kind::ObjectStore => "an object store is only called; draw the wire the other way",
-        Kind::SearchIndex => "a search index is only called; draw the wire the other way",
-        Kind::ThirdParty => "a provider is only called; draw the wire the other way",
+        kind => kind.spec().wire_hint,
     };
     let is_turned = may_call(to.kind(), from.kind());
     let right = if right.ends_with("the other way") && !is_turned {

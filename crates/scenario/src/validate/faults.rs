@@ -154,7 +154,7 @@ impl Known<'_> {
         let (clients, mut nodes): (Vec<String>, Vec<String>) =
             nodes.into_iter().partition(|name| is_client(name));
         nodes.extend(clients);
-        let roles = names::ROLES.into_iter().filter(|role| found_roles.contains(role)).collect();
+        let roles = names::roles().into_iter().filter(|role| found_roles.contains(role)).collect();
         Known { zones: &scenario.zones, regions: &scenario.regions, designs, clusters, roles, nodes }
     }
 
@@ -193,7 +193,7 @@ impl Known<'_> {
             "roles",
             &selector.roles,
             "role",
-            |name| self.roles.contains(&name) || self.is_drawn() && names::ROLES.contains(&name),
+            |name| self.roles.contains(&name) || self.is_drawn() && names::roles().contains(&name),
             || self.roles.iter().map(|role| role.to_string()).collect(),
         )?;
         let parts = || self.designs.iter().flat_map(|design| &design.parts).map(|part| &part.key);

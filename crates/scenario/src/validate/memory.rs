@@ -1,7 +1,8 @@
 //! Refuses a run whose rows would not fit into memory, before it begins.
 
 use super::Checked;
-use crate::design::{Content, Design};
+use crate::design::Design;
+use crate::kind::section::RowLoad;
 use crate::limits::ROWS_HELD_MAX;
 use crate::{Scenario, ScenarioError};
 
@@ -10,19 +11,11 @@ pub fn check(scenario: &Scenario) -> Checked {
     let asked = workload.rate_per_s * scenario.duration_ms / 1e3;
     let keys = f64::from(workload.keys);
     let (written, read) = ((asked * (1.0 - workload.reads)).min(keys), asked.min(keys));
+    let load = RowLoad { written, read, regions: scenario.regions.len() };
     let mut rows = 0.0;
     for cluster in &scenario.clusters {
         for part in &Design::of(cluster).parts {
-            rows += match &part.content {
-                Content::Database(sql) => {
-                    written * f64::from(sql.replicas + 1) + read * f64::from(sql.proxies_per_shard())
-                }
-                Content::Ring(ring) => written * f64::from(ring.copies_max(scenario.regions.len())),
-                Content::Cache(_) => read,
-                Content::Cdn(cdn) => read.min(f64::from(cdn.entries)) * f64::from(cdn.nodes),
-                Content::SearchIndex(_) => written,
-                _ => 0.0,
-            };
+            rows += part.content.section().rows_held(load);
         }
     }
     if rows as u64 <= ROWS_HELD_MAX {

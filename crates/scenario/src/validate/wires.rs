@@ -23,7 +23,7 @@ pub(super) fn check(index: usize, design: &Design, scenario: &Scenario) -> Check
         let wrong = |problem: &str| Err(ScenarioError::wrong(part_path(index, design, part), problem));
         let kind = design.kind_of(part);
         let is = if matches!(kind, Kind::Workers | Kind::Users) { "are" } else { "is" };
-        if design.service().is_some() && matches!(kind, Kind::Queue | Kind::SearchIndex | Kind::ThirdParty) {
+        if design.service().is_some() && (kind == Kind::Queue || kind.is_sink()) {
             return wrong("has no work beside a counting service: give it a design of its own");
         }
         let further = |part: usize| design.downstream(part);

@@ -1,0 +1,90 @@
+//! The macro that declares `Kind`, `PartSection` and `Content` from one list, so that the three cannot drift apart.
+
+/// Takes `PartSection` with an addition behind each variant: `Queue(QueueSection) => Content(Box<QueueSection>), QUEUE;`.
+///
+/// `Content(…)` is the payload of the variant of `Content`. With `Content(String) = name`, the payload is that field of the section.
+/// The constant is the kind's `Spec`.
+macro_rules! kinds {
+    (
+        $(#[$($attribute:tt)*])*
+        pub enum PartSection {$(
+            $(#[$($doc:tt)*])*
+            $kind:ident($($section:tt)+) => Content($content:ty) $(= $field:ident)?, $spec:ident;
+        )+}
+    ) => {
+        /// A kind of part.
+        #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+        pub enum Kind {
+            $($(#[$($doc)*])* $kind,)+
+        }
+
+        $(#[$($attribute)*])*
+        pub enum PartSection {
+            $($(#[$($doc)*])* $kind($($section)+),)+
+        }
+
+        /// What a part is. Collectors and readers have only their names here; their settings are among those of the counting service.
+        #[derive(Clone, Debug, PartialEq)]
+        pub enum Content {
+            $($(#[$($doc)*])* $kind($content),)+
+        }
+
+        impl Kind {
+            /// Every kind, in the order of the palette.
+            pub const ALL: [Kind; [$(Kind::$kind),+].len()] = [$(Kind::$kind),+];
+
+            /// Its row of the table.
+            pub fn spec(self) -> &'static Spec {
+                match self {
+                    $(Kind::$kind => &$spec,)+
+                }
+            }
+
+            /// The settings of its section.
+            #[cfg(not(target_arch = "wasm32"))]
+            pub(crate) fn described(self) -> faultline_setting::Type {
+                match self {
+                    $(Kind::$kind => <$($section)+ as Settings>::described(),)+
+                }
+            }
+        }
+
+        impl PartSection {
+            /// Its kind in scenario files and reports.
+            pub fn kind(&self) -> Kind {
+                match self {
+                    $(PartSection::$kind(_) => Kind::$kind,)+
+                }
+            }
+
+            pub(crate) fn section(&self) -> &dyn Section {
+                match self {
+                    $(PartSection::$kind(section) => section.as_section(),)+
+                }
+            }
+
+            pub(crate) fn content(&self) -> Content {
+                match self {
+                    $(PartSection::$kind(section) => Content::$kind(section$(.$field)?.clone().into()),)+
+                }
+            }
+        }
+
+        impl Content {
+            /// Its kind in scenario files and reports.
+            pub fn kind(&self) -> Kind {
+                match self {
+                    $(Content::$kind(_) => Kind::$kind,)+
+                }
+            }
+
+            pub(crate) fn section(&self) -> &dyn Section {
+                match self {
+                    $(Content::$kind(section) => section.as_section(),)+
+                }
+            }
+        }
+    };
+}
+
+pub(super) use kinds;

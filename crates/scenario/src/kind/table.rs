@@ -1,0 +1,381 @@
+//! The table of the kinds of part: one line in the list, and one [`Spec`], for each.
+//!
+//! `CONTRIBUTING.md` has the recipe for a new part.
+
+use super::declare::kinds;
+use super::section::Section;
+use super::spec::{Class, Count, Shape, Spec};
+use crate::meaning::Meaning::*;
+use crate::names;
+use crate::schema::*;
+use Kind::*;
+use faultline_setting::Settings;
+use faultline_texts::text;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+// The doc comments are the descriptions in the JSON Schema.
+kinds! {
+    /// One part of a design.
+    #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+    #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
+    #[serde(rename_all = "snake_case", deny_unknown_fields)]
+    pub enum PartSection {
+        /// People, who ask for something.
+        Users(UsersSection) => Content(UsersSection), USERS;
+        /// Passes requests on to one of those behind it.
+        LoadBalancer(BalancerSection) => Content(Box<BalancerSection>), LOAD_BALANCER;
+        /// Processes without data of their own: they do the steps of a request.
+        Service(AppSection) => Content(Box<AppSection>), SERVICE;
+        /// Memory that answers before a store has to.
+        Cache(CachePartSection) => Content(Box<CachePartSection>), CACHE;
+        /// MySQL: one server, unless more is said.
+        Database(Box<SqlSection>) => Content(Box<SqlSection>), DATABASE;
+        /// Equal nodes on a token ring: three with three copies, unless more is said.
+        Ring(Box<RingSection>) => Content(Box<RingSection>), RING;
+        /// What viewers report their views to.
+        Collectors(CollectorsSection) => Content(String) = name, COLLECTORS;
+        /// Keeps views until they are counted.
+        EventLog(LogSection) => Content(Box<LogSection>), EVENT_LOG;
+        /// Count views.
+        Workers(Box<WorkersSection>) => Content(Box<WorkersSection>), WORKERS;
+        /// Answer what was counted.
+        Readers(ReadersSection) => Content(String) = name, READERS;
+        /// Keeps what is read seldom, and what workers put aside.
+        ObjectStore(ObjectStoreSection) => Content(Box<ObjectStoreSection>), OBJECT_STORE;
+        /// Caches near the users.
+        Cdn(CdnSection) => Content(Box<CdnSection>), CDN;
+        /// Keeps messages until a worker has done them.
+        Queue(QueueSection) => Content(Box<QueueSection>), QUEUE;
+        /// A copy of the rows that is made for finding them.
+        SearchIndex(SearchIndexSection) => Content(Box<SearchIndexSection>), SEARCH_INDEX;
+        /// A payment or mail provider.
+        ThirdParty(ThirdPartySection) => Content(Box<ThirdPartySection>), THIRD_PARTY;
+    }
+}
+
+const NODES: Count = Count { field: "nodes", least: 1, most: 64, usual: 1, copies: None };
+
+const USERS: Spec = Spec {
+    name: "users",
+    key: "people",
+    role: names::CLIENT,
+    rank: 0,
+    title: || text!("board.users"),
+    about: || text!("board.about-users"),
+    icon: "M11 4a4 4 0 1 0 0 8a4 4 0 1 0 0 -8M4 21q0 -8 7 -8t7 8M20 5a4 4 0 0 1 0 7M22 14q5 1 5 7",
+    shape: Shape::People,
+    class: Class::Router,
+    main_settings: &["workload.keys", "workload.timeout_ms"],
+    wire_hint: "users call a CDN, a load balancer, a service, a store, a queue or an event log",
+    wire_refusal: |_| text!("board.no-wire-users-inside").to_string(),
+    ..Spec::DEFAULT
+};
+
+const LOAD_BALANCER: Spec = Spec {
+    name: "load_balancer",
+    key: "balancer",
+    role: names::LOAD_BALANCER,
+    rank: 8,
+    title: || text!("board.load-balancer"),
+    about: || text!("board.about-load-balancer"),
+    icon: "M3 12H25M11 12L25 4M11 12L25 20M11 8.5a3.5 3.5 0 1 0 0 7a3.5 3.5 0 1 0 0 -7",
+    class: Class::Router,
+    count: Some(Count { most: 16, ..NODES }),
+    at_first: || json!({ "health_check": { "interval_ms": 2000, "fall": 3, "rise": 2 } }),
+    main_settings: &[
+        "balancing",
+        "health_check",
+        "health_check.interval_ms",
+        "health_check.fall",
+        "timeout_ms",
+        "max_fails",
+        "machine",
+    ],
+    wires_from: &[
+        (&[Users, LoadBalancer, Cdn], &[Asks]),
+        (&[Service], &[Asks, OwnData, Consults, Notifies]),
+        (&[Workers], &[Writes, Derives, Consults, Requeues]),
+    ],
+    wire_hint: "a load balancer calls services",
+    wire_refusal: |_| text!("board.no-wire-balancer").to_string(),
+    products: &["envoy", "traefik", "caddy", "alb", "elb"],
+    ..Spec::DEFAULT
+};
+
+const SERVICE: Spec = Spec {
+    name: "service",
+    // In the list of switches, `service` is the counting service.
+    settings: Some("service_part"),
+    key: "app",
+    role: names::SERVICE,
+    rank: 9,
+    title: || text!("board.service"),
+    about: || text!("board.about-service"),
+    icon: "M9 3H21Q25 3 25 7V17Q25 21 21 21H9Q5 21 5 17V7Q5 3 9 3ZM10 9H20M10 14H16",
+    count: Some(NODES),
+    main_settings: &["timeout_ms", "pool_size", "retries", "circuit_breaker", "machine"],
+    wires_from: &[
+        (&[Users, LoadBalancer, Cdn], &[Asks]),
+        (&[Service], &[Asks, OwnData, Consults, Notifies]),
+        (&[Workers], &[Writes, Derives, Consults, Requeues]),
+    ],
+    wire_hint: "a service calls caches, stores, logs, queues, search indexes, providers and other services",
+    wire_refusal: |_| text!("board.no-wire-service").to_string(),
+    products: &["spring", "springboot", "django", "rails", "express", "nodejs"],
+    ..Spec::DEFAULT
+};
+
+const CACHE: Spec = Spec {
+    name: "cache",
+    key: "memory",
+    role: names::CACHE,
+    rank: 10,
+    title: || text!("board.cache"),
+    about: || text!("board.about-cache"),
+    icon: "M17 2L8 13H15L13 22L22 10H15Z",
+    shape: Shape::Store,
+    is_sharded: true,
+    count: Some(NODES),
+    main_settings: &["entries", "ttl_ms", "machine"],
+    wires_from: &[
+        (&[LoadBalancer], &[Counts]),
+        (&[Service], &[Caches, Stores, Counts, Asks]),
+        (&[Database], &[Invalidates]),
+        (&[Workers], &[Invalidates, Writes, Derives, Deduplicates, Consults]),
+    ],
+    wire_hint: "a cache calls only the store whose rows it keeps; wire the service to the cache",
+    wire_refusal: |_| text!("board.no-wire-cache").to_string(),
+    products: &["valkey", "elasticache"],
+    ..Spec::DEFAULT
+};
+
+const DATABASE: Spec = Spec {
+    name: "database",
+    settings: Some("sharded_sql"),
+    key: "db",
+    role: names::MYSQL,
+    rank: 2,
+    title: || text!("board.database"),
+    about: || text!("board.about-database"),
+    icon: "M6 5V19C6 21 10 22 15 22S24 21 24 19V5M6 5C6 1 24 1 24 5S6 9 6 5",
+    shape: Shape::Store,
+    class: Class::Store,
+    count: Some(Count { field: "replicas", least: 0, most: 5, usual: 0, copies: None }),
+    main_settings: &["shards", "replication", "config_nodes", "reads", "mysql_machine"],
+    wires_from: &[
+        (&[Users, Readers], &[Asks]),
+        (&[Service], &[Asks, OwnData]),
+        (&[Cache], &[WritesBehind, ReadsThrough]),
+        (&[Database], &[Replicates]),
+        (&[Workers], &[Writes, Derives, Consults]),
+    ],
+    wire_hint: "a database sends its writes only to a log, a queue, a search index, a cache, a CDN or another store",
+    wire_refusal: |_| text!("board.no-wire-database").to_string(),
+    products: &[
+        "postgres",
+        "postgresql",
+        "mariadb",
+        "aurora",
+        "rds",
+        "sqlite",
+        "sqlserver",
+        "oracle",
+        "mongo",
+        "mongodb",
+    ],
+    ..Spec::DEFAULT
+};
+
+const RING: Spec = Spec {
+    name: "ring",
+    settings: Some("gossip_ring"),
+    key: "ring",
+    role: names::RING_NODE,
+    rank: 1,
+    title: || text!("board.ring"),
+    about: || text!("board.about-ring"),
+    icon: "M15 3.5a8.5 8.5 0 1 0 0 17a8.5 8.5 0 1 0 0 -17M15 1.5V5.5M21 15.5L24 17.5M9 15.5L6 17.5",
+    shape: Shape::Store,
+    class: Class::Store,
+    count: Some(Count { most: 1_000, usual: 3, copies: Some(("n", 3)), ..NODES }),
+    main_settings: &["n", "r", "w", "versions", "machine"],
+    wires_from: &[
+        (&[Users, Readers], &[Asks]),
+        (&[Service], &[Asks, OwnData]),
+        (&[Cache], &[WritesBehind, ReadsThrough]),
+        (&[Database], &[Replicates]),
+        (&[Workers], &[Writes, Derives, Consults]),
+    ],
+    wire_hint: "a ring is only called; draw the wire the other way",
+    products: &["dynamo", "scylla", "voldemort"],
+    ..Spec::DEFAULT
+};
+
+const COLLECTORS: Spec = Spec {
+    name: "collectors",
+    key: "collectors",
+    role: names::COLLECTOR,
+    rank: 3,
+    title: || text!("board.collectors"),
+    about: || text!("board.about-counting"),
+    icon: "M5 21V13H10V21M13 21V8H18V21M21 21V3H26V21",
+    count: Some(Count { usual: 2, ..NODES }),
+    main_settings: &["acks", "batch_views"],
+    wires_from: &[(&[Users], &[Asks])],
+    wire_hint: "collectors write to the event log",
+    wire_refusal: |_| text!("board.no-wire-collectors").to_string(),
+    ..Spec::DEFAULT
+};
+
+const EVENT_LOG: Spec = Spec {
+    name: "event_log",
+    key: "log",
+    role: names::BROKER,
+    rank: 4,
+    title: || text!("board.event-log"),
+    about: || text!("board.about-event-log"),
+    icon: "M3 7H27V17H3ZM9 7V17M15 7V17M21 7V17",
+    shape: Shape::Channel,
+    class: Class::Channel,
+    count: Some(Count { field: "brokers", most: 32, usual: 3, copies: Some(("replication", 3)), ..NODES }),
+    main_settings: &["partitions", "replication", "in_sync", "in_sync.min_replicas", "sync"],
+    wires_from: &[
+        (&[Users, Service], &[Instead, Notifies]),
+        (&[Database], &[Captures]),
+        (&[Collectors], &[Asks]),
+        (&[Workers], &[Reads, Notifies, Instead, Requeues]),
+    ],
+    wire_hint: "an event log gives its events only to workers; draw the wire the other way",
+    wire_refusal: |part| text!("board.no-wire-channel", part),
+    products: &["kinesis", "pulsar", "nats", "pubsub"],
+    ..Spec::DEFAULT
+};
+
+const WORKERS: Spec = Spec {
+    name: "workers",
+    key: "workers",
+    role: names::WORKER,
+    rank: 5,
+    title: || text!("board.workers"),
+    about: || text!("board.about-workers"),
+    icon: "M4 8H15L11 4M15 8L11 12M26 16H15L19 12M15 16L19 20",
+    count: Some(Count { usual: 4, ..NODES }),
+    main_settings: &["task", "delivery", "checkpoint_ms", "trigger", "window_ms"],
+    wires_from: &[(&[EventLog, Queue], &[Reads])],
+    wire_hint: "workers read a log or a queue, and write to what stands behind them",
+    wire_refusal: |_| text!("board.no-wire-workers").to_string(),
+    ..Spec::DEFAULT
+};
+
+const READERS: Spec = Spec {
+    name: "readers",
+    key: "readers",
+    role: names::READER,
+    rank: 6,
+    title: || text!("board.readers"),
+    about: || text!("board.about-counting"),
+    icon: "M5 21V13H10V21M13 21V8H18V21M21 21V3H26V21",
+    count: Some(Count { usual: 2, ..NODES }),
+    main_settings: &["cache_ttl_ms"],
+    wires_from: &[(&[Users, Cdn], &[Asks])],
+    wire_hint: "readers call a store and the object store",
+    wire_refusal: |_| text!("board.no-wire-readers").to_string(),
+    ..Spec::DEFAULT
+};
+
+const OBJECT_STORE: Spec = Spec {
+    name: "object_store",
+    key: "objects",
+    role: names::OBJECT_STORE,
+    rank: 7,
+    title: || text!("board.object-store"),
+    about: || text!("board.about-object-store"),
+    icon: "M5 5H25L22 21H8ZM5 5Q15 10 25 5",
+    shape: Shape::Store,
+    wires_from: &[
+        (&[Users, Readers, Cdn], &[Asks]),
+        (&[Service], &[Asks, OwnData]),
+        (&[Cache], &[ReadsThrough]),
+        (&[Database], &[Replicates]),
+        (&[Workers], &[Writes, Derives, Consults, Archives]),
+    ],
+    wire_hint: "an object store is only called; draw the wire the other way",
+    products: &["s3", "minio", "gcs"],
+    ..Spec::DEFAULT
+};
+
+const CDN: Spec = Spec {
+    name: "cdn",
+    key: "cdn",
+    role: names::EDGE,
+    rank: 11,
+    title: || text!("board.cdn"),
+    about: || text!("board.about-cdn"),
+    icon: "M15 3a9 9 0 1 0 0 18a9 9 0 1 0 0 -18M6 12H24M15 3Q8 12 15 21Q22 12 15 3",
+    class: Class::Router,
+    count: Some(Count { most: 16, usual: 3, ..NODES }),
+    main_settings: &["ttl_ms", "stale_ms", "purge", "join_requests", "entries"],
+    wires_from: &[(&[Users], &[Asks]), (&[Database, Workers], &[Invalidates])],
+    wire_hint: "a CDN calls a load balancer, a service, an object store or readers",
+    wire_refusal: |_| text!("board.no-wire-cdn").to_string(),
+    products: &["cloudflare", "fastly", "akamai", "varnish"],
+    ..Spec::DEFAULT
+};
+
+const QUEUE: Spec = Spec {
+    name: "queue",
+    key: "queue",
+    role: names::QUEUE,
+    rank: 12,
+    title: || text!("board.queue"),
+    about: || text!("board.about-queue"),
+    icon: "M2 6H20M2 18H20M7 10V14M12 10V14M17 10V14M21 12H28M25 9L28 12L25 15",
+    shape: Shape::Channel,
+    class: Class::Channel,
+    main_settings: &["visibility_ms", "deliveries_max", "ordered", "durable"],
+    wires_from: &[
+        (&[Users, Service], &[Instead, Notifies]),
+        (&[Database], &[Captures]),
+        (&[Workers], &[Reads, Notifies, Instead, Requeues]),
+    ],
+    wire_hint: "a queue gives its messages only to workers; draw the wire the other way",
+    wire_refusal: |part| text!("board.no-wire-channel", part),
+    products: &["activemq", "celery", "sidekiq"],
+    ..Spec::DEFAULT
+};
+
+const SEARCH_INDEX: Spec = Spec {
+    name: "search_index",
+    key: "search",
+    role: names::INDEX_NODE,
+    rank: 13,
+    title: || text!("board.search-index"),
+    about: || text!("board.about-search-index"),
+    icon: "M13 3a7 7 0 1 0 0 14a7 7 0 1 0 0 -14M18 15L25 22",
+    shape: Shape::Store,
+    class: Class::Index,
+    is_sharded: true,
+    count: Some(Count { usual: 2, ..NODES }),
+    main_settings: &["refresh_ms", "searches", "machine"],
+    wires_from: &[(&[Service], &[Searches, Indexes]), (&[Database], &[Captures]), (&[Workers], &[Notifies])],
+    wire_hint: "a search index is only called; draw the wire the other way",
+    products: &["opensearch", "solr", "algolia"],
+    ..Spec::DEFAULT
+};
+
+const THIRD_PARTY: Spec = Spec {
+    name: "third_party",
+    key: "provider",
+    role: names::THIRD_PARTY,
+    rank: 14,
+    title: || text!("board.third-party"),
+    about: || text!("board.about-third-party"),
+    icon: "M9 20a5 5 0 0 1 -1 -10a7 7 0 0 1 13.5 -1a5.5 5.5 0 0 1 0.5 11Z",
+    class: Class::Effects,
+    main_settings: &["idempotency_keys", "errors", "calls_per_s", "usd_per_call"],
+    wires_from: &[(&[Service, Workers], &[Notifies])],
+    wire_hint: "a provider is only called; draw the wire the other way",
+    products: &["twilio", "sendgrid", "paypal", "adyen"],
+    ..Spec::DEFAULT
+};
