@@ -4,6 +4,7 @@
 //! second store *photos* has a kind of data called so, and one for everything else.
 
 use super::drawing::{Drawing, ends, fields, inner};
+use super::kind::Kind;
 use super::requests::data_of_requests;
 use faultline_scenario::meaning::{Meaning, Operations};
 use faultline_texts::text;
@@ -229,12 +230,11 @@ pub(super) fn know_kinds(scenario: &mut Value) {
         let names = |wire: &&Value| !named(wire).is_empty();
         let splits = |one: &Value| wires.iter().filter(names).any(|other| caller(other) == caller(one));
         // What a cache or an event log has is kept elsewhere as well.
+        let is_copy = |kind: &Kind| *kind == Kind::Cache || kind.is_channel() || kind.is_sink();
         let keeps = |wire: &&Value| {
             let called = ends(wire).and_then(|(_, to)| cluster["design"]["parts"].get(to));
             called.is_some_and(|part| {
-                ["cache", "event_log", "queue", "search_index", "third_party"]
-                    .iter()
-                    .all(|kind| part.get(kind).is_none())
+                Kind::ALL.into_iter().filter(is_copy).all(|kind| part.get(kind.name()).is_none())
             })
         };
         has_others |= wires.iter().filter(|wire| !names(wire)).filter(keeps).any(splits);

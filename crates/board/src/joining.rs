@@ -55,7 +55,7 @@ impl Drawing {
         if other == Kind::Users && kind.is_channel() && self.called(there).is_empty() {
             return self.wire(there, new);
         }
-        if matches!(kind, Kind::Cdn | Kind::Queue | Kind::SearchIndex | Kind::ThirdParty) {
+        if matches!(kind, Kind::Cdn | Kind::Queue) || kind.is_sink() {
             return self.join_further(new, there);
         }
         if other == Kind::Users
@@ -122,7 +122,7 @@ impl Drawing {
         Ok(())
     }
 
-    /// A CDN goes between users and whom they ask. A queue, an index and a provider are called by the part that they are put beside, or else
+    /// A CDN goes between users and whom they ask. A queue and a sink are called by the part that they are put beside, or else
     /// by the service that is nearest to it.
     fn join_further(&mut self, new: &str, there: &str) -> Result<(), String> {
         let first = |kind: Kind| {
@@ -191,9 +191,7 @@ impl Drawing {
         let is_first = log.is_none_or(|log| !self.is_read(log));
         let stores =
             writers.iter().filter(|_| is_first).flat_map(|writer| self.called(writer)).filter(is_store);
-        let is_written = |key: &&str| {
-            is_store(key) || matches!(self.kind(key), Some(Kind::SearchIndex | Kind::ThirdParty))
-        };
+        let is_written = |key: &&str| is_store(key) || self.kind(key).is_some_and(Kind::is_sink);
         let stores = stores.chain(Some(there).filter(is_written));
         let (log, called): (Option<String>, Vec<String>) =
             (log.map(str::to_string), stores.map(str::to_string).collect());

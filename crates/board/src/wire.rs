@@ -38,23 +38,11 @@ pub fn why_not(drawing: &Drawing, from: &str, to: &str) -> Option<String> {
 
 /// Why no part of one kind calls any of another.
 fn why_never(from: Kind, to: Kind, caller: &str) -> String {
-    use Kind::*;
-    let why = match (from, to) {
-        (_, Users) => text!("board.no-wire-to-users"),
-        (Users, Cache) => text!("board.no-wire-users-cache"),
-        (Users, _) => text!("board.no-wire-users-inside"),
-        (LoadBalancer, _) => text!("board.no-wire-balancer"),
-        (Service, _) => text!("board.no-wire-service"),
-        (Cdn, _) => text!("board.no-wire-cdn"),
-        (Database, _) => text!("board.no-wire-database"),
-        (Cache, _) => text!("board.no-wire-cache"),
-        (Collectors, _) => text!("board.no-wire-collectors"),
-        (Workers, _) => text!("board.no-wire-workers"),
-        (EventLog | Queue, _) => return text!("board.no-wire-channel", part = caller),
-        (Readers, _) => text!("board.no-wire-readers"),
-        _ => return text!("board.no-wire-from-store", part = caller),
-    };
-    why.to_string()
+    match (from, to) {
+        (_, Kind::Users) => text!("board.no-wire-to-users").to_string(),
+        (Kind::Users, Kind::Cache) => text!("board.no-wire-users-cache").to_string(),
+        _ => (from.spec().wire_refusal)(caller),
+    }
 }
 
 /// Whether a wire would let a request wait for itself. A loop through a log, a queue or a connector does not.

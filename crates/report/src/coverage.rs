@@ -136,11 +136,8 @@ pub(crate) fn unjudged_copies(run: &ClusterRun) -> Option<Unjudged> {
 /// The stores, indexes and providers that get sums besides the one store whose sums are audited.
 pub(crate) fn unjudged_sums(design: &Design) -> Option<Unjudged> {
     let audited = design.audited_aggregator().and_then(|workers| design.sum_stores(workers).first().copied());
-    let keeps = |part: &usize| {
-        Some(*part) != audited
-            && (design.is_store(*part)
-                || matches!(design.kind_of(*part), Kind::SearchIndex | Kind::ThirdParty))
-    };
+    let keeps =
+        |part: &usize| Some(*part) != audited && (design.is_store(*part) || design.kind_of(*part).is_sink());
     let parts = design.aggregators().flat_map(|workers| design.behind_sums(workers)).filter(keeps);
     summarize(design, parts.map(|part| (Cause::SumCopy, part)))
 }

@@ -3,6 +3,7 @@
 use crate::markup::escape;
 use faultline_board::Kind;
 use faultline_board::layout::{room_for, tidy};
+use faultline_scenario::kind::Shape;
 use faultline_scenario::meaning::Meaning;
 use faultline_session::frame::ClusterLayout;
 use faultline_texts::text;
@@ -35,23 +36,8 @@ impl Format {
     }
 }
 
-#[derive(Clone, Copy)]
-enum Shape {
-    People,
-    Store,
-    Channel,
-    Process,
-}
-
 fn shape(design: &ClusterLayout, part: usize) -> Shape {
-    match Kind::of(&design.parts[part].kind) {
-        Some(Kind::Users) => Shape::People,
-        Some(Kind::Database | Kind::Ring | Kind::Cache | Kind::ObjectStore | Kind::SearchIndex) => {
-            Shape::Store
-        }
-        Some(Kind::EventLog | Kind::Queue) => Shape::Channel,
-        _ => Shape::Process,
-    }
+    Kind::of(&design.parts[part].kind).map_or(Shape::Process, |kind| kind.spec().shape)
 }
 
 fn regions_of(design: &ClusterLayout, part: usize) -> Vec<&str> {

@@ -134,42 +134,12 @@ impl Blueprint {
 
 /// What a node runs on, and its disk where it has one of its own.
 pub fn machine_of(design: &Design, seat: Seat) -> Option<(&MachineSection, Option<&DiskSection>)> {
-    match (&design.parts[usize::from(seat.part)].content, seat.post) {
-        (_, Post::Client(_) | Post::BackupStore | Post::ObjectStore | Post::Autoscaler) => None,
-        (Content::Database(sql), Post::Mysql { .. }) => Some((&sql.mysql_machine, Some(&sql.disk))),
-        (Content::Database(sql), _) => Some((&sql.proxy_machine, Some(&sql.disk))),
-        (Content::Ring(ring), _) => Some((&ring.machine, Some(&ring.disk))),
-        (Content::LoadBalancer(balancer), _) => Some((&balancer.machine, None)),
-        (Content::Service(service), _) => Some((&service.machine, None)),
-        (Content::Cache(cache), _) => Some((&cache.machine, None)),
-        (Content::EventLog(log), _) => Some((&log.machine, Some(&log.disk))),
-        (Content::Workers(workers), _) => Some((&workers.machine, Some(&workers.disk))),
-        (Content::Collectors(_), _) => Some((&design.service()?.collectors.machine, None)),
-        (Content::Readers(_), _) => Some((&design.service()?.readers.machine, None)),
-        (Content::Queue(queue), _) => Some((&queue.machine, None)),
-        (Content::SearchIndex(index), _) => Some((&index.machine, None)),
-        (Content::Users(_) | Content::ObjectStore(_) | Content::Cdn(_) | Content::ThirdParty(_), _) => None,
-    }
+    design.machine_of(seat)
 }
 
 /// How long the process of a node needs to start.
 pub fn start_ms_of(design: &Design, seat: Seat) -> f64 {
-    match (&design.parts[usize::from(seat.part)].content, seat.post) {
-        (Content::Database(sql), Post::Mysql { .. }) => sql.start_ms,
-        (Content::Database(sql), _) => sql.proxy_start_ms,
-        (Content::Ring(ring), _) => ring.start_ms,
-        (Content::LoadBalancer(balancer), _) => balancer.start_ms,
-        (Content::Service(service), _) => service.start_ms,
-        (Content::Cache(cache), _) => cache.start_ms,
-        (Content::EventLog(log), _) => log.start_ms,
-        (Content::Workers(workers), _) => workers.start_ms,
-        (Content::Collectors(_), _) => design.service().map_or(0.0, |service| service.collectors.start_ms),
-        (Content::Readers(_), _) => design.service().map_or(0.0, |service| service.readers.start_ms),
-        (Content::Cdn(cdn), _) => cdn.start_ms,
-        (Content::Queue(queue), _) => queue.start_ms,
-        (Content::SearchIndex(index), _) => index.start_ms,
-        (Content::Users(_) | Content::ObjectStore(_) | Content::ThirdParty(_), _) => 0.0,
-    }
+    design.start_ms_of(seat)
 }
 
 /// Whether a node is a process that runs only when an autoscaler has started it.

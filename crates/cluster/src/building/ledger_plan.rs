@@ -107,10 +107,9 @@ fn derived_copies(flows: &[Flow]) -> Vec<DerivedCopy> {
         let reached = &flow.reached_from(design.parts_of(Kind::Users)) | &with_events;
         let dual = reached.into_iter().flat_map(|part| flow.wires_from(part)).filter(is_dual);
         for (wire, is_dual) in wires.iter().map(|wire| (*wire, false)).chain(dual.map(|wire| (wire, true))) {
-            let reports_itself =
-                is_dual || matches!(design.kind_of(wire.to), Kind::SearchIndex | Kind::ThirdParty);
+            let reports_itself = is_dual || design.kind_of(wire.to).is_sink();
             let (part, via) = (wire.to, Some(wire.from).filter(|_| !reports_itself));
-            let keeps_rows = design.is_store(part) || design.kind_of(part) == Kind::SearchIndex;
+            let keeps_rows = design.is_store(part) || design.kind_of(part).is_index();
             let copying = match wire.meaning {
                 _ if is_dual => Copying::DualWrite,
                 Meaning::Derives if keeps_rows => Copying::DerivedRows,
@@ -337,7 +336,7 @@ pub(crate) fn bypasses(design: &Design, workload: &WorkloadSection, plan: &Plan)
             let is_written = design
                 .wires_to(part)
                 .any(|wire| wire.meaning != Meaning::Searches && design.carries(wire, data));
-            let is_sink = matches!(design.kind_of(part), Kind::SearchIndex | Kind::ThirdParty);
+            let is_sink = design.kind_of(part).is_sink();
             let is_meant = wanted != 0 && !plan.homes[kind].stores.contains(&part)
                 || is_complete && is_sink && is_written;
             missed.extend(takers(data).into_iter().filter(|taker| is_meant && !is_fed(taker)));

@@ -156,7 +156,7 @@ pub(super) fn way_to(plan: &Plan, called: usize, stores: &[Option<Setup>]) -> Wa
     match (&plan.design.parts[called].content, &stores[called]) {
         (Content::Ring(ring), Some(Setup::Ring(settings))) => to_ring(ring, settings),
         (Content::Database(sql), Some(Setup::Database(settings))) => to_database(plan, called, sql, settings),
-        (Content::Cache(_) | Content::SearchIndex(_), _) => {
+        (content, _) if content.kind().spec().is_sharded => {
             shards(plan, called).way_among(takers(plan, called))
         }
         _ => to_any(takers(plan, called)),

@@ -52,8 +52,7 @@ impl Editor {
         let is_split = asked.len() > 1 && asked.iter().any(|to| !data(to).is_empty());
         let row = |to: &&str| {
             let (caller, called) = (from.to_string(), to.to_string());
-            let is_copy =
-                |kind: Kind| kind.is_channel() || matches!(kind, Kind::SearchIndex | Kind::ThirdParty);
+            let is_copy = |kind: Kind| kind.is_channel() || kind.is_sink();
             let is_other = is_split && !drawing.kind(to).is_some_and(is_copy);
             let field = NameField {
                 class: "",

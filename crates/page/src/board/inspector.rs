@@ -1,5 +1,5 @@
 //! The selected part: what it is called, how many it has, whom it calls, and its settings. A few matter first
-//! (`few.json`); all others stand in groups by what they are for, and can be searched.
+//! (`Spec::main_settings`); all others stand in groups by what they are for, and can be searched.
 
 use super::act::Act;
 use super::selection::{Selected, called};
@@ -17,14 +17,11 @@ use faultline_board::load::load_as_typed;
 use faultline_board::user_groups::{has_several_users, load_of, requests_of};
 use faultline_board::wire::why_not;
 use faultline_board::{Drawing, Kind};
-use faultline_scenario::document::parse_tree;
 use faultline_scenario::systems::KINDS;
 use faultline_texts::text;
 use web_sys::{HtmlInputElement, HtmlSelectElement, MouseEvent};
 use yew::prelude::*;
 
-/// The settings that an interviewer would ask about, by kind of part: paths of switches.
-const FEW: &str = include_str!("few.json");
 /// Where it is shown, beside the stage.
 const SIDE: &str = "board-side";
 
@@ -276,9 +273,9 @@ struct PartSettings {
 impl View for PartSettings {
     fn view(&self) -> Html {
         let PartSettings { prefix, design, change, .. } = self;
-        let few = few(self.kind);
+        let few = Kind::of(self.kind).map_or(&[][..], |kind| kind.spec().main_settings);
         let rows = SettingRows { design: design.clone(), send: change.clone() };
-        let row = |path: &String| {
+        let row = |path: &str| {
             // Those of the workload belong to all users.
             let switch =
                 design.any_switch_of(path).or_else(|| design.any_switch_of(&format!("{prefix}{path}")));
@@ -290,13 +287,13 @@ impl View for PartSettings {
         let stored = stored.map(|(design, _)| format!("{design}counting.store"));
         let scope = design.scopes.iter().position(|scope| scope.prefix() == *prefix);
         let mut others = scope.map_or_else(Vec::new, |scope| design.found(scope));
-        others.retain(|switch| !few.iter().any(|path| path == switch.path()));
+        others.retain(|switch| !few.contains(&switch.path()));
         let search = change.reform(|event: InputEvent| {
             Change::Search(event.target_unchecked_into::<HtmlInputElement>().value())
         });
         html! {
             <div class="design board-settings">
-                <>{ for stored.iter().chain(&few).filter_map(row) }</>
+                <>{ for stored.as_deref().into_iter().chain(few.iter().copied()).filter_map(row) }</>
                 if let Some(scope) = scope.filter(|scope| KINDS.contains(&self.kind) && !design.scopes[*scope].counts_views()) {
                     <RealSystems kind={self.kind} {scope} design={design.clone()} change={change.clone()} />
                 }
@@ -309,11 +306,4 @@ impl View for PartSettings {
             </div>
         }
     }
-}
-
-/// Paths of the settings that are shown first, by kind of part; `scenario` has those of the whole.
-pub fn few(kind: &str) -> Vec<String> {
-    let few = parse_tree(FEW).unwrap_or_default();
-    let paths = few[kind].as_array().into_iter().flatten();
-    paths.filter_map(|path| path.as_str().map(str::to_string)).collect()
 }

@@ -5,7 +5,6 @@ use super::BoardEditor;
 use super::act::Act;
 use super::hand::Held;
 use super::state::Editor;
-use crate::picture::signs::icon_of;
 use faultline_board::Kind;
 use faultline_texts::text;
 use web_sys::{MouseEvent, PointerEvent};
@@ -19,8 +18,8 @@ impl Editor {
             let add = self.act.reform(move |_: MouseEvent| Act::Add(kind));
             html! {
                 // The palette is one stop of the Tab key, and the arrows move within it.
-                <button title={about(kind)} tabindex={if kind == Kind::Users { "0" } else { "-1" }} onpointerdown={press} onclick={add}>
-                    <svg viewBox="0 0 30 24" width="30" height="24" aria-hidden="true"><path d={icon_of(kind)} /></svg><span>{ name }</span>
+                <button title={(kind.spec().about)()} tabindex={if kind == Kind::Users { "0" } else { "-1" }} onpointerdown={press} onclick={add}>
+                    <svg viewBox="0 0 30 24" width="30" height="24" aria-hidden="true"><path d={kind.spec().icon} /></svg><span>{ name }</span>
                 </button>
             }
         };
@@ -35,25 +34,5 @@ impl Editor {
                     onkeydown={|event: KeyboardEvent| crate::menu::move_focus(&event, ".board-palette", "button")}>{ for offered.map(part) }</div>
             </div>
         }
-    }
-}
-
-/// What a part is for, in a sentence.
-fn about(kind: Kind) -> &'static str {
-    match kind {
-        Kind::Users => text!("board.about-users"),
-        Kind::LoadBalancer => text!("board.about-load-balancer"),
-        Kind::Service => text!("board.about-service"),
-        Kind::Cache => text!("board.about-cache"),
-        Kind::Database => text!("board.about-database"),
-        Kind::Ring => text!("board.about-ring"),
-        Kind::EventLog => text!("board.about-event-log"),
-        Kind::Workers => text!("board.about-workers"),
-        Kind::ObjectStore => text!("board.about-object-store"),
-        Kind::Cdn => text!("board.about-cdn"),
-        Kind::Queue => text!("board.about-queue"),
-        Kind::SearchIndex => text!("board.about-search-index"),
-        Kind::ThirdParty => text!("board.about-third-party"),
-        Kind::Collectors | Kind::Readers => text!("board.about-counting"),
     }
 }

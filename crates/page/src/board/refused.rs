@@ -1,7 +1,6 @@
 //! Why a drawing cannot run: said with the names on the board, beside the edits that help.
 
 use super::compared::{Said, Tone};
-use super::inspector::few;
 use super::run::has_users;
 use super::selection::Selected;
 use super::state::{Editor, designs};
@@ -69,7 +68,7 @@ impl Editor {
             .parts()
             .into_iter()
             .find(|part| part.kind == Kind::Users)
-            .filter(|_| few("users").contains(field));
+            .filter(|_| Kind::Users.spec().main_settings.contains(&field.as_str()));
         // Its row is at the users too, unless the settings of the scenario are in sight.
         match users.filter(|_| all.boards.sought.is_none() || self.selected != Selected::Nothing) {
             Some(users) => {

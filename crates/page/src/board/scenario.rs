@@ -3,7 +3,7 @@
 
 use super::BoardEditor;
 use super::act::Act;
-use super::inspector::{few, load_field};
+use super::inspector::load_field;
 use super::requests::requests;
 use super::state::Editor;
 use crate::app::Message;
@@ -115,13 +115,13 @@ impl ScenarioSettings {
 
     /// A few matter first.
     fn common(&self) -> Html {
-        let few = few("scenario");
+        let few = ["workload.rate_per_s", READS, "network.cross_zone.lognormal.median_ms", "prices"];
         let (all, _) = self.switches();
         // The share of reads counts for nothing where it is said what each request does.
         let counts =
             |switch: &Switch| switch.path() != READS || self.design.draft["workload"]["requests"].is_null();
         let (first, others): (Vec<_>, Vec<_>) =
-            all.into_iter().filter(counts).partition(|switch| few.iter().any(|path| path == switch.path()));
+            all.into_iter().filter(counts).partition(|switch| few.contains(&switch.path()));
         let rows = self.rows();
         html! {
             <>

@@ -5,7 +5,6 @@ use super::{Order, keeping, start};
 use crate::app::Message;
 use crate::dialog::Dialog;
 use crate::name_field::{NameField, name_field};
-use crate::picture::signs::icon_of;
 use crate::route::Route;
 use crate::running::Running;
 use crate::shared::Shared;
@@ -171,7 +170,7 @@ fn small_picture(drawing: &Drawing) -> Html {
             { for parts.iter().zip(&boxes).map(|(part, place)| html! {
                 <g transform={format!("translate({:.0},{:.0})scale({:.2})", place.at.0, place.at.1, place.size.0 / PART.0)}>
                     <rect x={(-PART.0 / 2.0).to_string()} y={(-PART.1 / 2.0).to_string()} width={PART.0.to_string()} height={PART.1.to_string()} rx="9" />
-                    <path transform="translate(-15,-12)" d={icon_of(part.kind)} />
+                    <path transform="translate(-15,-12)" d={part.kind.spec().icon} />
                 </g>
             }) }
         </svg>

@@ -1,7 +1,7 @@
 //! A part of a design in the picture: its box with icon, name, state and number of nodes, and the sign of its trouble.
 
 use super::board_scene::{NAME_LINE, NAME_MARGINS, TITLE, is_open, name_lines, size};
-use super::signs::{icon_of, sign_of};
+use super::signs::sign_of;
 use crate::number;
 use crate::view::View;
 use faultline_board::Kind;
@@ -133,7 +133,7 @@ impl View for PartMark {
                 if self.now.condition == Condition::Refusing {
                     <rect class="rim inner" x="4" y="4" width={(width - 8.0).to_string()} height={(height - 8.0).to_string()} rx="8" />
                 }
-                <path class="part-icon" transform={format!("translate(7,{:.0})scale(0.9)", first - 16.0)} d={self.kind.map(icon_of)} />
+                <path class="part-icon" transform={format!("translate(7,{:.0})scale(0.9)", first - 16.0)} d={self.kind.map(|kind| kind.spec().icon)} />
                 { for self.name.iter().enumerate().map(line) }
                 if self.is_open {
                     <text class="part-state" text-anchor="end" x={(width - INSET).to_string()} y={first.to_string()}>{ self.now.words.clone() }</text>

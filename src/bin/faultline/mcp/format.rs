@@ -7,6 +7,7 @@ use super::tools::Tool;
 use crate::command_line::{breaking, systems};
 use faultline::scenario::error::UnknownName;
 use faultline::scenario::json_schema::json_schema;
+use faultline::scenario::kind::Kind;
 use faultline::scenario::simplest::written_out;
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -20,34 +21,6 @@ const TOPICS: [(&str, &[&str]); 4] = [
     ("faults", &["ScheduledFault", "Selector", "FaultSpec"]),
     ("parts", &["PartSection"]),
     ("checks", &["ChecksSection"]),
-];
-/// Products that have no entry among the real systems, by the kind of part that stands for them.
-const PRODUCTS: [(&str, &[&str]); 11] = [
-    ("cache", &["valkey", "elasticache"]),
-    (
-        "database",
-        &[
-            "postgres",
-            "postgresql",
-            "mariadb",
-            "aurora",
-            "rds",
-            "sqlite",
-            "sqlserver",
-            "oracle",
-            "mongo",
-            "mongodb",
-        ],
-    ),
-    ("ring", &["dynamo", "scylla", "voldemort"]),
-    ("load_balancer", &["envoy", "traefik", "caddy", "alb", "elb"]),
-    ("service", &["spring", "springboot", "django", "rails", "express", "nodejs"]),
-    ("event_log", &["kinesis", "pulsar", "nats", "pubsub"]),
-    ("queue", &["activemq", "celery", "sidekiq"]),
-    ("cdn", &["cloudflare", "fastly", "akamai", "varnish"]),
-    ("search_index", &["opensearch", "solr", "algolia"]),
-    ("third_party", &["twilio", "sendgrid", "paypal", "adyen"]),
-    ("object_store", &["s3", "minio", "gcs"]),
 ];
 
 /// Teaches how to write a scenario. Without a topic it gives a one-page guide with a whole example: read that first.
@@ -106,7 +79,7 @@ fn product(types: &Value, topic: &str) -> Option<String> {
     let is_meant = |name: &&str| {
         joined.strip_prefix(name).is_some_and(|version| version.bytes().all(|byte| byte.is_ascii_digit()))
     };
-    let (kind, _) = PRODUCTS.iter().find(|(_, names)| names.iter().any(is_meant))?;
+    let kind = Kind::ALL.into_iter().find(|kind| kind.spec().products.iter().any(is_meant))?.name();
     let head = format!(
         "Faultline has no model of {topic} itself. The nearest is a part of the kind {kind}; the topic systems says what is modelled.\n"
     );
