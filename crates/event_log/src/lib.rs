@@ -22,7 +22,7 @@
 //!
 //! Read the code in this order: [`entries`], [`record`] (the data on disk), [`replica`] (consensus, and the leader's work
 //! for producers and consumers), [`producers`] (idempotence), [`group`], [`broker`]. Other nodes use the log through
-//! [`producer`] and [`member`].
+//! [`producer`] and [`fetcher`].
 //!
 //! Left out: transactions, compacted topics, tiered storage, fetching from followers, changes of the number of partitions
 //! or of their replicas (the configuration fixes which broker has which partition).
@@ -33,6 +33,8 @@ pub mod controller;
 mod describe;
 pub mod entries;
 pub mod events;
+#[doc(hidden)]
+pub mod fetcher;
 pub mod group;
 mod holding;
 pub mod member;

@@ -62,7 +62,7 @@ impl Consumer {
         };
         self.tails = shards.iter().zip(0..).map(tail).collect();
         for partition in 0..self.tails.len() as u16 * THREADS {
-            self.parts.entry(partition.into(), || Part::new(Assignment { partition, generation: 0 }, 1));
+            self.parts.entry(partition.into(), || Part::new(Assignment { partition, generation: 0 }));
         }
         self.tail_all(ctx);
     }
@@ -98,9 +98,9 @@ impl Consumer {
         upto: Option<u64>,
         ctx: &mut Context<P>,
     ) {
-        let Some(asked) = self.asked.remove(ticket) else { return };
-        let Some(upto) = upto else { return self.unanswered(&asked, ctx) };
-        let tail = &mut self.tails[usize::from(asked.partition)];
+        let Some(shard) = self.asked.remove(ticket) else { return };
+        let Some(upto) = upto else { return self.unanswered(shard, ctx) };
+        let tail = &mut self.tails[usize::from(shard)];
         (tail.read, tail.is_asking) = (upto, false);
         let mut busy = Vec::new();
         for (key, cell) in rows {
@@ -112,7 +112,7 @@ impl Consumer {
                 continue;
             }
             ctx.output(FrontEvent::Captured { key: *key, write });
-            let thread = asked.partition * THREADS + (mix((*key).into()) % u64::from(THREADS)) as u16;
+            let thread = shard * THREADS + (mix((*key).into()) % u64::from(THREADS)) as u16;
             let Some(part) = self.parts.get_mut(thread.into()) else { continue };
             busy.extend(part.events.is_empty().then_some(thread));
             let event = Request::of_row(OperationId(write).branch(ctx.id().0.into()), *key, *cell);

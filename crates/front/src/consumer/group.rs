@@ -11,19 +11,20 @@ use faultline_event_log::member::Belonging;
 impl Consumer {
     pub(super) fn say_alive<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
         let working = self.parts.iter().filter(|(_, part)| part.stage == Stage::Writing);
-        match self.member.belonging(&self.source_log(), working.map(|(_, part)| part.fetched_at).min(), ctx) {
+        match self.fetcher.member.belonging(
+            &self.source_log(),
+            working.map(|(_, part)| part.fetched_at).min(),
+            ctx,
+        ) {
             Belonging::Belongs => {}
             Belonging::Evicted => return,
             Belonging::Returns => {
+                self.parts.iter().for_each(|(_, part)| self.fetcher.release(part.partition));
                 self.parts.clear();
                 report_moved(ctx);
             }
         }
-        let owned = self
-            .parts
-            .iter()
-            .map(|(_, part)| Assignment { partition: part.partition, generation: part.generation });
-        self.member.say_alive(&self.source_log(), owned.collect(), false, ctx);
+        self.fetcher.say_alive(&self.source_log(), false, ctx);
     }
 
     pub(super) fn on_assigned<P: FrontHost>(
@@ -32,23 +33,17 @@ impl Consumer {
         target: &[Assignment],
         ctx: &mut Context<P>,
     ) {
-        self.member.is_answered();
-        if !self.member.learns(epoch) {
-            return;
-        }
-        let wanted = |part: &Part| target.iter().find(|assigned| assigned.partition == part.partition);
-        // It had been taken for dead: what it has is somebody else's past.
-        let is_past = |part: &Part| wanted(part).is_some_and(|wanted| wanted.generation != part.generation);
-        for partition in self.numbers(is_past) {
+        self.fetcher.member.is_answered();
+        let Some(change) = self.fetcher.on_assigned(&self.source_log(), epoch, target) else { return };
+        for partition in change.obsolete {
             self.parts.remove(partition.into());
             report_moved(ctx);
         }
         for part in self.parts.values_mut() {
-            part.is_leaving = wanted(part).is_none();
+            part.is_leaving = target.iter().all(|assigned| assigned.partition != part.partition);
         }
-        for assigned in target {
-            let brokers = self.source_log().brokers.len();
-            self.parts.entry(assigned.partition.into(), || Part::new(*assigned, brokers));
+        for assigned in change.gained {
+            self.parts.entry(assigned.partition.into(), || Part::new(assigned));
         }
         for partition in self.numbers(|_| true) {
             self.let_go(partition, ctx);
@@ -67,6 +62,7 @@ impl Consumer {
         }
         if part.next.is_none_or(|next| next <= part.told) {
             self.forget_event(partition);
+            self.fetcher.release(partition);
             self.parts.remove(partition.into());
             report_moved(ctx);
         } else {

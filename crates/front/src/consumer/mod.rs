@@ -56,8 +56,8 @@ use super::publishers::Publishers;
 use super::settings::{Callee, ConsumerSettings, Delivery, Source, Telling};
 use faultline_engine::table::Table;
 use faultline_engine::{Context, Heaviest, NodeId, PendingTable, SimDuration, SimTime, Ticket};
+use faultline_event_log::fetcher::{Fetcher, RETRY_AFTER};
 use faultline_event_log::group::Assignment;
-use faultline_event_log::member::Member;
 use faultline_event_log::message::LogMessage;
 use faultline_event_log::settings::Log;
 use faultline_workload::operation::{OperationId, Outcome, Request};
@@ -67,9 +67,9 @@ use std::rc::Rc;
 
 /// A second attempt could overtake the next write to its row. So replication waits through a cut, for as long as MySQL's `replica_net_timeout`.
 const REPLICATION_TIMEOUT: SimDuration = SimDuration::from_ms(60_000);
-/// A question to a broker without an answer is given up after this: longer than a fetch waits there.
+/// A question to a queue or a database without an answer is given up after this: longer than either lets it wait.
 const ASK_TIMEOUT: SimDuration = SimDuration::from_ms(2_000);
-/// Two questions for each partition are open at most.
+/// Each thread has one question and one call open at most.
 const ASKED_MAX: usize = 4_096;
 /// Failures of its stores in a row, after which that is told.
 const TROUBLE_AFTER: u32 = 3;
@@ -96,8 +96,6 @@ struct Part {
     partition: u16,
     generation: u64,
     stage: Stage,
-    /// Who leads it, as far as is known: a place among the brokers.
-    leader: usize,
     /// What is before this offset is done; none until the log has said where the group is.
     next: Option<u64>,
     /// What was last known to be written in the log.
@@ -121,22 +119,14 @@ struct Part {
     is_processing: bool,
 }
 
-/// A question to a broker.
-#[derive(Clone, Copy)]
-struct Asked {
-    partition: u16,
-    generation: u64,
-    /// That all before this offset is done; none: for events.
-    done: Option<u64>,
-}
-
 /// One worker.
 #[derive(Clone)]
 pub struct Consumer {
     settings: Rc<ConsumerSettings>,
-    member: Member,
+    fetcher: Fetcher,
     parts: Table<Part>,
-    asked: PendingTable<Asked>,
+    /// The threads or shards that wait for a queue or a database.
+    asked: PendingTable<u16>,
     /// By store.
     routes: Vec<Route>,
     publishers: Publishers,
@@ -169,7 +159,7 @@ impl Consumer {
         };
         let writes_to_source = matches!(&settings.source, Source::Log(log) if settings.logs().any(|to| to.log.brokers == log.brokers));
         Consumer {
-            member: Member::default(),
+            fetcher: Fetcher::new(0),
             publishers: Publishers::new(settings.logs(), node, u8::from(writes_to_source)),
             tails: Vec::new(),
             parts: Table::default(),
@@ -251,6 +241,7 @@ impl Consumer {
     // What happens to it.
 
     pub fn on_start<P: FrontHost>(&mut self, journal: &Journal, ctx: &mut Context<P>) {
+        self.fetcher.restarted(ctx.incarnation());
         self.asked.restarted(ctx.incarnation());
         self.calls.restarted(ctx.incarnation());
         self.publishers.on_start(ctx);
@@ -328,11 +319,13 @@ impl Consumer {
     pub fn on_log_message<P: FrontHost>(&mut self, from: NodeId, message: LogMessage, ctx: &mut Context<P>) {
         match message {
             LogMessage::Assigned { epoch, target } => self.on_assigned(epoch, &target, ctx),
-            LogMessage::NotCoordinator { hint } if self.member.is_sent_on(&self.source_log(), hint) => {
+            LogMessage::NotCoordinator { hint }
+                if self.fetcher.member.is_sent_on(&self.source_log(), hint) =>
+            {
                 self.say_alive(ctx);
             }
             LogMessage::Fetched { ticket, outcome } => {
-                let Some(asked) = self.asked.remove(ticket) else { return };
+                let Some(asked) = self.fetcher.answered(ticket) else { return };
                 match outcome {
                     Ok(fetched) => self.on_fetched(&asked, &fetched, ctx),
                     Err(refusal) => self.on_log_refusal(&asked, refusal, ctx),
@@ -341,7 +334,7 @@ impl Consumer {
             LogMessage::Produced { ticket, outcome } => {
                 let is_of_source =
                     matches!(&self.settings.source, Source::Log(log) if log.brokers.contains(&from));
-                match (is_of_source.then(|| self.asked.remove(ticket)).flatten(), outcome) {
+                match (is_of_source.then(|| self.fetcher.answered(ticket)).flatten(), outcome) {
                     (Some(asked), Ok(_)) => self.on_told(&asked, ctx),
                     (Some(asked), Err(refusal)) => self.on_log_refusal(&asked, refusal, ctx),
                     (None, _) => {
@@ -359,8 +352,9 @@ impl Consumer {
     pub fn on_disconnected<P: FrontHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
         match self.settings.source {
             Source::Log(_) => {
-                self.member.on_disconnected(&self.source_log(), from);
-                self.reset_questions(from, ctx);
+                for (asked, refusal) in self.fetcher.on_disconnected(&self.source_log(), from) {
+                    self.on_log_refusal(&asked, refusal, ctx);
+                }
             }
             _ => self.source_disconnected(from, ctx),
         }
@@ -372,23 +366,23 @@ impl Consumer {
 
     /// A queue or a server of a database will not answer what it was asked.
     fn source_disconnected<P: FrontHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
-        let is_there = |asked: &Asked| {
-            let tail = self.tails.get(usize::from(asked.partition)).map(capture::Tail::server);
-            tail.or_else(|| self.settings.queue_of(asked.partition)).is_none_or(|source| source == from)
+        let is_there = |thread: &u16| {
+            let tail = self.tails.get(usize::from(*thread)).map(capture::Tail::server);
+            tail.or_else(|| self.settings.queue_of(*thread)).is_none_or(|source| source == from)
         };
-        for asked in self.asked.remove_where(is_there) {
-            self.unanswered(&asked, ctx);
+        for thread in self.asked.remove_where(is_there) {
+            self.unanswered(thread, ctx);
         }
     }
 
     /// A question to a queue or a database is asked again in a moment.
-    fn unanswered<P: FrontHost>(&mut self, asked: &Asked, ctx: &mut Context<P>) {
-        match (self.tails.get_mut(usize::from(asked.partition)), self.parts.get_mut(asked.partition.into())) {
+    fn unanswered<P: FrontHost>(&mut self, thread: u16, ctx: &mut Context<P>) {
+        match (self.tails.get_mut(usize::from(thread)), self.parts.get_mut(thread.into())) {
             (Some(tail), _) => tail.try_next_server(),
             (None, Some(thread)) => thread.stage = Stage::Idle,
             (None, None) => {}
         }
-        ctx.set_timer(fetching::AGAIN, FrontTimer::Retry);
+        ctx.set_timer(RETRY_AFTER, FrontTimer::Retry);
     }
 
     /// Asks a queue or a database, for one thread or shard.
@@ -399,8 +393,7 @@ impl Consumer {
         ctx: &mut Context<P>,
     ) {
         // There is room for one question of each.
-        let Ok(ticket) = self.asked.insert(ctx.monotonic(), Asked { partition, generation: 0, done: None })
-        else {
+        let Ok(ticket) = self.asked.insert(ctx.monotonic(), partition) else {
             return;
         };
         ctx.send(node, message(ticket));
@@ -440,13 +433,12 @@ impl Consumer {
 }
 
 impl Part {
-    fn new(assigned: Assignment, brokers: usize) -> Part {
+    fn new(assigned: Assignment) -> Part {
         let Assignment { partition, generation } = assigned;
         Part {
             partition,
             generation,
             stage: Stage::Idle,
-            leader: usize::from(partition) % brokers,
             next: None,
             end: 0,
             events: VecDeque::new(),

@@ -12,7 +12,7 @@ use faultline_workload::operation::Request;
 impl Consumer {
     pub(super) fn start_threads<P: FrontHost>(&mut self, threads: u16, ctx: &mut Context<P>) {
         for partition in 0..threads {
-            self.parts.entry(partition.into(), || Part::new(Assignment { partition, generation: 0 }, 1));
+            self.parts.entry(partition.into(), || Part::new(Assignment { partition, generation: 0 }));
         }
         self.try_again(ctx);
     }
@@ -32,8 +32,7 @@ impl Consumer {
         message: Option<(u64, Request)>,
         ctx: &mut Context<P>,
     ) {
-        let Some(part) =
-            self.asked.remove(ticket).and_then(|asked| self.parts.get_mut(asked.partition.into()))
+        let Some(part) = self.asked.remove(ticket).and_then(|thread| self.parts.get_mut(thread.into()))
         else {
             return;
         };

@@ -14,7 +14,7 @@ impl Consumer {
             self.parts.iter().find(|(_, part)| part.stage == Stage::Idle).map(|(_, part)| part.partition);
         let partition = free.unwrap_or(self.parts.len() as u16);
         let thread =
-            self.parts.entry(partition.into(), || Part::new(Assignment { partition, generation: 0 }, 1));
+            self.parts.entry(partition.into(), || Part::new(Assignment { partition, generation: 0 }));
         thread.events.push_back(sum);
         self.begin(partition, ctx);
     }

@@ -280,7 +280,7 @@ impl Consumer {
         }
         if part.is_leaving && self.settings.telling != Telling::First {
             // It gives the event up, and so does not keep an evicted worker from returning.
-            if self.member.is_evicted() {
+            if self.fetcher.member.is_evicted() {
                 part.stage = Stage::Idle;
             }
             return self.let_go(partition, ctx);

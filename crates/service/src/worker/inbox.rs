@@ -36,7 +36,7 @@ impl Worker {
     /// Goes on from its own checkpoint.
     pub(super) fn open_inbox<P: ServiceHost>(&mut self, ctx: &mut Context<P>) {
         let own = Assignment { partition: self.index as u16, generation: u64::from(ctx.incarnation()) + 1 };
-        let part = Part::new(Rc::clone(&self.settings), own, self.index);
+        let part = Part::new(Rc::clone(&self.settings), own);
         self.parts.entry(self.index as u64, || part);
         self.resume(own, ctx);
     }

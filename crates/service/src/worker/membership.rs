@@ -21,10 +21,18 @@ impl Worker {
         }
         let working =
             self.parts.iter().filter(|(_, part)| matches!(part.stage, Stage::Processing | Stage::Stuck));
-        match self.member.belonging(&self.settings.log, working.map(|(_, part)| part.began_at).min(), ctx) {
+        match self.fetcher.member.belonging(
+            &self.settings.log,
+            working.map(|(_, part)| part.began_at).min(),
+            ctx,
+        ) {
             Belonging::Belongs => {}
             Belonging::Evicted => return,
-            Belonging::Returns => self.owned().iter().for_each(|had| self.drop_part(had.partition, ctx)),
+            Belonging::Returns => {
+                for partition in Vec::from_iter(self.partitions().map(|(partition, ..)| partition)) {
+                    self.drop_part(partition, ctx);
+                }
+            }
         }
         let leaves = self.standing != Standing::Runs;
         if leaves && self.parts.is_empty() {
@@ -33,12 +41,11 @@ impl Worker {
             }
             return;
         }
-        let owned = self.owned();
-        self.member.say_alive(&self.settings.log, owned, leaves, ctx);
+        self.fetcher.say_alive(&self.settings.log, leaves, ctx);
     }
 
     pub(super) fn on_not_coordinator<P: ServiceHost>(&mut self, hint: Option<NodeId>, ctx: &mut Context<P>) {
-        if self.member.is_sent_on(&self.settings.log, hint) {
+        if self.fetcher.member.is_sent_on(&self.settings.log, hint) {
             self.say_alive(ctx);
         }
     }
@@ -49,36 +56,22 @@ impl Worker {
         target: &Rc<[Assignment]>,
         ctx: &mut Context<P>,
     ) {
-        self.member.is_answered();
+        self.fetcher.member.is_answered();
         if self.standing == Standing::StandsBy {
             // It was heard of after it had left.
-            ctx.send(self.member.coordinator(&self.settings.log), LogMessage::MemberLeaves);
+            ctx.send(self.fetcher.member.coordinator(&self.settings.log), LogMessage::MemberLeaves);
             return;
         }
-        if !self.member.learns(epoch) {
-            return;
-        }
-        let wanted = |partition: u16| target.iter().find(|assigned| assigned.partition == partition);
-        let mut replaced = Vec::new();
-        for (partition, part) in self.parts.iter() {
-            if wanted(*partition as u16).is_some_and(|assigned| assigned.generation != part.generation) {
-                replaced.push(*partition as u16);
-            }
-        }
-        // It had been taken for dead: what it has is somebody else's past.
-        for partition in replaced {
-            self.drop_part(partition, ctx);
+        let Some(change) = self.fetcher.on_assigned(&self.settings.log, epoch, target) else { return };
+        for partition in change.obsolete {
+            self.forget_part(partition, ctx);
         }
         for part in self.parts.values_mut() {
-            part.is_leaving = wanted(part.partition).is_none();
+            part.is_leaving = target.iter().all(|assigned| assigned.partition != part.partition);
         }
-        for assigned in target.iter() {
-            let key = u64::from(assigned.partition);
-            if !self.parts.contains(key) {
-                let part = Part::new(Rc::clone(&self.settings), *assigned, self.index);
-                self.parts.entry(key, || part);
-                self.resume(*assigned, ctx);
-            }
+        for assigned in change.gained {
+            self.parts.entry(assigned.partition.into(), || Part::new(Rc::clone(&self.settings), assigned));
+            self.resume(assigned, ctx);
         }
         self.let_go(ctx);
         // One that was to go and is to stay after all goes on.
@@ -100,6 +93,11 @@ impl Worker {
 
     /// It has a partition no more.
     pub(super) fn drop_part<P: ServiceHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
+        self.fetcher.release(partition);
+        self.forget_part(partition, ctx);
+    }
+
+    fn forget_part<P: ServiceHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
         if self.parts.remove(u64::from(partition)).is_some() {
             ctx.output(ServiceEvent::GivenUp { node: ctx.id(), partition });
         }

@@ -53,9 +53,8 @@ use super::message::{ServiceEvent, ServiceHost, ServiceMessage, ServiceTimer, Se
 use super::settings::{ServiceSettings, Trigger};
 use faultline_engine::table::Table;
 use faultline_engine::{Context, Heaviest, NodeId, PendingTable, SimDuration, SimTime, Ticket};
-use faultline_event_log::group::Assignment;
-use faultline_event_log::member::Member;
-use faultline_event_log::message::{LogMessage, LogRefusal};
+use faultline_event_log::fetcher::{Fetcher, RETRY_AFTER};
+use faultline_event_log::message::LogMessage;
 use faultline_workload::operation::Response;
 use faultline_workload::tally::Tally;
 use inbox::Inbox;
@@ -65,14 +64,12 @@ use scaling::Standing;
 use std::rc::Rc;
 use writing::Store;
 
-/// A fetch without an answer is given up after this: longer than a broker lets one wait.
-const FETCH_TIMEOUT: SimDuration = SimDuration::from_ms(2_000);
+/// Dead letters that no broker has taken are sent again after this.
+const DEAD_LETTER_TIMEOUT: SimDuration = SimDuration::from_ms(2_000);
 /// A request to the object store without an answer is given up after this.
 const OBJECT_TIMEOUT: SimDuration = SimDuration::from_ms(5_000);
 /// Requests of one kind under way at most: several for each partition.
 const REQUESTS_MAX: usize = 4_096;
-/// What was refused or not answered is tried again after this.
-const AGAIN: SimDuration = SimDuration::from_ms(100);
 /// Core time for any answer.
 const ANSWER_SERVICE: SimDuration = SimDuration(3_000);
 /// Operations of workers and readers are numbered as clients' are; these are no client's numbers.
@@ -99,9 +96,8 @@ pub struct Worker {
     pub videos_counted: Heaviest,
     settings: Rc<ServiceSettings>,
     index: usize,
-    member: Member,
+    fetcher: Fetcher,
     parts: Table<Part>,
-    fetches: PendingTable<(u16, u64)>,
     objects: PendingTable<Asked>,
     dead_letters: PendingTable<DeadLetters>,
     store: Store,
@@ -124,13 +120,12 @@ impl Worker {
         let store = Store::new(&settings, FIRST_WORKER_CLIENT + index as u32);
         let runs = index < settings.processing.workers;
         Worker {
-            member: Member::default(),
+            fetcher: Fetcher::new(index),
             parts: Table::default(),
             partitions_worked: Heaviest::default(),
             videos_counted: Heaviest::default(),
-            fetches: PendingTable::new(FETCH_TIMEOUT, REQUESTS_MAX),
             objects: PendingTable::new(OBJECT_TIMEOUT, REQUESTS_MAX),
-            dead_letters: PendingTable::new(FETCH_TIMEOUT, REQUESTS_MAX),
+            dead_letters: PendingTable::new(DEAD_LETTER_TIMEOUT, REQUESTS_MAX),
             store,
             inbox: Inbox::default(),
             code: 0,
@@ -200,7 +195,7 @@ impl Worker {
 
     pub fn on_start<P: ServiceHost>(&mut self, ctx: &mut Context<P>) {
         let incarnation = ctx.incarnation();
-        self.fetches.restarted(incarnation);
+        self.fetcher.restarted(incarnation);
         self.objects.restarted(incarnation);
         self.dead_letters.restarted(incarnation);
         self.store.restarted(incarnation);
@@ -253,13 +248,8 @@ impl Worker {
     /// An endpoint of the database has reset its connections, or a broker has refused or reset one.
     pub fn on_disconnected<P: ServiceHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
         self.reset_requests(from, ctx);
-        self.member.on_disconnected(&self.settings.log, from);
-        let (parts, brokers) = (&self.parts, &self.settings.log.brokers);
-        let is_there = |(partition, _): &(u16, u64)| {
-            parts.get(u64::from(*partition)).is_some_and(|part| brokers[part.leader] == from)
-        };
-        for (partition, generation) in self.fetches.remove_where(is_there) {
-            self.fetch_failed(partition, generation, LogRefusal::NotLeader { hint: None }, ctx);
+        for (asked, refusal) in self.fetcher.on_disconnected(&self.settings.log, from) {
+            self.fetch_failed(asked, refusal, ctx);
         }
     }
 
@@ -351,11 +341,10 @@ impl Worker {
     }
 
     fn fetches_timed_out<P: ServiceHost>(&mut self, ctx: &mut Context<P>) {
-        self.fetches.timer_fired();
-        while let Some((partition, generation)) = self.fetches.pop_expired(ctx.monotonic()) {
-            self.fetch_failed(partition, generation, LogRefusal::NotLeader { hint: None }, ctx);
+        while let Some((asked, refusal)) = self.fetcher.pop_expired(ctx.monotonic()) {
+            self.fetch_failed(asked, refusal, ctx);
         }
-        rearm(&mut self.fetches, ServiceTimer::TimeOut, ctx);
+        self.fetcher.arm(ServiceTimer::TimeOut, ctx);
     }
 
     fn objects_timed_out<P: ServiceHost>(&mut self, ctx: &mut Context<P>) {
@@ -412,13 +401,6 @@ impl Worker {
 
     fn part(&mut self, partition: u16, generation: u64) -> Option<&mut Part> {
         self.parts.get_mut(u64::from(partition)).filter(|part| part.generation == generation)
-    }
-
-    fn owned(&self) -> Rc<[Assignment]> {
-        let owned = self.parts.iter();
-        owned
-            .map(|(partition, part)| Assignment { partition: *partition as u16, generation: part.generation })
-            .collect()
     }
 }
 

@@ -1,15 +1,15 @@
 //! A partition at a worker: fetched, looked up, counted, chunk by chunk.
 
 use super::counting::{Counted, Counts};
-use super::{AGAIN, Worker, ticket_of};
+use super::{RETRY_AFTER, Worker, ticket_of};
 use crate::message::{ServiceEvent, ServiceHost, ServiceTimer, ServiceToken};
 use crate::settings::{Delivery, Intake, ServiceSettings, Stored, Trigger};
 use crate::view::View;
 use faultline_engine::{Context, SimDuration, SimTime, Ticket};
 use faultline_event_log::batch::Batch;
+use faultline_event_log::fetcher::{Asked, events_from};
 use faultline_event_log::group::Assignment;
-use faultline_event_log::message::{Fetched, LogEvent, LogMessage, LogRefusal};
-use faultline_event_log::replica::Stored as StoredBatch;
+use faultline_event_log::message::{Fetched, LogMessage, LogRefusal};
 use faultline_event_log::settings::Acks;
 use std::rc::Rc;
 
@@ -49,8 +49,6 @@ pub(super) struct Part {
     pub partition: u16,
     pub generation: u64,
     pub stage: Stage,
-    /// Who leads it, as far as is known: a place among the brokers.
-    pub leader: usize,
     /// What is before this offset is counted.
     pub next: u64,
     /// What was last known to be written in the log.
@@ -81,13 +79,12 @@ pub(super) struct Part {
 }
 
 impl Part {
-    pub fn new(settings: Rc<ServiceSettings>, assigned: Assignment, worker: usize) -> Part {
+    pub fn new(settings: Rc<ServiceSettings>, assigned: Assignment) -> Part {
         let Assignment { partition, generation } = assigned;
         Part {
             partition,
             generation,
             stage: Stage::Resuming,
-            leader: (usize::from(partition) + worker) % settings.log.brokers.len(),
             next: 0,
             end: 0,
             chunk: Rc::new([]),
@@ -140,7 +137,7 @@ impl Worker {
 
     /// Asks for what comes next, if it may.
     pub(super) fn fetch<P: ServiceHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
-        if self.store.holds_back || self.member.is_evicted() || !self.is_working() {
+        if self.store.holds_back || self.fetcher.member.is_evicted() || !self.is_working() {
             return;
         }
         let settings = Rc::clone(&self.settings);
@@ -161,14 +158,9 @@ impl Worker {
             let next = part.next;
             return self.take_inbox(next, ctx);
         }
-        let generation = part.generation;
-        let (to, offset) = (settings.log.brokers[part.leader], part.next);
-        if let Some(ticket) =
-            ticket_of(&mut self.fetches, (partition, generation), ServiceTimer::TimeOut, ctx)
-        {
+        let wanted = (partition, part.next, settings.processing.fetch_views);
+        if self.fetcher.fetch(&settings.log, wanted, ServiceTimer::TimeOut, ctx) {
             part.stage = Stage::Fetching;
-            let events_max = settings.processing.fetch_views;
-            ctx.send(to, LogMessage::Fetch { ticket, partition, offset, events_max });
         }
     }
 
@@ -178,10 +170,10 @@ impl Worker {
         outcome: Result<Fetched, LogRefusal>,
         ctx: &mut Context<P>,
     ) {
-        let Some((partition, generation)) = self.fetches.remove(ticket) else { return };
+        let Some(asked @ Asked { partition, generation, .. }) = self.fetcher.answered(ticket) else { return };
         let fetched = match outcome {
             Ok(fetched) => fetched,
-            Err(refusal) => return self.fetch_failed(partition, generation, refusal, ctx),
+            Err(refusal) => return self.fetch_failed(asked, refusal, ctx),
         };
         let settings = Rc::clone(&self.settings);
         let is_job = settings.processing.trigger != Trigger::Stream;
@@ -189,7 +181,9 @@ impl Worker {
         part.end = fetched.committed;
         part.stage = Stage::Idle;
         let job_end = *part.job_end.get_or_insert(fetched.committed);
-        let views = views_from(&settings, &fetched.batches, (partition, part.next));
+        let mut views =
+            Vec::with_capacity(fetched.batches.iter().map(|stored| stored.batch.events.len()).sum());
+        events_from(&fetched, part.next).for_each(|event| views.push(settings.view_of(&event, partition)));
         if views.is_empty() {
             part.has_caught_up = is_job && part.next >= job_end;
             self.recount_if_wanted(partition, ctx);
@@ -332,38 +326,22 @@ impl Worker {
 
     pub(super) fn fetch_failed<P: ServiceHost>(
         &mut self,
-        partition: u16,
-        generation: u64,
+        Asked { partition, generation, .. }: Asked,
         refusal: LogRefusal,
         ctx: &mut Context<P>,
     ) {
-        let brokers = self.settings.log.brokers.clone();
-        let node = ctx.id();
-        let Some(part) = self.part(partition, generation) else { return };
+        let part = self.parts.get_mut(partition.into()).filter(|part| part.generation == generation);
+        let Some(part) = part else { return };
         part.stage = Stage::Idle;
-        match refusal {
-            LogRefusal::Gone { first } => {
-                let events = first.saturating_sub(part.next);
-                ctx.output(LogEvent::Overtaken { node, partition, events });
-                part.next = first;
-                part.raw_base = first;
-                part.raw.clear();
-            }
-            LogRefusal::NotLeader { hint } => {
-                let hinted = brokers.iter().position(|broker| Some(*broker) == hint);
-                part.leader = hinted.unwrap_or((part.leader + 1) % brokers.len());
-            }
-            // What it had counted is lost: others take its place.
-            LogRefusal::NeverWritten { end } => {
-                let events = part.next.saturating_sub(end);
-                ctx.output(LogEvent::Overtaken { node, partition, events });
-                part.next = end;
-                part.raw_base = part.raw_base.min(end);
-                part.raw.truncate((end - part.raw_base) as usize);
-            }
-            LogRefusal::OutOfSequence | LogRefusal::TooFewInSync | LogRefusal::Overloaded => {}
+        if let Some(next) =
+            self.fetcher.on_refusal(&self.settings.log, (partition, Some(part.next)), refusal, ctx)
+        {
+            // Only the events that are still in the log, and before the new offset, go to the archive.
+            part.raw_base = if next > part.next { next } else { part.raw_base.min(next) };
+            part.raw.truncate((next - part.raw_base) as usize);
+            part.next = next;
         }
-        self.retry_after(AGAIN, ctx);
+        self.retry_after(RETRY_AFTER, ctx);
         self.recount_if_wanted(partition, ctx);
         self.let_go(ctx);
     }
@@ -415,18 +393,4 @@ fn work_on<P: ServiceHost>(part: &mut Part, ctx: &mut Context<P>) {
     part.work_left = part.work_left - turn;
     let (partition, generation) = (part.partition, part.generation);
     ctx.submit_work(turn, ServiceToken::Processed { partition, generation });
-}
-
-/// The views of some batches from an offset on.
-fn views_from(
-    settings: &ServiceSettings,
-    batches: &[StoredBatch],
-    (partition, from): (u16, u64),
-) -> Vec<View> {
-    let mut views = Vec::with_capacity(batches.iter().map(|stored| stored.batch.events.len()).sum());
-    for stored in batches {
-        let known = from.saturating_sub(stored.base) as usize;
-        views.extend(stored.batch.events.iter().skip(known).map(|event| settings.view_of(&event, partition)));
-    }
-    views
 }

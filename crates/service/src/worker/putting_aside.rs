@@ -4,7 +4,7 @@
 
 use super::counting::Counts;
 use super::partition::Stage;
-use super::{AGAIN, Worker, ticket_of};
+use super::{RETRY_AFTER, Worker, ticket_of};
 use crate::message::{ServiceEvent, ServiceHost, ServiceMessage, ServiceTimer};
 use crate::object_store::{Object, ObjectName, Segment};
 use crate::settings::{Delivery, Stored};
@@ -277,7 +277,7 @@ impl Worker {
             What::Cold { .. } => part.is_archiving = false,
             What::Segment => {
                 part.stage = Stage::Idle;
-                self.retry_after(AGAIN, ctx);
+                self.retry_after(RETRY_AFTER, ctx);
             }
         }
     }

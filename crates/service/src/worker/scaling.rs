@@ -51,7 +51,7 @@ impl Worker {
     pub(super) fn leave<P: ServiceHost>(&mut self, ctx: &mut Context<P>) {
         self.standing = Standing::StandsBy;
         self.is_working = false;
-        ctx.send(self.member.coordinator(&self.settings.log), LogMessage::MemberLeaves);
+        ctx.send(self.fetcher.member.coordinator(&self.settings.log), LogMessage::MemberLeaves);
         ctx.output(ServiceEvent::TakenAway { node: ctx.id() });
     }
 }
