@@ -17,6 +17,7 @@ use crate::feed::FeedMessage;
 use crate::gate::Counters;
 use crate::journal::{Journal, JournalRecord};
 use crate::message::{FrontEvent, FrontHost, FrontMessage, FrontTimer, FrontToken};
+use crate::server::{Incoming, Server};
 use crate::settings::CacheNodes;
 use faultline_engine::custody::Report;
 use faultline_engine::{Context, Distribution, NodeId, SimDuration, SimTime, Stream};
@@ -262,6 +263,42 @@ impl MemoryStore {
     }
 }
 
+impl<P: FrontHost> Server<P> for MemoryStore {
+    fn start(&mut self, journal: &Journal, ctx: &mut Context<P>) {
+        self.on_start(journal, ctx);
+    }
+
+    fn core_time(&self, _: Incoming, stream: &mut Stream) -> SimDuration {
+        self.service_time(stream)
+    }
+
+    fn request(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
+        self.on_request(from, request, ctx);
+    }
+
+    fn front_message(&mut self, from: NodeId, message: FrontMessage, ctx: &mut Context<P>) {
+        if let FrontMessage::Count { ticket, client, limit } = message {
+            self.counters.answer(from, (ticket, client, limit), ctx);
+        }
+    }
+
+    fn feed_message(&mut self, from: NodeId, message: FeedMessage, ctx: &mut Context<P>) {
+        self.on_message(from, message, ctx);
+    }
+
+    fn timer(&mut self, _: FrontTimer, ctx: &mut Context<P>) {
+        self.on_tick(ctx);
+    }
+
+    fn journalled(&mut self, ctx: &mut Context<P>) {
+        self.on_journalled(ctx);
+    }
+
+    fn holder(&self) -> Option<&dyn Holder<Disk = Journal>> {
+        Some(self)
+    }
+}
+
 impl Holder for MemoryStore {
     type Disk = Journal;
 
@@ -285,9 +322,11 @@ impl Holder for MemoryStore {
         if !self.is_for(at.node, at.key) {
             return false;
         }
-        let durable = Journal::on(at.disk).rows.get(&at.key).map(|cell| cell.content).unwrap_or_default();
-        let shown = if at.is_up { MemoryStore::row(self, at.key, at.now).content } else { durable };
-        at.content(&shown, if durable == shown { Keeping::Durable } else { Keeping::InMemory });
+        for key in if at.is_tally { at.stored_as.to_vec() } else { vec![at.key] } {
+            let durable = Journal::on(at.disk).rows.get(&key).map(|cell| cell.content).unwrap_or_default();
+            let shown = if at.is_up { MemoryStore::row(self, key, at.now).content } else { durable };
+            at.content(&shown, if durable == shown { Keeping::Durable } else { Keeping::InMemory });
+        }
         true
     }
 }

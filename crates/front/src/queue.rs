@@ -18,6 +18,7 @@
 use crate::feed::FeedMessage;
 use crate::journal::{Journal, JournalRecord};
 use crate::message::{FrontEvent, FrontHost, FrontTimer, FrontToken};
+use crate::server::{Incoming, Server};
 use faultline_engine::custody::{Release, Report};
 use faultline_engine::{Context, Distribution, NodeId, SimDuration, SimTime, Stream, Ticket};
 use faultline_workload::data::{Carried, Kinds};
@@ -247,6 +248,40 @@ impl Queue {
     }
 }
 
+impl<P: FrontHost> Server<P> for Queue {
+    fn start(&mut self, journal: &Journal, ctx: &mut Context<P>) {
+        self.on_start(journal, ctx);
+    }
+
+    fn core_time(&self, _: Incoming, stream: &mut Stream) -> SimDuration {
+        self.service_time(stream)
+    }
+
+    fn request(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
+        self.on_request(from, request, ctx);
+    }
+
+    fn feed_message(&mut self, from: NodeId, message: FeedMessage, ctx: &mut Context<P>) {
+        self.on_message(from, &message, ctx);
+    }
+
+    fn timer(&mut self, _: FrontTimer, ctx: &mut Context<P>) {
+        self.on_tick(ctx);
+    }
+
+    fn journalled(&mut self, ctx: &mut Context<P>) {
+        self.on_journalled(ctx);
+    }
+
+    fn reset(&mut self, peer: NodeId, _: &mut Context<P>) {
+        self.on_reset(peer);
+    }
+
+    fn holder(&self) -> Option<&dyn Holder<Disk = Journal>> {
+        Some(self)
+    }
+}
+
 impl Holder for Queue {
     type Disk = Journal;
 
@@ -269,11 +304,11 @@ impl Holder for Queue {
             true => self.messages().map(|(_, event)| event).collect(),
             false => Journal::on(at.disk).messages.values().collect(),
         };
-        let key = at.key;
+        let (key, is_tally) = (at.key, at.is_tally);
         for value in messages
             .into_iter()
             .filter(|event| event.key == key)
-            .filter_map(|event| Value::of_request(event, false))
+            .filter_map(|event| Value::of_request(event, is_tally))
         {
             at.push(value, Keeping::Logged { is_committed: true });
         }

@@ -15,6 +15,7 @@
 
 use crate::journal::{Journal, JournalRecord};
 use crate::message::{FrontEvent, FrontHost, FrontMessage, FrontTimer, FrontToken};
+use crate::server::{Incoming, Server};
 use crate::settings::CacheNodes;
 use faultline_engine::custody::Report;
 use faultline_engine::table::Table;
@@ -187,6 +188,44 @@ impl IndexNode {
         let now = ctx.monotonic();
         self.searches.retain(|search| now.since(search.began) < SEARCH_TIMEOUT);
         ctx.set_timer(self.settings.refresh, FrontTimer::Tick);
+    }
+}
+
+impl<P: FrontHost> Server<P> for IndexNode {
+    fn start(&mut self, journal: &Journal, ctx: &mut Context<P>) {
+        self.on_start(journal, ctx);
+    }
+
+    fn core_time(&self, message: Incoming, stream: &mut Stream) -> SimDuration {
+        match message {
+            Incoming::Request(request) => self.service_time(request.is_write(), stream),
+            Incoming::Front(FrontMessage::Query { .. }) => self.service_time(false, stream),
+            _ => SimDuration::ZERO,
+        }
+    }
+
+    fn request(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
+        self.on_request(from, request, ctx);
+    }
+
+    fn front_message(&mut self, from: NodeId, message: FrontMessage, ctx: &mut Context<P>) {
+        self.on_message(from, message, ctx);
+    }
+
+    fn timer(&mut self, _: FrontTimer, ctx: &mut Context<P>) {
+        self.refresh(ctx);
+    }
+
+    fn journalled(&mut self, ctx: &mut Context<P>) {
+        self.on_journalled(ctx);
+    }
+
+    fn reset(&mut self, peer: NodeId, ctx: &mut Context<P>) {
+        self.on_disconnected(peer, ctx);
+    }
+
+    fn holder(&self) -> Option<&dyn Holder<Disk = Journal>> {
+        Some(self)
     }
 }
 

@@ -14,7 +14,9 @@
 //!
 //! Left out: webhooks, refunds.
 
+use crate::journal::Journal;
 use crate::message::{FrontEvent, FrontHost, FrontTimer};
+use crate::server::Server;
 use faultline_call::limiter::{Limit, Limiter};
 use faultline_engine::{Context, Distribution, NodeId, PendingTable, SimDuration, SimTime};
 use faultline_workload::holding::{Custody, Holder, Medium, Visit, visit_writes};
@@ -139,6 +141,20 @@ impl ThirdParty {
             self.keys.remove(&oldest);
         }
         true
+    }
+}
+
+impl<P: FrontHost> Server<P> for ThirdParty {
+    fn start(&mut self, _: &Journal, ctx: &mut Context<P>) {
+        self.on_start(ctx);
+    }
+
+    fn request(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
+        self.on_request(from, request, ctx);
+    }
+
+    fn timer(&mut self, timer: FrontTimer, ctx: &mut Context<P>) {
+        self.on_timer(timer, ctx);
     }
 }
 

@@ -1,7 +1,7 @@
 //! Passes the questions of [`Describe`] and [`DescribeMessage`] on to each role and protocol.
 
 use crate::message::{Image, Message};
-use crate::role::Role;
+use crate::role::{Role, any_server};
 use faultline_describe::message::{Ends, Label};
 use faultline_describe::payload::{Cargo, Purpose, Reading, Series};
 use faultline_describe::status::DiskGauges;
@@ -33,10 +33,7 @@ pub fn node(role: &Role) -> &dyn Describe {
         Role::Cache(role) => &**role,
         Role::Consumer(role) => &**role,
         Role::Edge(role) => &**role,
-        Role::Queue(role) => &**role,
-        Role::Index(role) => &**role,
-        Role::ThirdParty(role) => &**role,
-        Role::MemoryStore(role) => &**role,
+        any_server!() => role.server(),
         Role::Autoscaler(role) => &**role,
     }
 }

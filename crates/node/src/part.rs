@@ -124,25 +124,7 @@ impl<'w> Part<'w> {
                     let nodes = self.nodes.clone();
                     Box::new(move |key| row_in_memory(world, &nodes, key).map(plain))
                 }
-                Role::Client(_)
-                | Role::Aggregator(_)
-                | Role::QueryProxy(_)
-                | Role::Config(_)
-                | Role::ShardProxy(_)
-                | Role::BackupStore(_)
-                | Role::Collector(_)
-                | Role::Broker(_)
-                | Role::Worker(_)
-                | Role::Reader(_)
-                | Role::LoadBalancer(_)
-                | Role::Service(_)
-                | Role::Cache(_)
-                | Role::Consumer(_)
-                | Role::Edge(_)
-                | Role::Queue(_)
-                | Role::Index(_)
-                | Role::ThirdParty(_)
-                | Role::Autoscaler(_) => return None,
+                _ => return None,
             })
         })
     }

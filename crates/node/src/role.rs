@@ -20,9 +20,9 @@ use faultline_front::cache::CacheNode;
 use faultline_front::consumer::Consumer;
 use faultline_front::edge::Edge;
 use faultline_front::memory_store::MemoryStore;
-use faultline_front::message::FrontMessage;
 use faultline_front::queue::Queue;
 use faultline_front::search_index::IndexNode;
+use faultline_front::server::{Incoming, Server};
 use faultline_front::settings::Callee;
 use faultline_front::third_party::ThirdParty;
 use faultline_ring::commit_log::RingDisk;
@@ -76,6 +76,36 @@ pub enum Role {
     /// A worker that adds events up, outside of a counting service.
     Aggregator(Box<Aggregator>),
 }
+
+/// Lists the roles that are a [`Server`]. No other code of this crate has to name them.
+macro_rules! servers {
+    ($($variant:ident),*) => {
+        /// A pattern for any of them.
+        macro_rules! any_server {
+            () => { $(Role::$variant(_))|* };
+        }
+        pub(crate) use any_server;
+
+        impl Role {
+            /// Panics unless the role matches `any_server!()`.
+            pub(crate) fn server(&self) -> &dyn Server<Role> {
+                match self {
+                    $(Role::$variant(server) => &**server,)*
+                    _ => unreachable!("the role is no server"),
+                }
+            }
+
+            fn server_mut(&mut self) -> &mut dyn Server<Role> {
+                match self {
+                    $(Role::$variant(server) => &mut **server,)*
+                    _ => unreachable!("the role is no server"),
+                }
+            }
+        }
+    };
+}
+
+servers!(Queue, Index, ThirdParty, MemoryStore);
 
 impl Role {
     /// For each user's request that waits at this node, the node that it waits for. Workers keep no user waiting.
@@ -219,11 +249,8 @@ impl Process for Role {
                 ask_for_primaries(node.writer.callees(), ctx);
             }
             Role::Edge(edge) => edge.on_start(ctx),
-            Role::Queue(queue) => queue.on_start(disk.journal(), ctx),
-            Role::Index(index) => index.on_start(disk.journal(), ctx),
-            Role::MemoryStore(store) => store.on_start(disk.journal(), ctx),
+            any_server!() => self.server_mut().start(disk.journal(), ctx),
             Role::Autoscaler(autoscaler) => autoscaler.on_start(ctx),
-            Role::ThirdParty(provider) => provider.on_start(ctx),
             Role::ObjectStore(_) => {}
         }
     }
@@ -262,10 +289,7 @@ impl Process for Role {
             (Role::Cache(cache), Timer::Front(timer)) => cache.on_timer(timer, ctx),
             (Role::Consumer(consumer), Timer::Log(timer)) => consumer.on_log_timer(timer, ctx),
             (Role::Edge(edge), Timer::Front(_)) => edge.time_out(ctx),
-            (Role::Queue(queue), Timer::Front(_)) => queue.on_tick(ctx),
-            (Role::Index(index), Timer::Front(_)) => index.refresh(ctx),
-            (Role::ThirdParty(provider), Timer::Front(timer)) => provider.on_timer(timer, ctx),
-            (Role::MemoryStore(store), Timer::Front(_)) => store.on_tick(ctx),
+            (role @ any_server!(), Timer::Front(timer)) => role.server_mut().timer(timer, ctx),
             (Role::Autoscaler(autoscaler), Timer::Front(_)) => autoscaler.on_tick(ctx),
             (Role::Aggregator(node), timer) => aggregator::on_timer(node, timer, ctx),
             (_, timer) => unreachable!("a node has set {timer:?}, and its role has no handler for it"),
@@ -281,9 +305,7 @@ impl Process for Role {
             (Role::Consumer(consumer), Token::Front(token)) => consumer.on_token(token, ctx),
             (Role::Service(service), Token::Front(token)) => service.on_token(token, ctx),
             (Role::Worker(worker), Token::Service(token)) => worker.on_token(token, ctx),
-            (Role::Queue(queue), Token::Front(_)) => queue.on_journalled(ctx),
-            (Role::Index(index), Token::Front(_)) => index.on_journalled(ctx),
-            (Role::MemoryStore(store), Token::Front(_)) => store.on_journalled(ctx),
+            (role @ any_server!(), Token::Front(_)) => role.server_mut().journalled(ctx),
             (Role::Aggregator(node), token) => aggregator::on_done(node, token, ctx),
             (_, token) => unreachable!("a node has asked for {token:?}, and its role has no handler for it"),
         }
@@ -422,12 +444,13 @@ impl Process for Role {
             }
             (Role::Service(service), Message::Request(_) | Message::Steps(_)) => service.service_time(stream),
             (Role::Cache(cache), _) => cache.service_time(stream),
-            (Role::MemoryStore(store), _) => store.service_time(stream),
-            (Role::Queue(queue), _) => queue.service_time(stream),
-            (Role::Index(index), Message::Request(request)) => index.service_time(request.is_write(), stream),
-            (Role::Index(index), Message::Front(FrontMessage::Query { .. })) => {
-                index.service_time(false, stream)
+            (any_server!(), Message::Request(request)) => {
+                self.server().core_time(Incoming::Request(request), stream)
             }
+            (any_server!(), Message::Front(message)) => {
+                self.server().core_time(Incoming::Front(message), stream)
+            }
+            (any_server!(), _) => self.server().core_time(Incoming::Other, stream),
             (Role::Consumer(_), Message::Log(_) | Message::Feed(_) | Message::Response(_)) => {
                 Consumer::answer_time()
             }

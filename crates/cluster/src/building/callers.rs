@@ -53,11 +53,21 @@ pub(super) fn set_up(plan: &Plan, part: usize, stores: &[Option<Setup>]) -> Opti
         }
         Content::ObjectStore(store) => Some(Setup::ObjectStore(Rc::new(speed(store)))),
         Content::Cdn(cdn) => Some(Setup::Cdn(Rc::new(edge_settings(plan, part, cdn)))),
-        Content::Queue(queue) => Some(Setup::Queue(Rc::new(queue_settings(plan, part, queue)))),
-        Content::SearchIndex(index) => Some(Setup::SearchIndex(Rc::new(index_settings(plan, part, index)))),
-        Content::ThirdParty(provider) => Some(Setup::ThirdParty(Rc::new(third_party_settings(provider)))),
-        _ => None,
+        Content::Queue(queue) => alike(Role::Queue, Queue::new, queue_settings(plan, part, queue)),
+        Content::SearchIndex(index) => alike(Role::Index, IndexNode::new, index_settings(plan, part, index)),
+        Content::ThirdParty(provider) => {
+            alike(Role::ThirdParty, ThirdParty::new, third_party_settings(provider))
+        }
+        Content::Users(_)
+        | Content::Database(_)
+        | Content::Ring(_)
+        | Content::Collectors(_)
+        | Content::Readers(_) => None,
     }
+}
+
+fn alike<N, S>(role: fn(Box<N>) -> Role, new: fn(Rc<S>) -> N, settings: S) -> Option<Setup> {
+    Some(Setup::Alike(role(Box::new(new(Rc::new(settings))))))
 }
 
 /// The role of a node in such a part.
@@ -119,9 +129,7 @@ pub(super) fn role(plan: &Plan, (node, seat): (NodeId, Seat), setup: &Setup) -> 
             plan.seed,
             (&name, plan.scenario.zone_of(plan.design, seat)),
         ))),
-        Setup::Queue(settings) => Role::Queue(Box::new(Queue::new(Rc::clone(settings)))),
-        Setup::SearchIndex(settings) => Role::Index(Box::new(IndexNode::new(Rc::clone(settings)))),
-        Setup::ThirdParty(settings) => Role::ThirdParty(Box::new(ThirdParty::new(Rc::clone(settings)))),
+        Setup::Alike(role) => role.clone(),
         Setup::Counting(settings) => counting_role(seat.post, Rc::clone(settings)),
         Setup::Database(_) | Setup::Ring(_) | Setup::Users(_) => {
             unreachable!("{:?} is no post of these parts", seat.post)

@@ -17,10 +17,7 @@ use faultline_engine::{
 use faultline_event_log::settings::Log;
 use faultline_front::edge::EdgeSettings;
 use faultline_front::memory_store::MemorySettings;
-use faultline_front::queue::QueueSettings;
-use faultline_front::search_index::IndexSettings;
 use faultline_front::settings::{AppSettings, BalancerSettings, CacheSettings, ConsumerSettings};
-use faultline_front::third_party::ThirdPartySettings;
 use faultline_ring::message::{
     CLASS_READ_REQUEST, CLASS_READ_RESPONSE, CLASS_WRITE_ACKNOWLEDGEMENT, CLASS_WRITE_REQUEST, LAST_CLASS,
 };
@@ -250,9 +247,8 @@ pub(super) enum Setup {
     ObjectStore(Rc<ObjectStoreSpeed>),
     MemoryStore(Rc<MemorySettings>),
     Cdn(Rc<EdgeSettings>),
-    Queue(Rc<QueueSettings>),
-    SearchIndex(Rc<IndexSettings>),
-    ThirdParty(Rc<ThirdPartySettings>),
+    /// All nodes of the part start as copies of this role.
+    Alike(Role),
 }
 
 /// The kind of data of each row.

@@ -1,6 +1,6 @@
 //! Tells callers of connections that a machine has refused or reset.
 
-use super::Role;
+use super::{Role, any_server};
 use crate::message::Message;
 use faultline_engine::{Context, NodeId};
 use faultline_front::message::FrontMessage;
@@ -41,7 +41,7 @@ pub(super) fn on_refused(role: &mut Role, from: NodeId, refused: &Message, ctx: 
         (Role::Consumer(consumer), Message::Front(FrontMessage::HasSeen { id, .. })) => {
             consumer.on_seen(from, *id, false, ctx)
         }
-        (Role::Index(index), Message::Front(_)) => index.on_disconnected(from, ctx),
+        (role @ any_server!(), Message::Front(_)) => role.server_mut().reset(from, ctx),
         (Role::Service(service), Message::Front(question)) => {
             service.on_refused_by_cache(from, *question, ctx)
         }
@@ -84,9 +84,8 @@ pub(super) fn on_reset(role: &mut Role, from: NodeId, ctx: &mut Context<Role>) {
         Role::Aggregator(node) => node.on_disconnected(from, ctx),
         Role::Reader(reader) => reader.on_reset(from, ctx),
         Role::Edge(edge) => edge.on_reset(from, ctx),
-        Role::Queue(queue) => queue.on_reset(from),
-        Role::Index(index) => index.on_disconnected(from, ctx),
-        Role::ThirdParty(_) | Role::MemoryStore(_) | Role::Autoscaler(_) => {}
+        any_server!() => role.server_mut().reset(from, ctx),
+        Role::Autoscaler(_) => {}
         // As Cassandra's nodes and Kafka's controller do, they wait for their time-outs and failure detectors.
         Role::Ring(_) | Role::Broker(_) | Role::Config(_) | Role::BackupStore(_) | Role::ObjectStore(_) => {}
     }

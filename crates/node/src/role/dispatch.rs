@@ -3,7 +3,7 @@
 //! The matches name every message, so that the compiler asks who receives a new one. A role that is not named for a message
 //! drops it, as a server drops a packet that it cannot parse.
 
-use super::{Role, connection};
+use super::{Role, any_server, connection};
 use crate::message::Message;
 use faultline_engine::custody::{Release, Report};
 use faultline_engine::{Context, NodeId};
@@ -117,8 +117,7 @@ pub(super) fn deliver(role: &mut Role, from: NodeId, message: Message, ctx: &mut
                 }
                 ctx.send(from, FeedMessage::Changes { ticket, rows: rows.unwrap_or_default().into(), upto });
             }
-            (Role::Queue(queue), message) => queue.on_message(from, &message, ctx),
-            (Role::MemoryStore(store), message) => store.on_message(from, message, ctx),
+            (role @ any_server!(), message) => role.server_mut().feed_message(from, message, ctx),
             (Role::Consumer(consumer), message) => consumer.on_feed(message, ctx),
             _ => {}
         },
@@ -132,11 +131,8 @@ fn on_front_message(role: &mut Role, from: NodeId, message: FrontMessage, ctx: &
         (Role::LoadBalancer(balancer), message) => balancer.on_message(from, message, ctx),
         (Role::Service(service), message) => service.on_message(from, message, ctx),
         (Role::Cache(cache), message) => cache.on_message(from, message, ctx),
-        (Role::Index(index), message) => index.on_message(from, message, ctx),
+        (role @ any_server!(), message) => role.server_mut().front_message(from, message, ctx),
         (Role::Edge(edge), FrontMessage::Remove { id, key }) => edge.purge(from, (id, key), ctx),
-        (Role::MemoryStore(store), FrontMessage::Count { ticket, client, limit }) => {
-            store.counters.answer(from, (ticket, client, limit), ctx)
-        }
         (Role::Autoscaler(autoscaler), FrontMessage::Polled { requests }) => autoscaler.on_polled(requests),
         (Role::Consumer(consumer), FrontMessage::Done { id }) => consumer.on_invalidated(from, id, ctx),
         (Role::Consumer(consumer), FrontMessage::Seen { id, is_seen }) => {
@@ -161,10 +157,7 @@ fn on_request(role: &mut Role, from: NodeId, request: Request, ctx: &mut Context
         Role::Reader(reader) => reader.on_request(from, request, ctx),
         Role::ObjectStore(store) => store.on_request(from, request, ctx),
         Role::Edge(edge) => edge.on_request(from, (request, None), ctx),
-        Role::Queue(queue) => queue.on_request(from, request, ctx),
-        Role::Index(index) => index.on_request(from, request, ctx),
-        Role::ThirdParty(provider) => provider.on_request(from, request, ctx),
-        Role::MemoryStore(store) => store.on_request(from, request, ctx),
+        any_server!() => role.server_mut().request(from, request, ctx),
         Role::Client(_)
         | Role::Autoscaler(_)
         | Role::Config(_)

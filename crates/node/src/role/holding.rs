@@ -1,6 +1,6 @@
 //! Passes the questions of [`Holder`] on to each role, with the part of the disk image that is its own.
 
-use super::Role;
+use super::{Role, any_server};
 use crate::message::{Image, Message};
 use faultline_engine::NodeId;
 use faultline_workload::holding::{
@@ -35,9 +35,6 @@ macro_rules! ask {
             Role::Ring(node) => on_disk!(node, Ring),
             Role::Broker(broker) => on_disk!(broker, Log),
             Role::Consumer(consumer) => on_disk!(consumer, Journal),
-            Role::Queue(queue) => on_disk!(queue, Journal),
-            Role::Index(index) => on_disk!(index, Journal),
-            Role::MemoryStore(store) => on_disk!(store, Journal),
             Role::Client(client) => in_memory!(client),
             Role::QueryProxy(proxy) => in_memory!(proxy),
             Role::ShardProxy(proxy) => in_memory!(proxy),
@@ -47,6 +44,12 @@ macro_rules! ask {
             Role::Cache(cache) => in_memory!(cache),
             Role::Edge(edge) => in_memory!(edge),
             Role::ThirdParty(provider) => in_memory!(provider),
+            // The provider's arm stands above, because it has no disk.
+            #[allow(unreachable_patterns)]
+            any_server!() => match &$role.server().holder() {
+                Some(holder) => on_disk!(holder, Journal),
+                None => Default::default(),
+            },
             // Events that are added up have a checker of their own.
             Role::Collector(_) | Role::Worker(_) | Role::Aggregator(_) | Role::Reader(_) => {
                 Default::default()
@@ -60,7 +63,7 @@ macro_rules! ask {
 const RUNNING: Medium<Image> = Medium::Memory;
 
 /// Ties the type of an unused medium to its holder.
-fn only<'h, H: Holder>(holder: &'h H, _medium: Medium<H::Disk>) -> &'h H {
+fn only<'h, H: Holder + ?Sized>(holder: &'h H, _medium: Medium<H::Disk>) -> &'h H {
     holder
 }
 
