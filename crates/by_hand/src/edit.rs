@@ -5,6 +5,7 @@ use crate::scenes::KEYS_SHOWN_MAX;
 use faultline_engine::SimTime;
 use faultline_scenario::design::Design;
 use faultline_scenario::fault::{FaultSpec, ScheduledFault, Selector};
+use faultline_scenario::kind::Kind;
 use faultline_scenario::limits::SELECTED_MAX;
 use faultline_scenario::parse::from_tree;
 use faultline_scenario::script::{Action, Label, Messages, Request, Script, Step, Verb};
@@ -107,8 +108,8 @@ pub fn fault(kind: &str, target: &Target, all: &[Target]) -> Option<FaultSpec> {
 pub fn verbs(scenario: &Scenario) -> Vec<Verb> {
     let Some(script) = &scenario.script else { return Vec::new() };
     let (clients, keys) = (script.all_clients(), script.all_keys());
-    let is_taken = |verb: &Verb| {
-        let Some((client, key)) = clients.first().zip(keys.first()) else { return false };
+    let is_taken_from = |client: &&Label, verb: &Verb| {
+        let Some(key) = keys.first() else { return false };
         let request = Request::new((*client).clone(), verb.clone(), (*key).clone());
         // The verbs of transactions are taken where a transaction can begin.
         let begin = (!verb.has_key() || *verb == Verb::ReadForUpdate).then(|| Request {
@@ -121,6 +122,7 @@ pub fn verbs(scenario: &Scenario) -> Vec<Verb> {
         ));
         validate(&Scenario { script, ..scenario.clone() }).is_ok()
     };
+    let is_taken = |verb: &Verb| clients.iter().any(|client| is_taken_from(client, verb));
     [
         Verb::Read,
         Verb::Write(1),
@@ -150,14 +152,9 @@ pub fn taken_over(run: ShareLink) -> Scenario {
     let now_ms = run.at.unwrap_or(SimTime::ZERO).as_ms_f64().ceil();
     scenario.faults.retain(|scheduled| scheduled.at_ms <= now_ms);
     let start_ms = if scenario.faults.is_empty() { now_ms.min(CALM_MS) } else { now_ms };
-    let mut script = Script {
-        start_ms,
-        clients: CLIENTS[..2].iter().map(|name| Label::of(name)).collect(),
-        ..Script::default()
-    };
+    let mut script = Script { start_ms, clients: first_clients(&scenario), ..Script::default() };
     let kinds = scenario.workload.data.keys().take(KEYS_SHOWN_MAX);
     match kinds.len() {
-        _ if scenario.counts_views() => script.watch = vec![Label::Number(0)],
         // A total of sums has no row that could be given a first value.
         0 | 1 if has_only_sums(&scenario) => script.watch = vec![Label::Number(0)],
         0 | 1 => script.rows = vec![(Label::of(ROWS[0].0), ROWS[0].1)],
@@ -173,11 +170,24 @@ pub fn taken_over(run: ShareLink) -> Scenario {
     }
 }
 
+/// Ada and Bob. If the parts of users differ in whom they call, one client of each part, so that each way can be tried.
+fn first_clients(scenario: &Scenario) -> Vec<Label> {
+    let of_parts = |design: Design| {
+        let users: Vec<usize> = design.parts_of(Kind::Users).collect();
+        let called = |users: usize| Vec::from_iter(design.called_by(users).map(|wire| wire.to));
+        let differ = users.iter().any(|other| called(*other) != called(users[0]));
+        let keys = users.iter().take(CLIENTS.len()).map(|users| Label::of(&design.parts[*users].key));
+        (differ && design.regions.is_empty()).then(|| keys.collect())
+    };
+    let mut designs = scenario.clusters.iter().map(Design::of);
+    designs.find_map(of_parts).unwrap_or_else(|| CLIENTS[..2].iter().map(|name| Label::of(name)).collect())
+}
+
 /// Whether workers add up all writes of users, in every design.
 fn has_only_sums(scenario: &Scenario) -> bool {
     let adds_up =
         |design: Design| design.kinds(&scenario.workload).all(|data| design.aggregator_of(data).is_some());
-    scenario.clusters.iter().map(Design::of).all(adds_up)
+    scenario.counts_views() || scenario.clusters.iter().map(Design::of).all(adds_up)
 }
 
 /// Makes scheduled faults of what was done to a run.
@@ -253,7 +263,7 @@ pub fn with_another_client(scenario: &Scenario) -> Result<Scenario, ScenarioErro
 pub fn with_another_row(scenario: &Scenario) -> Result<Scenario, ScenarioError> {
     checked(scenario, |scenario, script| {
         let is_new = |key: &Label| !script.all_keys().contains(&key);
-        if scenario.counts_views() {
+        if has_only_sums(scenario) {
             let video = (0..).map(Label::Number).find(is_new);
             script.watch.extend(video);
         } else {

@@ -194,7 +194,7 @@ impl Writer<'_> {
             return vec![Row { note: words, ..Row::default() }];
         }
         let is_count =
-            subject.run.blueprint().service.is_some() || subject.run.blueprint().has_counters(done.key);
+            subject.run.blueprint().is_summed(done.key) || subject.run.blueprint().has_counters(done.key);
         let write = faultline_workload::operation::OperationId(if is_count { 0 } else { done.result.value });
         let chip = subject.chip(&Value { number: done.result.number, write, ..Value::default() });
         let note = if answer.is_stale { text!("hand.kept.old") } else { "" };

@@ -28,7 +28,7 @@ impl Focus {
 #[derive(Clone, Copy)]
 pub struct Watch<'a> {
     pub focus: &'a Focus,
-    /// Whether stored rows are the tallies of a counting service.
+    /// Whether stored rows are sums of events.
     pub is_tally: bool,
     /// Whether the node's part is a store of a row.
     pub is_stored: &'a dyn Fn(KeyId) -> bool,

@@ -9,10 +9,8 @@ use faultline_quantity::Unit;
 use faultline_scenario::Scenario;
 use faultline_scenario::design::{Content, Design};
 use faultline_scenario::kind::Kind;
-use faultline_scenario::meaning::Meaning;
 use faultline_scenario::prices::{PriceSheet, is_managed};
 use faultline_scenario::schema::{CachePartSection, WorkloadSection};
-use faultline_service::settings::Stored;
 use faultline_texts::text;
 use serde_json::Value;
 
@@ -36,8 +34,7 @@ pub fn facts(brief: &Brief, scenario: &Scenario, report: &Value) -> Value {
     it["kept_usd_per_month"] = kept_usd.into();
     it["answered"] = answered(&it).into();
     it["busiest"] = it["forecast"]["first"]["share"].clone();
-    let keeps_events = design.service().is_some_and(|service| service.store != Stored::Aggregates)
-        || (0..design.parts.len()).any(|part| keeps_events_of_aggregator(&design, part));
+    let keeps_events = (0..design.parts.len()).any(|part| design.keeps_events(part));
     it["keeps_events"] = u8::from(keeps_events).into();
     let mut facts = brief.facts();
     facts["it"] = it;
@@ -122,34 +119,12 @@ fn memory_usd_per_gb_month(prices: &PriceSheet, machine_type: &str) -> f64 {
     gigabytes.map_or(0.0, |gigabytes| usd / f64::from(gigabytes))
 }
 
-/// Whether a store gets the single events that an aggregator adds up: from the aggregator, or from other workers of its log.
-fn keeps_events_of_aggregator(design: &Design, store: usize) -> bool {
-    design.aggregators().any(|workers| {
-        let others = design
-            .source_of(workers)
-            .into_iter()
-            .flat_map(|log| design.readers(log))
-            .filter(|other| !design.adds_up(*other));
-        let mut written =
-            others.flat_map(|other| design.called_by(other)).filter(|wire| wire.meaning == Meaning::Writes);
-        design.archive_of(workers) == Some(store)
-            || design.is_store(store) && written.any(|wire| wire.to == store)
-    })
-}
-
 /// Whether a part keeps a kind of data for good.
 fn holds(design: &Design, part: usize, data: &str) -> bool {
-    let content = &design.parts[part].content;
-    let has_rows = matches!(content, Content::Database(_) | Content::Ring(_));
-    match (design.service().map(|service| service.store), data) {
-        (Some(Stored::Both), "events") => matches!(content, Content::ObjectStore(_)),
-        (Some(Stored::Aggregates), "events") | (Some(Stored::Events), "counts") => false,
-        (Some(_), _) => has_rows,
-        (None, "events") if design.counts_events() => keeps_events_of_aggregator(design, part),
-        (None, "counts") if design.counts_events() => {
-            design.aggregators().any(|workers| design.sum_stores(workers).contains(&part))
-        }
-        (None, _) => {
+    match data {
+        "events" if design.counts_events() => design.keeps_events(part),
+        "counts" if design.counts_events() => design.keeps_sums(part),
+        _ => {
             design.is_store(part)
                 && design.wires.iter().any(|wire| wire.to == part && design.carries(wire, data))
         }

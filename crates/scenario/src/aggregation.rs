@@ -4,7 +4,7 @@ use crate::design::{Content, Design, Wire};
 use crate::flow::closure;
 use crate::kind::{Kind, OF_COUNTING_WORKERS};
 use crate::meaning::Meaning;
-use crate::schema::{ClusterSection, PartSection, Scenario, WorkersSection};
+use crate::schema::{ClusterSection, PartSection, Scenario, Stored, WorkersSection};
 use crate::service_schema::WorkersTask;
 use faultline_engine::SimDuration;
 use faultline_workload::sums::SumTable;
@@ -58,6 +58,36 @@ impl Design {
 
     pub fn adds_up(&self, part: usize) -> bool {
         self.aggregator(part).is_some()
+    }
+
+    /// Whether a part is workers that count: an aggregator, or the workers of a counting service.
+    pub fn counts_in(&self, part: usize) -> bool {
+        self.adds_up(part) || self.kind_of(part) == Kind::Workers && self.service().is_some()
+    }
+
+    /// Whether a part keeps the single events that are counted. It gets them from the workers that count, or from others of their log.
+    pub fn keeps_events(&self, part: usize) -> bool {
+        match self.service().map(|service| service.store) {
+            Some(Stored::Both) => self.kind_of(part) == Kind::ObjectStore,
+            Some(Stored::Events) => self.kind_of(part).is_store(),
+            Some(Stored::Aggregates) => false,
+            None => self.aggregators().any(|workers| {
+                let others = self.source_of(workers).into_iter().flat_map(|log| self.readers(log));
+                let mut wires =
+                    others.filter(|other| !self.adds_up(*other)).flat_map(|other| self.called_by(other));
+                self.archive_of(workers) == Some(part)
+                    || self.is_store(part)
+                        && wires.any(|wire| wire.meaning == Meaning::Writes && wire.to == part)
+            }),
+        }
+    }
+
+    /// Whether a part keeps sums of events.
+    pub fn keeps_sums(&self, part: usize) -> bool {
+        match self.service() {
+            Some(service) => service.store != Stored::Events && self.kind_of(part).is_store(),
+            None => self.aggregators().any(|workers| self.sum_stores(workers).contains(&part)),
+        }
     }
 
     pub fn aggregators(&self) -> impl Iterator<Item = usize> + '_ {

@@ -51,6 +51,10 @@ impl Design {
 
     /// The parts that users' requests and the events of those can get to.
     pub fn reached(&self) -> BTreeSet<usize> {
+        if self.service().is_some() {
+            // Its shape is fixed, and its wires have no meanings.
+            return (0..self.parts.len()).collect();
+        }
         // Nothing is passed on of a row that is removed from a cache, or that was made of another write.
         let ends = |wire: &Wire| {
             wire.meaning == Meaning::Invalidates

@@ -44,7 +44,8 @@ pub fn parse_without_idle(json: &str) -> Result<(Scenario, Vec<Idle>), ScenarioE
 }
 
 /// The groups of the workload that a part of users names, in any design.
-fn named_groups(tree: &Value) -> BTreeSet<String> {
+#[doc(hidden)]
+pub fn named_groups(tree: &Value) -> BTreeSet<String> {
     let designs = tree["clusters"].as_array().into_iter().flatten();
     let parts = designs.filter_map(|cluster| cluster["design"]["parts"].as_object()).flat_map(Map::values);
     parts.filter_map(|part| part["users"]["group"].as_str().map(str::to_string)).collect()

@@ -272,6 +272,17 @@ impl Design {
 
     /// Whether the workers of a log or a queue, or those of a further stage, write rows.
     fn pipeline_keeps(&self, channel: usize) -> bool {
+        self.stages(channel).into_iter().any(|channel| self.workers_keep(channel))
+    }
+
+    /// The aggregator that the events of a log or a queue reach by way of workers that store nothing themselves.
+    fn later_aggregator(&self, channel: usize) -> Option<usize> {
+        let stages = self.stages(channel).into_iter().filter(|_| !self.workers_keep(channel));
+        stages.flat_map(|stage| self.readers(stage)).find(|workers| self.adds_up(*workers))
+    }
+
+    /// A log or a queue, and all that its workers pass every event on to.
+    fn stages(&self, channel: usize) -> BTreeSet<usize> {
         let next_stage = |channel: usize| {
             let written = self.readers(channel).flat_map(|workers| self.called_by(workers));
             let passes_on = |wire: &&Wire| {
@@ -279,7 +290,7 @@ impl Design {
             };
             written.filter(passes_on).map(|wire| wire.to).collect()
         };
-        closure([channel], next_stage).into_iter().any(|channel| self.workers_keep(channel))
+        closure([channel], next_stage)
     }
 
     /// Where users write to a pipeline of several stages, each stage takes the writes on their way to the store at its end.
@@ -287,9 +298,10 @@ impl Design {
         let source = self
             .source_of(wire.from)
             .filter(|_| wire.meaning == Meaning::Notifies && !self.adds_up(wire.from))?;
-        let takes_writes = self
-            .wires_to(source)
-            .any(|other| other.meaning == Meaning::Instead && self.kind_of(other.from) != Kind::Service);
+        let takes_writes = self.wires_to(source).any(|other| {
+            other.meaning == Meaning::Instead
+                && (self.kind_of(other.from) != Kind::Service || self.later_aggregator(source).is_some())
+        });
         let is_next_stage = |other: &&Wire| {
             let mut writers = self
                 .wires_to(other.to)
@@ -319,7 +331,8 @@ impl Design {
                 true => self.sum_stores(workers),
                 false => self.stores_behind(workers, data),
             };
-            let written: BTreeSet<usize> = self.readers(wire.to).flat_map(stores).collect();
+            let written: BTreeSet<usize> =
+                self.readers(wire.to).chain(self.later_aggregator(wire.to)).flat_map(stores).collect();
             let is_written =
                 |asked: usize| self.stores_behind(asked, data).iter().any(|store| written.contains(store));
             let asked: Vec<usize> = self.asked_for(wire.from, data).collect();

@@ -343,10 +343,9 @@ impl Holder for ObjectStore {
     }
 
     fn show(&self, at: &mut Inspection) -> bool {
-        let is_store = !at.stored_as.is_empty() && !at.is_tally;
-        if is_store {
-            at.content(&ObjectStore::row(self, at.key).content, Keeping::Durable);
+        for key in at.stored_as {
+            at.content(&ObjectStore::row(self, *key).content, Keeping::Durable);
         }
-        is_store
+        !at.stored_as.is_empty()
     }
 }

@@ -226,7 +226,7 @@ impl<'a> Conditions<'a> {
                 text!("part.rejects", share = percent(rejected as f64 / recorder.counts.invoked as f64)),
             );
         }
-        if self.arriving(part) == 0.0 && design.service().is_none() && !design.reached().contains(&part) {
+        if self.arriving(part) == 0.0 && !design.reached().contains(&part) {
             return (Condition::Calm, text!("part.unreached").to_string());
         }
         let words = self.hits(part).or_else(|| self.work(part)).or_else(|| self.threads(part, load));

@@ -170,8 +170,7 @@ fn node_layout(session: &Session, run: &ClusterRun, node: NodeId) -> NodeLayout 
             .into_iter()
             .map(String::from)
             .collect(),
-        adds_up: matches!(seat.post, Post::Worker(_))
-            && (blueprint.service.is_some() || blueprint.design.adds_up(seat.part.into())),
+        adds_up: matches!(seat.post, Post::Worker(_)) && blueprint.design.counts_in(seat.part.into()),
         has_raft: blueprint.directory.is_raft_server(node),
         name: blueprint.directory.names[node.index()].clone(),
         title: blueprint.directory.names[node.index()].clone(),

@@ -127,8 +127,7 @@ fn not_passed_on(design: &Design) -> Vec<String> {
 /// Whether all events of a design are made of committed rows, so that no user can send a malformed one.
 fn has_only_captured_events(design: &Design) -> bool {
     let mut writers = design.wires.iter().filter(|wire| design.kind_of(wire.to).is_channel());
-    design.service().is_none()
-        && !writers.any(|wire| matches!(design.kind_of(wire.from), Kind::Service | Kind::Users))
+    writers.all(|wire| matches!(design.kind_of(wire.from), Kind::Database | Kind::Workers))
 }
 
 /// Names the parts that are wired, and that no request can get to.
@@ -149,8 +148,7 @@ fn unreached(design: &Design) -> Option<String> {
     let is_wired = |part: &usize| design.wires.iter().any(|wire| wire.from == *part || wire.to == *part);
     let idle = (0..design.parts.len()).filter(|part| !reached.contains(part)).filter(is_wired);
     let parts: Vec<&str> = idle.map(|part| design.parts[part].key.as_str()).collect();
-    (design.service().is_none() && !parts.is_empty())
-        .then(|| text!("said.unreached", design = design.name, parts = parts.join(", ")))
+    (!parts.is_empty()).then(|| text!("said.unreached", design = design.name, parts = parts.join(", ")))
 }
 
 /// Names the parts that wires lead to from the users, and whose callers send all reads and writes elsewhere.

@@ -4,7 +4,7 @@ use crate::designs::{all, played, ring, scripted, store};
 use faultline_content::presets::PRESETS;
 use faultline_report::script::{ScriptReport, unmet};
 use faultline_scenario::parse::parse;
-use faultline_scenario::script::{Action, Request, Step, Verb};
+use faultline_scenario::script::{Action, Label, Request, Step, Verb};
 use faultline_session::link::ShareLink;
 use serde_json::{Value, json};
 
@@ -177,7 +177,13 @@ fn in_every_bundled_scenario_a_change_by_hand_is_confirmed_and_read() {
         let script = scenario.script.as_mut().expect("it has one now");
         let (key, before) = script.rows.first().cloned().unwrap_or_else(|| (script.watch[0].clone(), 0));
         let add = Request::new(script.clients[0].clone(), Verb::Add(1), key.clone());
-        let read = Request { verb: Verb::Read, ..add.clone() };
+        let mut read = Request { verb: Verb::Read, ..add.clone() };
+        match preset.name {
+            // Its users read nothing. `users_who_only_publish_can_write_and_not_read` has it.
+            "web-crawler" => continue,
+            "ad-clicks" => read.client = Label::of("advertisers"),
+            _ => {}
+        }
         let steps = [
             Action::Wait { ms: 3_000.0 },
             Action::Send(add),
@@ -196,4 +202,58 @@ fn in_every_bundled_scenario_a_change_by_hand_is_confirmed_and_read() {
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+/// A bundled scenario with a script in place of its traffic, or the reason why that is refused.
+fn bundled_with(name: &str, steps: Value) -> Result<ScriptReport, String> {
+    let scenario = PRESETS.iter().find(|preset| preset.name == name).unwrap().scenario().unwrap();
+    let mut tree = json!(scenario);
+    (tree["faults"], tree["checks"], tree["duration_ms"]) = (json!([]), json!({}), json!(1));
+    tree["script"] = json!({"traffic": false, "start_ms": 0, "steps": steps});
+    let scenario = parse(&tree.to_string()).map_err(|error| error.to_string())?;
+    Ok(ScriptReport::of(&faultline_test_runs::run(scenario).clusters()[0]).unwrap())
+}
+
+#[test]
+fn a_client_that_is_named_after_a_part_of_users_takes_its_wires() {
+    let click = json!(["visitors", "add", 7, 1]);
+    let steps = json!([{"wait_ms": 3_000}, click, click, {"wait_ms": 8_000}, ["advertisers", "read", 7]]);
+    let report = bundled_with("ad-clicks", steps).unwrap();
+    assert_eq!((&report.answers[4], report.rows["7"]), (&json!({"value": 2}), Some(2)));
+
+    let refusal = |step: Value| bundled_with("ad-clicks", json!([step])).err().unwrap();
+    assert!(refusal(json!(["visitors", "read", 7])).contains("a client named advertisers can"));
+    assert!(refusal(json!(["advertisers", "add", 7, 1])).contains("a client named visitors can"));
+    assert!(refusal(json!(["visitors", "add", 7, 5])).contains("only `add KEY 1`"));
+}
+
+#[test]
+fn users_who_only_publish_can_write_and_not_read() {
+    let report =
+        bundled_with("web-crawler", json!([["ada", "write", "page", 4], {"wait_ms": 3_000}])).unwrap();
+    assert_eq!(report.answers[0], json!({"matched": 1}));
+    let refusal = bundled_with("web-crawler", json!([["ada", "read", "page"]])).err().unwrap();
+    assert!(refusal.contains("seeds only send to a log or a queue"), "{refusal}");
+}
+
+#[test]
+fn the_sums_of_a_key_are_its_value_in_every_kind_of_store() {
+    for store in ["database", "ring", "cache", "object_store"] {
+        let parts = json!({"people": {"users": {}}, "app": {"service": {}}, "log": {"event_log": {}},
+            "workers": {"workers": {"task": "add_up"}}, "counts": {store: {}}});
+        let wires = json!([
+            ["people", "app"],
+            ["app", "log"],
+            ["log", "workers"],
+            ["workers", "counts"],
+            ["app", "counts"]
+        ]);
+        let view = json!(["ada", "add", "clip", 1]);
+        let steps = json!([{"wait_ms": 3_000}, view, view, view, {"wait_ms": 5_000}]);
+        let scenario = json!({"version": 1, "name": "sums", "title": "Sums", "script": {"steps": steps},
+            "clusters": [{"design": {"parts": parts, "wires": wires}}]});
+        let session = faultline_test_runs::run(faultline_test_runs::scenario(&scenario));
+        let report = ScriptReport::of(&session.clusters()[0]).unwrap();
+        assert_eq!(report.rows["clip"], Some(3), "{store}");
+    }
 }

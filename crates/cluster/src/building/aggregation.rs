@@ -26,6 +26,8 @@ pub struct Aggregation {
     pub source: usize,
     /// The main store of its sums, if these are audited.
     pub store: Option<usize>,
+    /// All stores that get its sums, the main one first.
+    pub stores: Vec<usize>,
     pub settings: Rc<ServiceSettings>,
 }
 
@@ -88,6 +90,7 @@ pub(super) fn aggregation(plan: &Plan, part: usize) -> Option<Aggregation> {
         workers: part,
         source,
         store: design.sum_stores(part).first().copied().filter(|_| design.audited_aggregator() == Some(part)),
+        stores: design.sum_stores(part),
         settings: Rc::new(settings),
     })
 }

@@ -47,7 +47,7 @@ pub fn effective_faults(design: &Design, workload: &WorkloadSection, seat: Seat)
     let has_disk = match (&design.parts[part].content, post) {
         (Content::Cache(cache), _) => cache.persistence.is_some() && design.is_store(part),
         (Content::Queue(queue), _) => queue.durable,
-        (Content::Workers(_), Post::Worker(_)) => design.service().is_some() || design.adds_up(part),
+        (Content::Workers(_), Post::Worker(_)) => design.counts_in(part),
         (_, Post::Broker(_) | Post::IndexNode(_) | Post::Connector | Post::BackupStore) => true,
         // A service logs its sagas.
         _ => is_replica || runs_programs,

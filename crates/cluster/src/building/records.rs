@@ -31,6 +31,8 @@ pub struct Records {
     /// Kinds of data that have sums in place of rows, and those of them whose sums are audited.
     counted: Carried,
     audited: Carried,
+    /// By kind of data: the workers that add it up.
+    aggregators: Vec<Option<usize>>,
 }
 
 impl Records {
@@ -49,6 +51,7 @@ impl Records {
         let is_in_memory =
             |name: &str| design.record_of(name).is_some_and(|store| design.kind_of(store) == Kind::Cache);
         let counted = kinds_where(&|name| design.aggregator_of(name).is_some());
+        let aggregators = names.clone().map(|name| design.aggregator_of(name)).collect();
         let audited = kinds_where(&|name| {
             design.aggregator_of(name).is_some_and(|workers| Some(workers) == design.audited_aggregator())
         });
@@ -89,6 +92,7 @@ impl Records {
             unjudged,
             counted,
             audited,
+            aggregators,
         }
     }
 
@@ -96,6 +100,11 @@ impl Records {
     #[inline]
     pub(crate) fn is_counted(&self, key: KeyId) -> bool {
         self.data.subject_of(key).is_some() || !self.counted.is_empty() && self.counted.has(self.data.of(key))
+    }
+
+    /// The workers that add up the writes of a key.
+    pub(crate) fn aggregator_of(&self, key: KeyId) -> Option<usize> {
+        self.aggregators.get(self.data.of(key)).copied().flatten()
     }
 
     /// Whether the writes of a key are events for the aggregator that is audited.

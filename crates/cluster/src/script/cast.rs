@@ -46,9 +46,9 @@ impl Cast {
         keys.sort_by_key(|(_, key)| space.rank(*key));
         let node =
             |number: u32| blueprint.directory.seats.iter().position(|seat| seat.post == Post::Client(number));
-        let clients = (1..)
-            .zip(script.all_clients())
-            .filter_map(|(number, label)| Some((label.clone(), NodeId(node(number)? as u16))));
+        let players = script.players(&blueprint.design, &scenario.workload).into_iter();
+        let clients =
+            players.filter_map(|player| Some((player.label.clone(), NodeId(node(player.number)? as u16))));
         let (PayloadBytes::Constant(payload_bytes) | PayloadBytes::Uniform([payload_bytes, _])) =
             scenario.workload.payload_bytes;
         Cast { keys, clients: clients.collect(), payload_bytes }
@@ -135,7 +135,7 @@ fn checking(blueprint: &Blueprint, key: KeyId) -> Checking {
     let writes_behind =
         (0..design.parts.len()).any(|cache| design.behind(cache).is_some_and(|wire| Some(wire.to) == store));
     match store.map(|part| &design.parts[part].content) {
-        _ if blueprint.service.is_some() => Checking::StoreAdds,
+        _ if blueprint.is_summed(key) => Checking::StoreAdds,
         _ if writes_behind => Checking::Client,
         Some(Content::Database(_)) if records.is_taken_before(key) => Checking::StoreAdds,
         Some(Content::Database(_)) => Checking::Store,

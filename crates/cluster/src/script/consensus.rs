@@ -10,7 +10,8 @@ pub use faultline_raft::{Election, Objection};
 
 pub(super) fn server(view: ClusterView, node: NodeId, focus: &Focus) -> Option<Server> {
     let is_stored = &|key| view.blueprint.records.stores(view.part_of(node), key);
-    let watch = Watch { focus, is_tally: view.blueprint.service.is_some(), is_stored };
+    let watch =
+        Watch { focus, is_tally: focus.keys.iter().all(|key| view.blueprint.is_summed(*key)), is_stored };
     view.node(node).raft_server(view.is_up(node), disk_content(view.world.body(node).disk().image()), watch)
 }
 

@@ -15,6 +15,7 @@ mod observer;
 mod payload;
 mod runner;
 mod steps;
+mod sums;
 
 pub use cast::Cast;
 pub use faultline_describe::focus::Focus;

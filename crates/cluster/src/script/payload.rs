@@ -7,7 +7,6 @@ use faultline_describe::focus::Watch;
 use faultline_describe::payload::{Cargo, Questions, Reading};
 use faultline_engine::NodeId;
 use faultline_node::describe::ends;
-use faultline_workload::operation::KeyId;
 
 #[derive(Clone)]
 pub(super) struct PayloadReader {
@@ -46,21 +45,12 @@ impl PayloadReader {
     ) -> Option<Cargo> {
         let (blueprint, parts) = (view.blueprint, [view.part_of(from), view.part_of(to)]);
         let is_stored = &|key| blueprint.records.stores(parts[0], key);
+        let is_tally = self.focus.keys.iter().all(|key| blueprint.is_summed(*key));
         read(Reading {
-            watch: Watch { focus: &self.focus, is_tally: blueprint.service.is_some(), is_stored },
+            watch: Watch { focus: &self.focus, is_tally, is_stored },
             questions: &self.questions,
-            client_key: &|key| client_key(view, parts, key),
+            client_key: &|key| blueprint.client_key(parts, key).filter(|known| is_tally || *known == key),
             is_counter: &|key| blueprint.has_counters(key),
         })
     }
-}
-
-/// The key as clients know it, for a message between two parts. The store of a counting service has several rows for each video.
-fn client_key(view: ClusterView, parts: [usize; 2], key: KeyId) -> Option<KeyId> {
-    let blueprint = view.blueprint;
-    let is_of_store = || parts.iter().any(|part| blueprint.design.is_store(*part));
-    let Some(service) = blueprint.service.as_ref().filter(|_| is_of_store()) else { return Some(key) };
-    let is_counted_there = parts.iter().any(|part| blueprint.records.stores(*part, 0));
-    (is_counted_there && service.tables.sizes.has_counts && service.tables.is_count(key))
-        .then(|| service.tables.of_count(key).0)
 }

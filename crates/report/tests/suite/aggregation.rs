@@ -38,7 +38,7 @@ fn crash(part: &str, disk_lost: bool) -> Value {
     json!({"crash": {"nodes": {"parts": [part]}, "disk_lost": disk_lost}})
 }
 
-const SHAPES: [(&str, &str); 20] = [
+const SHAPES: [(&str, &str); 22] = [
     (BOOK, "ask ask instead cache ask read write archive"),
     (QUEUED, "ask instead ask read write archive"),
     (CLICKS, "ask ask notify read write"),
@@ -79,6 +79,14 @@ const SHAPES: [(&str, &str); 20] = [
     (
         "people>app app>log log>workers workers>db people2>app2 app2>cache app2>db",
         "ask instead read write ask cache ask",
+    ),
+    (
+        "people>app app>log2 app>db log2>workers2 workers2>log log>workers workers>db",
+        "ask instead ask read instead read write",
+    ),
+    (
+        "people>app app>queue queue>workers2 workers2>log log>workers workers>db",
+        "ask instead read instead read write",
     ),
 ];
 

@@ -2,9 +2,12 @@
 //!
 //! `docs/scripts.md` describes the format. [`Step`] is one entry, and [`Request`] one that a client sends.
 
+mod clients;
 mod request;
 mod step;
 
+#[doc(hidden)]
+pub use clients::Player;
 pub use request::{Label, Request, Verb, verb_names};
 pub use step::{Action, Lifted, Messages, Step};
 
@@ -30,7 +33,8 @@ pub struct Script {
     /// Pairs of key and value that every copy holds at the start. Caches start empty.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub rows: Vec<(Label, Number)>,
-    /// The clients, in the order of their nodes. Others that the steps name come after them.
+    /// The clients, in the order of their nodes. Others that the steps name come after them. A client that has the key of a part of
+    /// users as its name belongs to that part.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub clients: Vec<Label>,
     /// Keys whose rows are shown although no step names them.
@@ -89,7 +93,7 @@ impl Script {
             && changes.all(|request| matches!(request.verb, Verb::Add(_)))
     }
 
-    /// Every client once. The first one is the node `client-1`, and so on.
+    /// Every client once, in the order in which they get their nodes.
     pub fn all_clients(&self) -> Vec<&Label> {
         let named = self.steps.iter().filter_map(Step::client);
         let mut clients = Vec::new();

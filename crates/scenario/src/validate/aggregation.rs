@@ -26,7 +26,7 @@ pub(super) fn check(index: usize, design: &Design, part: usize, scenario: &Scena
         .called_by(part)
         .all(|wire| matches!(wire.meaning, Meaning::Reads | Meaning::Invalidates | Meaning::Consults))
     {
-        "add events up, and have nowhere to write the sums: draw a wire from them to a store".to_string()
+        "would have nowhere to write the sums: draw a wire from there to a store".to_string()
     } else if let Some(other) = design.readers(source).find(|other| is_queue && *other != part) {
         format!(
             "would add up only some of the messages, because {} take the others out of {}: use an event log, which gives every event to both",

@@ -61,8 +61,7 @@ impl Known<'_> {
             {
                 self.wrong(
                     workers,
-                    "read events, and have nowhere to write them: draw a wire from them to a store"
-                        .to_string(),
+                    "would have nowhere to write the events: draw a wire from there to a store".to_string(),
                 )
             }
             _ => Ok(()),
@@ -77,7 +76,7 @@ impl Known<'_> {
             );
         }
         if self.design.called_by(part).all(|wire| wire.meaning == Meaning::Reads) {
-            let problem = "read events, and have nowhere to write them: draw a wire from them to a store";
+            let problem = "would have nowhere to write the events: draw a wire from there to a store";
             return self.wrong(part, problem.to_string());
         }
         if self.design.adds_up(part) {

@@ -3,6 +3,7 @@
 use super::{Checked, faults, rings};
 use crate::design::{Content, Design};
 use crate::error::ScenarioError;
+use crate::kind::Kind;
 use crate::limits::{DURATION_MS_MAX, SENTENCE_CHARS_MAX};
 use crate::names::{Post, seats};
 use crate::schema::{Scenario, VersionsMode};
@@ -130,6 +131,7 @@ fn expectation(path: &str, step: &Step, designs: usize) -> Checked {
 struct Known<'a> {
     scenario: &'a Scenario,
     script: &'a Script,
+    designs: Vec<Design>,
     nodes: Vec<String>,
     /// Those of them that users call.
     endpoints: Vec<String>,
@@ -140,8 +142,9 @@ struct Known<'a> {
 impl Known<'_> {
     fn of<'a>(scenario: &'a Scenario, script: &'a Script) -> Known<'a> {
         let (mut nodes, mut endpoints) = (Vec::new(), Vec::new());
-        for design in scenario.clusters.iter().map(Design::of) {
-            for seat in seats(&design, &scenario.workload) {
+        let designs: Vec<Design> = scenario.clusters.iter().map(Design::of).collect();
+        for design in &designs {
+            for seat in seats(design, &scenario.workload) {
                 let (name, part) = (design.node_name(seat), usize::from(seat.part));
                 let is_called = design
                     .callers_of(part)
@@ -162,7 +165,14 @@ impl Known<'_> {
             VersionsMode::PnCounter => Some((path, false)),
             _ => None,
         });
-        Known { scenario, script, nodes, endpoints, counters: counters.max_by_key(|(_, grows)| *grows) }
+        Known {
+            scenario,
+            script,
+            designs,
+            nodes,
+            endpoints,
+            counters: counters.max_by_key(|(_, grows)| *grows),
+        }
     }
 
     fn action(&self, path: &str, index: usize, action: &Action) -> Checked {
@@ -205,6 +215,9 @@ impl Known<'_> {
     }
 
     fn request(&self, path: &str, request: &Request) -> Checked {
+        if let Some(problem) = self.designs.iter().find_map(|design| self.out_of_reach(design, request)) {
+            return Err(ScenarioError::wrong(path, problem));
+        }
         let problem = match (&request.verb, &self.counters) {
             (Verb::Read | Verb::Add(1), _) => return Ok(()),
             _ if self.scenario.counts_views() => {
@@ -224,11 +237,9 @@ impl Known<'_> {
             }
             (Verb::Range(_), _)
                 if self
-                    .scenario
-                    .clusters
+                    .designs
                     .iter()
-                    .map(Design::of)
-                    .any(|design| request.key.iter().any(|key| self.is_in_objects(&design, key))) =>
+                    .any(|design| request.key.iter().any(|key| self.is_in_objects(design, key))) =>
             {
                 "asks an object store for a range; it reads one key at a time".to_string()
             }
@@ -237,11 +248,49 @@ impl Known<'_> {
         Err(ScenarioError::wrong(path, problem))
     }
 
-    fn is_in_objects(&self, design: &Design, key: &Label) -> bool {
+    /// Why the wires of its client's users cannot carry a request, if the users write only to logs and queues or the key has sums.
+    fn out_of_reach(&self, design: &Design, request: &Request) -> Option<String> {
+        let (key, client) = (request.key.as_ref()?, &request.client);
+        let players = self.script.players(design, &self.scenario.workload);
+        let (users, data) = (players.iter().find(|player| player.label == client)?.users, self.data_of(key));
+        let Some(workers) = design.aggregator_of(data) else {
+            let only_publishes = design.called_by(users).all(|wire| design.kind_of(wire.to).is_channel());
+            return (only_publishes && !matches!(request.verb, Verb::Write(_))).then(|| {
+                let (verb, part) = (request.verb.name(), &design.parts[users].key);
+                format!("cannot {verb} {key}: {part} only send to a log or a queue, and can read nothing; use `write`")
+            });
+        };
+        let is_write = match request.verb {
+            Verb::Read => false,
+            Verb::Add(1) => true,
+            _ => {
+                let workers = &design.parts[workers].key;
+                return Some(format!(
+                    "cannot be sent: {workers} count the events of {key}, so it takes only `add KEY 1` (one event) and `read`"
+                ));
+            }
+        };
+        let ends = if is_write { vec![workers] } else { design.sum_stores(workers) };
+        let can =
+            |users: &usize| design.passed([*users], data, is_write).iter().any(|part| ends.contains(part));
+        let what = if is_write { "send events to the workers that count them" } else { "read the sums" };
+        (!can(&users)).then(|| {
+            let advice = match design.parts_of(Kind::Users).find(can) {
+                Some(other) => format!("a client named {} can", design.parts[other].key),
+                None => "draw a wire that leads there".to_string(),
+            };
+            format!("is sent by one of {}, who have no way to {what}; {advice}", design.parts[users].key)
+        })
+    }
+
+    fn data_of(&self, key: &Label) -> &str {
         let workload = &self.scenario.workload;
-        let data = workload.kinds_of_data().nth(workload.kind_of(key)).unwrap_or_default();
+        workload.kinds_of_data().nth(workload.kind_of(key)).unwrap_or_default()
+    }
+
+    fn is_in_objects(&self, design: &Design, key: &Label) -> bool {
         design
-            .record_of(data)
+            .record_of(self.data_of(key))
             .is_some_and(|part| matches!(design.parts[part].content, Content::ObjectStore(_)))
     }
 

@@ -201,7 +201,7 @@ fn what_cannot_be_says_which_part_why_and_what_would_be_right() {
         ),
         (
             refused(&wires(json!([["people", "app"], ["app", "log"], ["app", "db"], ["workers", "log"]]))),
-            "read events, and have nowhere to write them",
+            "would have nowhere to write the events",
         ),
         (
             refused(&wires(json!([["people", "app"], ["app", "log"], ["app", "db"], ["log", "db"]]))),

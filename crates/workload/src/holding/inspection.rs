@@ -19,7 +19,7 @@ pub struct Value {
 }
 
 impl Value {
-    /// None if nothing was ever written. `is_tally` says that it is a row of a counting service.
+    /// None if nothing was ever written. `is_tally` says that it is a row of sums.
     #[doc(hidden)]
     pub fn of(content: &Versioned, is_tally: bool) -> Option<Value> {
         match content.number {
@@ -113,9 +113,9 @@ pub struct Inspection<'a> {
     pub disk: &'a dyn Any,
     /// The row as clients know it.
     pub key: KeyId,
-    /// The rows under which the node's part stores it: none if the part is no store of it, and several in a counting service.
+    /// The rows under which the node's part stores it: none if the part is no store of it, and several if it has sums.
     pub stored_as: &'a [KeyId],
-    /// Whether stored rows are the tallies of a counting service.
+    /// Whether stored rows are sums of events.
     pub is_tally: bool,
     pub holdings: Vec<Holding>,
 }
