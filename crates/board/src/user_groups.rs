@@ -1,11 +1,12 @@
 //! The load of one *Users* part among several.
 //!
-//! The workload has one rate, and `workload.groups` divides it. A part gets a group of its own when its load is first changed,
-//! so that the others keep theirs. All designs of a scenario still get the same requests.
+//! The workload has one rate, and `workload.groups` divides it. A part gets a group of its own when it is added or its load is first
+//! changed, so that the others keep theirs. All designs of a scenario still get the same requests.
 
 use super::drawing::{Drawing, fields, inner};
 use super::kind::Kind;
 use super::load::{load_as_typed, type_load};
+use faultline_scenario::idle::named_groups;
 use faultline_scenario::limits::CLIENTS_USUAL;
 use faultline_texts::text;
 use serde_json::{Map, Value, json};
@@ -225,23 +226,34 @@ fn write_groups(scenario: &mut Value, groups: Vec<(String, f64, Value)>) {
     workload.insert("rate_per_s".to_string(), ((total * 1e6).round() / 1e6).into());
 }
 
+/// The first users keep their whole load when a second part is added. In a design with regions the parts are the same people in
+/// different places, and beside another design the load has to stay comparable. There, they share it.
+fn give_first_users_a_group(before: &Value, scenario: &mut Value, cluster: usize) {
+    let earlier = streams(before, cluster);
+    let [Stream { part, group, rate_per_s }] = earlier.as_slice() else { return };
+    let mut drawing = drawing(scenario, cluster);
+    let has_regions = drawing.design()["regions"].as_array().is_some_and(|regions| !regions.is_empty());
+    let is_alone = scenario["clusters"].as_array().is_some_and(|designs| designs.len() == 1);
+    let is_joined = has_several_users(scenario, cluster) && drawing.kind(part).is_some();
+    if group.is_empty() && *rate_per_s > 0.0 && is_joined && is_alone && !has_regions {
+        drawing.set(part, "group", part.as_str().into());
+        scenario["clusters"][cluster]["design"] = drawing.design().clone();
+        write_groups(scenario, vec![(part.clone(), *rate_per_s, json!({}))]);
+    }
+}
+
 /// Keeps the groups in step with a changed drawing. The load of a part that was removed goes with it, and a new part that would
 /// get no requests gets as many as the smallest group.
 pub fn follow_drawing(before: &Value, scenario: &mut Value, cluster: usize) {
-    let named = |scenario: &Value| -> Vec<String> {
-        let designs = scenario["clusters"].as_array().into_iter().flatten();
-        let parts =
-            designs.filter_map(|cluster| cluster["design"]["parts"].as_object()).flat_map(Map::values);
-        parts.filter_map(|part| part["users"]["group"].as_str().map(str::to_string)).collect()
-    };
+    give_first_users_a_group(before, scenario, cluster);
     let Some(known) = scenario["workload"]["groups"].as_object().filter(|groups| !groups.is_empty()) else {
         return;
     };
     let share = |group: &Value| group["share"].as_f64().unwrap_or(1.0);
     let per_share = scenario["workload"]["rate_per_s"].as_f64().unwrap_or_default()
         / known.values().map(share).sum::<f64>();
-    let (were_named, are_named, count) = (named(before), named(scenario), known.len());
-    let left = known.iter().filter(|(name, _)| are_named.contains(name) || !were_named.contains(name));
+    let (were_named, are_named, count) = (named_groups(before), named_groups(scenario), known.len());
+    let left = known.iter().filter(|(name, _)| are_named.contains(*name) || !were_named.contains(*name));
     let mut groups: Vec<(String, f64, Value)> =
         left.map(|(name, group)| (name.clone(), per_share * share(group), group.clone())).collect();
     let Some(least) = groups.iter().map(|(_, rate, _)| *rate).reduce(f64::min) else {

@@ -52,6 +52,17 @@ fn the_load_of_a_part_goes_with_it() {
 }
 
 #[test]
+fn a_second_part_of_users_leaves_the_first_its_load() {
+    let (mut scenario, mut drawing) = (rides(), Drawing::new(rides()["clusters"][0]["design"].clone()));
+    drawing.remove("riders");
+    let mut before = scenario.clone();
+    before["clusters"][0]["design"] = drawing.design().clone();
+    follow_drawing(&before, &mut scenario, 0);
+    assert_eq!(rates(&scenario), [200.0, 200.0]);
+    assert_eq!(from_tree(&scenario, None).unwrap().workload.rate_per_s, 400.0);
+}
+
+#[test]
 fn users_who_cannot_run_yet_do_not_hand_their_load_to_others() {
     let mut scenario = rides();
     type_load_of(&mut scenario, 0, "drivers", "5000").unwrap();
