@@ -20,11 +20,57 @@ pub fn compare(before: &str, nexosim: Option<&str>) {
     }
     let run = |program| Run::of(program, &["run", "-", "--json"], &shop()).seconds;
     line("a shop", ROUNDS, || run(before) / run(PROGRAM));
+    let counting = |program| Run::of(program, &["run", "count-views", "--json"], &Value::Null).seconds;
+    line("count-views", ROUNDS, || counting(before) / counting(PROGRAM));
+    for (title, drawn) in [
+        ("the same of ordinary parts", pipeline()),
+        ("with default services and an archive", default_pipeline()),
+    ] {
+        line(title, ROUNDS, || counting(before) / Run::of(PROGRAM, &["run", "-", "--json"], &drawn).seconds);
+    }
     let synchronous =
         with(&shop(), &[("/clusters/0/design/parts/db/database/replication", json!("synchronous"))]);
     let words = "break - --promise no-acknowledged-write-lost --faults one-crash --schedules 60 --json";
     let search = |program| Run::of(program, &words.split(' ').collect::<Vec<_>>(), &synchronous).seconds;
     line("60 schedules against a synchronous shop", ROUNDS_OF_SEARCH, || search(before) / search(PROGRAM));
+}
+
+/// The traffic, stores and node counts of `count-views`. Its services need as little core time as collectors and readers do.
+fn pipeline() -> Value {
+    let service = |ms: f64| json!({"service": {"nodes": 2, "in_flight_max": 20_000, "service": {"lognormal": {"median_ms": ms, "sigma": 0.3}}}});
+    let design = |name: &str, store: Value| {
+        json!({"design": {
+            "name": name,
+            "parts": {
+                "people": {"users": {}}, "collectors": service(0.02), "log": {"event_log": {}}, "counts": store,
+                "workers": {"workers": {"task": "add_up", "spares": 2}}, "readers": service(0.04), "memory": {"cache": {}}
+            },
+            "wires": [
+                {"from": "people", "to": "collectors", "on": "writes"}, {"from": "people", "to": "readers", "on": "reads"},
+                ["collectors", "log"], ["log", "workers"], ["workers", "counts"], ["readers", "memory"], ["readers", "counts"]
+            ]
+        }})
+    };
+    let database =
+        json!({"database": {"hash_shards": 2, "replicas": 2, "query_proxies": 2, "config_nodes": 3}});
+    json!({
+        "version": 1, "name": "views", "title": "Views", "duration_ms": 60_000,
+        "workload": {"clients": 6, "rate_per_s": 10_000, "reads": 0.1, "keys": 1_000, "timeout_ms": 5_000, "in_flight_max": 20_000},
+        "clusters": [design("SQL", database), design("Ring", json!({"ring": {}}))]
+    })
+}
+
+/// Default services need twice as many nodes for the writes, and so send the log more batches.
+fn default_pipeline() -> Value {
+    let mut scenario = pipeline();
+    for cluster in scenario["clusters"].as_array_mut().expect("it has designs") {
+        let design = &mut cluster["design"];
+        design["parts"]["collectors"] = json!({"service": {"nodes": 4}});
+        design["parts"]["readers"] = json!({"service": {"nodes": 2}});
+        design["parts"]["raw"] = json!({"object_store": {}});
+        design["wires"].as_array_mut().expect("it has wires").push(json!(["workers", "raw"]));
+    }
+    scenario
 }
 
 fn line(title: &str, rounds: usize, ratio: impl Fn() -> f64) {

@@ -101,6 +101,8 @@ pub fn run(options: &RunOptions) -> Result<ExitCode, Unusable> {
     } else {
         output::print_beside(options.history.as_deref(), &table::text(&report))?;
     }
+    // The process ends now. Freeing the batches of a long log one by one would take a tenth of the time of its run.
+    std::mem::forget(session);
     report.checks.iter().filter(|check| !check.kept).for_each(|check| eprintln!("{check}"));
     Ok(exit_code(report.checks.iter().map(|check| check.verdict).max().unwrap_or(Verdict::Kept)))
 }
