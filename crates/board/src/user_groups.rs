@@ -6,7 +6,8 @@
 use super::drawing::{Drawing, fields, inner};
 use super::kind::Kind;
 use super::load::{load_as_typed, type_load};
-use faultline_scenario::idle::named_groups;
+use faultline_scenario::design::Design;
+use faultline_scenario::idle::{named_groups, without_idle};
 use faultline_scenario::limits::CLIENTS_USUAL;
 use faultline_texts::text;
 use serde_json::{Map, Value, json};
@@ -68,6 +69,18 @@ pub fn rate_of(scenario: &Value, cluster: usize, users: &str) -> f64 {
     (rate * 1e6).round() / 1e6
 }
 
+/// Whether the wires of a part take only reads (`true`) or only writes (`false`). `None` if they take both, or the part does not run.
+fn only_reads(scenario: &Value, cluster: usize, users: &str) -> Option<bool> {
+    let design = Design::of(without_idle(scenario).ok()?.0.clusters.get(cluster)?);
+    let users = design.parts.iter().position(|part| part.key == users)?;
+    let takes = |is_write: bool| {
+        design
+            .called_by(users)
+            .any(|wire| wire.applies_to(is_write) && (is_write || !design.kind_of(wire.to).is_channel()))
+    };
+    Some(takes(false)).filter(|reads| *reads != takes(true))
+}
+
 /// A scenario whose whole workload is the load of one part.
 fn alone(scenario: &Value, cluster: usize, users: &str) -> Value {
     let (workload, rate) = (&scenario["workload"], rate_of(scenario, cluster, users));
@@ -76,22 +89,7 @@ fn alone(scenario: &Value, cluster: usize, users: &str) -> Value {
         share.unwrap_or_default() * stream.rate_per_s / rate
     };
     let reads: f64 = streams(scenario, cluster).iter().filter(|stream| stream.part == users).map(reads).sum();
-    let drawing = drawing(scenario, cluster);
-    let called = drawing.called(users);
-    let is_only_for = |operations: &str| {
-        let is_channel = |to: &str| drawing.kind(to).is_some_and(Kind::is_channel) && operations == "writes";
-        !called.is_empty()
-            && called.iter().all(|to| {
-                is_channel(to) || drawing.said_on((users, to), "on").is_some_and(|on| on == operations)
-            })
-    };
-    let reads = if is_only_for("writes") {
-        0.0
-    } else if is_only_for("reads") {
-        1.0
-    } else {
-        (reads * 1e9).round() / 1e9
-    };
+    let reads = only_reads(scenario, cluster, users).map_or((reads * 1e9).round() / 1e9, f64::from);
     json!({"workload": {"rate_per_s": rate, "reads": reads, "requests": workload["requests"]}})
 }
 
@@ -110,6 +108,11 @@ pub fn type_load_of(scenario: &mut Value, cluster: usize, users: &str, typed: &s
     type_load(&mut own, typed)?;
     let (rate, reads) =
         (own["workload"]["rate_per_s"].as_f64().unwrap_or_default(), &own["workload"]["reads"]);
+    if let Some(only_reads) =
+        only_reads(scenario, cluster, users).filter(|_| *reads != before["workload"]["reads"])
+    {
+        return Err(text!("board.load.one-way", only_reads));
+    }
     let factor = rate / rate_of(scenario, cluster, users);
     change(scenario, cluster, users, |rate, group| {
         *rate *= factor;

@@ -104,12 +104,25 @@ pub fn fault(kind: &str, target: &Target, all: &[Target]) -> Option<FaultSpec> {
     })
 }
 
-/// The verbs that every design of a scenario takes, each with the number 1.
+/// The verbs that every design of a scenario takes from its first client, each with the number 1.
 pub fn verbs(scenario: &Scenario) -> Vec<Verb> {
+    verbs_of(scenario, 0)
+}
+
+/// The same for each client. They can differ only in a design with several parts of users.
+pub fn verbs_by_client(scenario: &Scenario) -> Vec<Vec<Verb>> {
+    let clients = scenario.script.as_ref().map_or(0, |script| script.all_clients().len());
+    match scenario.clusters.iter().any(|design| Design::of(design).parts_of(Kind::Users).count() > 1) {
+        true => (0..clients).map(|client| verbs_of(scenario, client)).collect(),
+        false => vec![verbs(scenario); clients],
+    }
+}
+
+fn verbs_of(scenario: &Scenario, client: usize) -> Vec<Verb> {
     let Some(script) = &scenario.script else { return Vec::new() };
     let (clients, keys) = (script.all_clients(), script.all_keys());
-    let is_taken_from = |client: &&Label, verb: &Verb| {
-        let Some(key) = keys.first() else { return false };
+    let is_taken = |verb: &Verb| {
+        let Some((client, key)) = clients.get(client).zip(keys.first()) else { return false };
         let request = Request::new((*client).clone(), verb.clone(), (*key).clone());
         // The verbs of transactions are taken where a transaction can begin.
         let begin = (!verb.has_key() || *verb == Verb::ReadForUpdate).then(|| Request {
@@ -122,7 +135,6 @@ pub fn verbs(scenario: &Scenario) -> Vec<Verb> {
         ));
         validate(&Scenario { script, ..scenario.clone() }).is_ok()
     };
-    let is_taken = |verb: &Verb| clients.iter().any(|client| is_taken_from(client, verb));
     [
         Verb::Read,
         Verb::Write(1),
@@ -156,9 +168,20 @@ pub fn taken_over(run: ShareLink) -> Scenario {
     let kinds = scenario.workload.data.keys().take(KEYS_SHOWN_MAX);
     match kinds.len() {
         // A total of sums has no row that could be given a first value.
-        0 | 1 if has_only_sums(&scenario) => script.watch = vec![Label::Number(0)],
+        _ if scenario.counts_views() || kinds.len() <= 1 && has_only_sums(&scenario) => {
+            script.watch = vec![Label::Number(0)]
+        }
         0 | 1 => script.rows = vec![(Label::of(ROWS[0].0), ROWS[0].1)],
-        _ => script.rows = kinds.map(|kind| (Label::of(&format!("{kind}/1")), 10)).collect(),
+        _ => {
+            for kind in kinds {
+                let key = Label::of(&format!("{kind}/1"));
+                match scenario.clusters.iter().all(|design| Design::of(design).aggregator_of(kind).is_some())
+                {
+                    true => script.watch.push(key),
+                    false => script.rows.push((key, 10)),
+                }
+            }
+        }
     }
     scenario.workload.clients = scenario.workload.clients.max(script.clients.len() as u32);
     Scenario {
@@ -173,7 +196,9 @@ pub fn taken_over(run: ShareLink) -> Scenario {
 /// Ada and Bob. If the parts of users differ in whom they call, one client of each part, so that each way can be tried.
 fn first_clients(scenario: &Scenario) -> Vec<Label> {
     let of_parts = |design: Design| {
-        let users: Vec<usize> = design.parts_of(Kind::Users).collect();
+        let mut users: Vec<usize> = design.parts_of(Kind::Users).collect();
+        // Those who can write come first.
+        users.sort_by_key(|users| design.called_by(*users).all(|wire| !wire.applies_to(true)));
         let called = |users: usize| Vec::from_iter(design.called_by(users).map(|wire| wire.to));
         let differ = users.iter().any(|other| called(*other) != called(users[0]));
         let keys = users.iter().take(CLIENTS.len()).map(|users| Label::of(&design.parts[*users].key));
@@ -184,7 +209,7 @@ fn first_clients(scenario: &Scenario) -> Vec<Label> {
 }
 
 /// Whether workers add up all writes of users, in every design.
-fn has_only_sums(scenario: &Scenario) -> bool {
+pub fn has_only_sums(scenario: &Scenario) -> bool {
     let adds_up =
         |design: Design| design.kinds(&scenario.workload).all(|data| design.aggregator_of(data).is_some());
     scenario.counts_views() || scenario.clusters.iter().map(Design::of).all(adds_up)

@@ -69,7 +69,7 @@ pub fn text(run: &ClusterRun, has_moments: bool) -> String {
         "\nin the end: {}\nstale reads: {}, confirmed writes that were lost: {}",
         if rows.is_empty() { text!("hand.value.no-rows").to_string() } else { rows.join(", ") },
         run.recorder().counts.stale_reads,
-        run.lost_acknowledged_writes()
+        run.lost_writes_and_views()
     );
     for cycle in TransactionsReport::of(run).into_iter().flat_map(|transactions| transactions.cycles) {
         let _ = writeln!(out, "anomaly: {} ({}): {}", cycle.anomaly, cycle.class, cycle.cycle);

@@ -43,7 +43,12 @@ impl<'a> Subject<'a> {
         let mut names: Vec<String> = directory.names.iter().map(|name| titles.put_into(name)).collect();
         let mut clients = Vec::new();
         for (label, node) in &runner.cast().clients {
-            names[node.index()] = if has_titles { client_title(label) } else { label.to_string() };
+            let users = &run.blueprint().design.parts[run.part_of(*node)];
+            names[node.index()] = match label.to_string() {
+                name if !has_titles => name,
+                name if name == users.key => users.content.kind().name_of(&users.key, users.name()),
+                _ => client_title(label),
+            };
             clients.push(*node);
         }
         let mut subject = Subject { run, runner, clients, names, titles };

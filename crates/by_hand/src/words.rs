@@ -252,6 +252,14 @@ impl Subject<'_> {
                 text!("hand.sent.done", from, to)
             }
             Purpose::Request(OperationKind::Delete) => text!("hand.sent.delete", from, to, key),
+            Purpose::Request(OperationKind::Raise) => text!("hand.sent.sum", from, to, key, value),
+            Purpose::Response(kind, Outcome::Ok)
+                if !kind.is_write()
+                    && cargo.values.len() > 1
+                    && self.run.blueprint().is_summed(cargo.key) =>
+            {
+                text!("hand.sent.sums", from, to, value)
+            }
             Purpose::Request(OperationKind::Range) => text!("hand.sent.range", from, to, key),
             Purpose::Request(_) if first.is_addend => {
                 text!("hand.sent.add", from, to, key, value = first.number.unwrap_or(0))

@@ -195,6 +195,9 @@ impl Reading<'_> {
     /// A response that `from` sends.
     pub fn response(self, from: NodeId, response: &Response) -> Option<Cargo> {
         let (key, kind) = self.questions.ending(from, response.id).or(self.questions.request(response.id))?;
+        // A caller sends a read of sums on as a query of their rows, and answers with their total.
+        let is_total = self.watch.is_tally && !kind.is_write() && response.result.number.is_some();
+        let kind = if is_total { OperationKind::Read } else { kind };
         let is_read = matches!(kind, OperationKind::Read | OperationKind::ReadForUpdate);
         let read = Some(&response.result).filter(|_| is_read && response.outcome.is_ok());
         let is_count = self.watch.is_tally || (self.is_counter)(key);

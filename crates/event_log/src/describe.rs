@@ -132,7 +132,9 @@ impl DescribeMessage for LogMessage {
     }
 
     fn payload(&self, ends: Ends<Broker>, reading: Reading) -> Option<Cargo> {
-        let write = |event: Request| Some((event.key, Value::of_request(&event, reading.watch.is_tally)?));
+        let write = |event: Request| {
+            Some(((reading.client_key)(event.key)?, Value::of_request(&event, reading.watch.is_tally)?))
+        };
         match self {
             LogMessage::Produce { partition, batch, .. } => match batch.done {
                 None => reading.carried(Purpose::Publish, batch.events.iter().filter_map(write)),

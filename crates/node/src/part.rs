@@ -9,6 +9,7 @@ use faultline_ring::row::Row;
 use faultline_ring::view::View;
 use faultline_sql::config_service::ConfigService;
 use faultline_sql::mysql::MySql;
+use faultline_sql::record::MySqlDisk;
 use faultline_sql::shard_map::{ShardEntry, ShardMap};
 use faultline_workload::operation::{Cell, KeyId};
 
@@ -96,17 +97,34 @@ impl<'w> Part<'w> {
         (!members.is_empty()).then(|| merged_row(self.world, &members, key))
     }
 
-    /// `None` if the part stores no rows.
+    /// For each shard of a database, the disk that has come furthest.
+    fn newest_disks(&self) -> Vec<Option<&'w MySqlDisk>> {
+        let world = self.world;
+        let disk = |node: &NodeId| match world.body(*node).disk().image() {
+            Image::MySql(disk) => Some(disk),
+            _ => None,
+        };
+        let shards = self.any_server().into_iter().flat_map(|server| &server.settings().first_map.shards);
+        shards
+            .map(|shard| shard.nodes.iter().filter_map(disk).max_by_key(|disk| disk.position().sequence))
+            .collect()
+    }
+
+    /// `None` if the part stores no rows. A store that is down has what its disks have.
     pub fn rows(&self) -> Option<RowReader<'w>> {
         let world = self.world;
         let plain = |cell: Cell| StoredRow { cell, is_counter: false };
         self.roles().find_map(|role| -> Option<RowReader<'w>> {
             Some(match role {
                 Role::MySql(server) => {
-                    let (map, leaders) = (self.shard_map()?, self.leaders());
+                    let (map, leaders, disks) = (self.shard_map()?, self.leaders(), self.newest_disks());
                     Box::new(move |key| {
-                        let leader = (*leaders.get(map.shard_of(server.settings().point(key)))?)?;
-                        Some(plain(world.process(leader).as_mysql()?.row(key)))
+                        let shard = map.shard_of(server.settings().point(key));
+                        let leader = (*leaders.get(shard)?)?;
+                        Some(plain(match world.body(leader).is_down() {
+                            true => disks[shard].map(|disk| disk.tables.row(key)).unwrap_or_default(),
+                            false => world.process(leader).as_mysql()?.row(key),
+                        }))
                     })
                 }
                 Role::Ring(_) => {
@@ -146,7 +164,7 @@ fn merged_row(world: &World<Role>, members: &[NodeId], key: KeyId) -> Row {
     merged
 }
 
-/// A row at the newest primary of a memory store. It is empty if all its nodes are down and none has a disk.
+/// A row at the newest primary of a memory store. If all its nodes are down, the newest one on their disks.
 fn row_in_memory(world: &World<Role>, nodes: &[NodeId], key: KeyId) -> Option<Cell> {
     let stores = nodes.iter().filter_map(|node| Some((*node, world.process(*node).as_memory_store()?)));
     let own: Vec<_> = stores.filter(|(node, store)| store.is_for(*node, key)).collect();
@@ -154,8 +172,12 @@ fn row_in_memory(world: &World<Role>, nodes: &[NodeId], key: KeyId) -> Option<Ce
     let primaries = own.iter().filter(|(node, store)| is_up(node) && store.primary_since().is_some());
     match primaries.max_by_key(|(_, store)| store.primary_since()) {
         Some((_, primary)) => Some(primary.row(key, world.now())),
-        None => (!own.is_empty() && own.iter().all(|(node, store)| !is_up(node) && !store.is_persistent()))
-            .then(Cell::default),
+        None if own.is_empty() || own.iter().any(|(node, _)| is_up(node)) => None,
+        None => {
+            let kept =
+                own.iter().filter_map(|(node, _)| world.body(*node).disk().image().journal().rows.get(&key));
+            Some(kept.max_by_key(|cell| cell.content.version).copied().unwrap_or_default())
+        }
     }
 }
 

@@ -83,7 +83,9 @@ enum Cause {
 pub fn unjudged_writes(design: &Design, kinds: &[&str]) -> Option<Unjudged> {
     let unstored = |data: &str| {
         let passed = design.passed(design.parts_of(Kind::Users), data, true);
-        let ends = ends(design, data).into_iter().filter(|part| !design.is_store(*part));
+        let ends = ends(design, data)
+            .into_iter()
+            .filter(|part| !design.is_store(*part) && !design.has_audited_sums(data));
         ends.filter(|part| passed.contains(part)).map(|part| (Cause::NoStore, part)).collect::<Vec<_>>()
     };
     let further = kinds
@@ -155,7 +157,14 @@ pub(crate) fn unjudged_events(design: &Design, has_faults: bool) -> Option<Unjud
         .wires_to(design.source_of(audited)?)
         .filter(republishes)
         .map(|wire| (Cause::Republished, wire.from));
-    summarize(design, further.map(|workers| (Cause::FurtherAggregator, workers)).chain(before))
+    let read: BTreeSet<usize> = design
+        .named_kinds()
+        .flat_map(|data| design.passed(design.parts_of(Kind::Users), data, false))
+        .collect();
+    let copies =
+        design.sum_stores(audited).into_iter().skip(1).filter(|store| has_faults && read.contains(store));
+    let copies = copies.map(|store| (Cause::SumCopy, store));
+    summarize(design, further.map(|workers| (Cause::FurtherAggregator, workers)).chain(before).chain(copies))
 }
 
 /// The stores in which users read totals in place of rows of a kind of data.

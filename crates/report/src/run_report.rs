@@ -427,11 +427,7 @@ impl ClusterReport {
             stale_age_ms: latency(run.recorder().stale_ages.summary()),
             staleness: staleness(session, run),
             sessions: SessionsReport::of(run),
-            lost_acknowledged_writes: run.lost_acknowledged_writes()
-                + run
-                    .view_outcome()
-                    .filter(|_| run.blueprint().counts_writes())
-                    .map_or(0, |views| views.lost),
+            lost_acknowledged_writes: run.lost_writes_and_views(),
             losses: LossReport::all_of(run),
             writes_waiting: run.writes_waiting(),
             ledger: LedgerReport::of(run),

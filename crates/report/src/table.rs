@@ -341,7 +341,11 @@ pub fn text(report: &RunReport) -> String {
         out.push('\n');
     }
     for fault in &report.faults {
-        let _ = writeln!(out, "{}", fault_line(fault));
+        let _ = writeln!(
+            out,
+            "{}",
+            fault_line_for(fault, report.clusters.iter().any(|cluster| cluster.service.is_some()))
+        );
     }
     for line in losses {
         let _ = writeln!(out, "{line}");
@@ -409,6 +413,11 @@ fn loss_lines(cluster: &ClusterReport) -> Vec<String> {
 
 /// A fault and what it touched, in one line.
 pub fn fault_line(fault: &FaultReport) -> String {
+    fault_line_for(fault, false)
+}
+
+/// Lost views have no time of their loss, so a run with views leaves lost writes out of this line.
+fn fault_line_for(fault: &FaultReport, has_views: bool) -> String {
     let seconds = |ms: f64| decimals(ms / 1_000.0, 1);
     let (begin, label) = (seconds(fault.begin_ms), &fault.label);
     let what = match fault.end_ms {
@@ -422,16 +431,16 @@ pub fn fault_line(fault: &FaultReport) -> String {
         return format!("{what}; {}", text!("report.fault.no_target"));
     }
     let touched = fault.touched.iter().map(|touched| {
-        text!(
-            "report.fault.touched",
-            cluster = touched.cluster,
-            stopped = whole(touched.messages_stopped),
-            delayed = whole(touched.messages_delayed),
-            doubled = whole(touched.messages_duplicated),
-            operations = whole(touched.operations_not_ok),
-            lost = whole(touched.lost_writes),
-            stale = whole(touched.stale_reads),
-        )
+        let (cluster, stopped, delayed) =
+            (&touched.cluster, whole(touched.messages_stopped), whole(touched.messages_delayed));
+        let (doubled, operations) = (whole(touched.messages_duplicated), whole(touched.operations_not_ok));
+        let (lost, stale) = (whole(touched.lost_writes), whole(touched.stale_reads));
+        match has_views && touched.lost_writes + touched.stale_reads == 0 {
+            true => text!("report.fault.touched_views", cluster, stopped, delayed, doubled, operations),
+            false => {
+                text!("report.fault.touched", cluster, stopped, delayed, doubled, operations, lost, stale)
+            }
+        }
     });
     std::iter::once(what).chain(touched).collect::<Vec<String>>().join("; ")
 }

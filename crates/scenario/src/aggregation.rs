@@ -45,6 +45,19 @@ pub(crate) fn shorten_ttls(scenario: &mut Scenario, tree: &Value) {
     }
 }
 
+impl Scenario {
+    /// The time for which aggregators need windows. A script runs on after `duration_ms`, for its waits and up to a minute of other
+    /// steps. Its time is rounded up to a power of two minutes, so that one more step seldom changes the tables.
+    #[doc(hidden)]
+    pub fn windows_span_ms(&self) -> f64 {
+        const MINUTE_MS: f64 = 60_000.0;
+        let Some(script) = &self.script else { return self.duration_ms };
+        let minutes = libm::ceil((script.start_ms + script.waits_ms()) / MINUTE_MS) as u32;
+        self.duration_ms
+            .max(f64::from(minutes.min(1 << 20).saturating_add(1).next_power_of_two()) * MINUTE_MS)
+    }
+}
+
 impl Design {
     /// The settings of a part, if it is an aggregator. The workers of a counting service are none.
     pub fn aggregator(&self, part: usize) -> Option<&WorkersSection> {
@@ -119,6 +132,11 @@ impl Design {
         self.aggregators().next()?;
         let mut workers = self.publishers(data).flat_map(|(_, channel)| self.pipeline(channel, data));
         workers.find(|workers| self.adds_up(*workers))
+    }
+
+    /// Whether the writes of a kind of data are the events of the audited aggregator.
+    pub fn has_audited_sums(&self, data: &str) -> bool {
+        self.aggregator_of(data).is_some_and(|workers| Some(workers) == self.audited_aggregator())
     }
 
     /// The object store in which an aggregator keeps its checkpoints and the single events.

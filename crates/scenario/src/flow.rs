@@ -35,7 +35,8 @@ impl Design {
     }
 
     /// One without a name for all that no wire names, and then those that wires name.
-    pub(super) fn named_kinds(&self) -> impl Iterator<Item = &str> {
+    #[doc(hidden)]
+    pub fn named_kinds(&self) -> impl Iterator<Item = &str> {
         let named: Vec<&str> = self.wires.iter().flat_map(Wire::data).map(String::as_str).collect();
         let is_first = |(place, data): &(usize, &&str)| !named[..*place].contains(data);
         std::iter::once("")
@@ -232,7 +233,7 @@ impl Design {
 
     /// Whether rows of a kind are kept in a store. Checkers judge no others.
     pub fn is_judged(&self, data: &str) -> bool {
-        self.record_of(data).is_some()
+        self.record_of(data).is_some() || self.has_audited_sums(data)
     }
 
     /// Where the ways of a router end at different stores for a kind of data, and a wire further down one way names that kind, the

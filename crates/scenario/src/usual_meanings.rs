@@ -275,9 +275,18 @@ impl Design {
         self.stages(channel).into_iter().any(|channel| self.workers_keep(channel))
     }
 
-    /// The aggregator that the events of a log or a queue reach by way of workers that store nothing themselves.
+    /// The aggregator that the events of a log or a queue reach by way of workers that store nothing themselves. Each
+    /// further stage has one publisher, so that it gets each event once.
     fn later_aggregator(&self, channel: usize) -> Option<usize> {
-        let stages = self.stages(channel).into_iter().filter(|_| !self.workers_keep(channel));
+        let stages = self.stages(channel);
+        let publishers = |stage: usize| {
+            self.wires_to(stage)
+                .filter(|wire| !matches!(wire.meaning, Meaning::Reads | Meaning::Requeues))
+                .count()
+        };
+        let is_chain = !self.workers_keep(channel)
+            && stages.iter().all(|stage| *stage == channel || publishers(*stage) == 1);
+        let stages = stages.into_iter().filter(|_| is_chain);
         stages.flat_map(|stage| self.readers(stage)).find(|workers| self.adds_up(*workers))
     }
 

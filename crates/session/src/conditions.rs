@@ -192,8 +192,8 @@ impl<'a> Conditions<'a> {
             return (Condition::Failing, text!("part.fail", share));
         }
         let rate = rounded(self.others(part).map(|other| self.run.flow(part, other).requests).sum());
-        match own.and_then(|own| own.p99_ms) {
-            Some(p99) => (Condition::Calm, text!("part.send-own", rate, p99 = Unit::Ms.written(p99))),
+        match own.and_then(|own| own.p50_ms) {
+            Some(p50) => (Condition::Calm, text!("part.send-own", rate, p50 = Unit::Ms.written(p50))),
             None => (Condition::Calm, text!("part.send", rate)),
         }
     }
@@ -299,7 +299,7 @@ pub fn rounded(rate: f32) -> String {
 }
 
 /// How busy a part is, in steps of 5 % so that the words stand still.
-fn busy(load: f32) -> String {
+pub fn busy(load: f32) -> String {
     match (load * 20.0).round() * 5.0 {
         0.0 if load > 0.0 => text!("part.hardly-busy").to_string(),
         percent => text!("part.busy", percent),

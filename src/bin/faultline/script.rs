@@ -67,7 +67,7 @@ pub fn as_json(session: &Session, cluster: Option<usize>) -> (Value, Vec<Unmet>)
         let ScriptReport { answers, order, final_rows, .. } = ScriptReport::of(run)?;
         Some(json!({
             "name": run.name(), "answers": answers, "order": order, "final": final_rows,
-            "stale_reads": run.recorder().counts.stale_reads, "lost_acknowledged_writes": run.lost_acknowledged_writes(),
+            "stale_reads": run.recorder().counts.stale_reads, "lost_acknowledged_writes": run.lost_writes_and_views(),
         }))
     });
     let mut unmet = unmet(session);

@@ -63,6 +63,27 @@ fn a_second_part_of_users_leaves_the_first_its_load() {
 }
 
 #[test]
+fn users_who_reach_only_sums_show_reads_and_refuse_writes() {
+    let mut scenario = rides();
+    let design = &mut scenario["clusters"][0]["design"];
+    (design["parts"]["workers"], design["parts"]["results"]) =
+        (json!({"workers": {"task": "add_up"}}), json!({"service": {}}));
+    design["wires"] = json!([
+        ["drivers", "app"],
+        ["app", "log"],
+        ["log", "workers"],
+        ["workers", "db"],
+        ["riders", "results"],
+        ["results", "db"]
+    ]);
+    assert!(load_of(&scenario, 0, "riders").starts_with("100 reads"), "{}", load_of(&scenario, 0, "riders"));
+    let refusal = type_load_of(&mut scenario, 0, "riders", "10 reads and 300 writes a second").unwrap_err();
+    assert!(refusal.contains("take only reads"), "{refusal}");
+    type_load_of(&mut scenario, 0, "riders", "300").unwrap();
+    assert_eq!(rates(&scenario), [100.0, 300.0]);
+}
+
+#[test]
 fn users_who_cannot_run_yet_do_not_hand_their_load_to_others() {
     let mut scenario = rides();
     type_load_of(&mut scenario, 0, "drivers", "5000").unwrap();

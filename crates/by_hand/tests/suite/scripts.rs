@@ -187,7 +187,10 @@ fn in_every_bundled_scenario_a_change_by_hand_is_confirmed_and_read() {
         let steps = [
             Action::Wait { ms: 3_000.0 },
             Action::Send(add),
-            Action::Wait { ms: 70_000.0 },
+            // A read of sums covers the last minute.
+            Action::Wait {
+                ms: if ["ad-clicks", "view-counter"].contains(&preset.name) { 30_000.0 } else { 70_000.0 },
+            },
             Action::Send(read),
         ];
         script.steps = steps.map(Step::of).into();
@@ -256,4 +259,61 @@ fn the_sums_of_a_key_are_its_value_in_every_kind_of_store() {
         let report = ScriptReport::of(&session.clusters()[0]).unwrap();
         assert_eq!(report.rows["clip"], Some(3), "{store}");
     }
+}
+
+/// A script on a service, a log, workers that add up and a database.
+fn counting(script: Value) -> Value {
+    let parts = json!({"people": {"users": {}}, "app": {"service": {}}, "log": {"event_log": {}},
+        "workers": {"workers": {"task": "add_up"}}, "counts": {"database": {}}});
+    let wires = json!([
+        ["people", "app"],
+        ["app", "log"],
+        ["log", "workers"],
+        ["workers", "counts"],
+        ["app", "counts"]
+    ]);
+    json!({"version": 1, "name": "sums", "title": "Sums", "script": script, "clusters": [{"design": {"parts": parts, "wires": wires}}]})
+}
+
+#[test]
+fn windows_go_on_during_the_waits_of_a_script() {
+    let (view, read, wait) =
+        (json!(["ada", "add", "clip", 1]), json!(["ada", "read", "clip"]), |ms: u32| json!({"wait_ms": ms}));
+    let steps = json!([wait(2_000), view, wait(80_000), view, wait(3_000), read]);
+    let session = faultline_test_runs::run(faultline_test_runs::scenario(&counting(json!({"steps": steps}))));
+    let (run, report) = (&session.clusters()[0], ScriptReport::of(&session.clusters()[0]).unwrap());
+    // A read covers the last minute.
+    assert_eq!(
+        (&report.answers[5], report.rows["clip"], run.lost_writes_and_views()),
+        (&json!({"value": 1}), Some(2), 0)
+    );
+}
+
+#[test]
+fn a_script_counts_the_views_that_a_lost_disk_took() {
+    let crash = json!({"do": {"crash": {"nodes": {"parts": ["counts"]}, "disk_lost": true}}, "for_ms": 500});
+    let steps =
+        json!([{"wait_ms": 2_000}, ["ada", "add", "clip", 1], {"wait_ms": 8_000}, crash, {"wait_ms": 8_000}]);
+    let session = faultline_test_runs::run(faultline_test_runs::scenario(&counting(json!({"steps": steps}))));
+    assert_eq!(session.clusters()[0].lost_writes_and_views(), 1);
+}
+
+#[test]
+fn a_key_with_sums_takes_no_first_value() {
+    let refusal = parse(&counting(json!({"rows": [["clip", 10]]})).to_string()).unwrap_err().to_string();
+    assert!(refusal.contains("workers count its events from zero"), "{refusal}");
+}
+
+#[test]
+fn by_hand_each_part_of_users_is_offered_what_its_wires_take_and_hears_its_total() {
+    let scenario = PRESETS.iter().find(|preset| preset.name == "ad-clicks").unwrap().scenario().unwrap();
+    let run = ShareLink { seed: 1, scenario, commands: Vec::new(), trace_hash: None, at: None };
+    let mut scenario = faultline_by_hand::edit::taken_over(run);
+    assert_eq!(faultline_by_hand::edit::verbs_by_client(&scenario), [[Verb::Add(1)], [Verb::Read]]);
+
+    let steps = json!([{"wait_ms": 3_000}, ["visitors", "add", 0, 1], {"wait_ms": 5_000}, ["advertisers", "read", 0]]);
+    scenario.script.as_mut().unwrap().steps = serde_json::from_value(steps).unwrap();
+    let session = faultline_test_runs::run(scenario);
+    let told = faultline_by_hand::table::text(&session.clusters()[0], true);
+    assert!(!told.contains("no such row") && told.contains("sums-broker"), "{told}");
 }

@@ -33,7 +33,7 @@ pub struct Aggregation {
 
 /// The traffic of a run, with the rows of sums that one of its designs has.
 pub(super) fn with_sums(scenario: &Scenario, design: &Design, traffic: &Rc<Traffic>) -> Rc<Traffic> {
-    let sums = design.sum_tables(scenario.duration_ms, traffic.keys.len() as u32);
+    let sums = design.sum_tables(scenario.windows_span_ms(), traffic.keys.len() as u32);
     if sums.is_empty() {
         return Rc::clone(traffic);
     }

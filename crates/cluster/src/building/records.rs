@@ -52,9 +52,7 @@ impl Records {
             |name: &str| design.record_of(name).is_some_and(|store| design.kind_of(store) == Kind::Cache);
         let counted = kinds_where(&|name| design.aggregator_of(name).is_some());
         let aggregators = names.clone().map(|name| design.aggregator_of(name)).collect();
-        let audited = kinds_where(&|name| {
-            design.aggregator_of(name).is_some_and(|workers| Some(workers) == design.audited_aggregator())
-        });
+        let audited = kinds_where(&|name| design.has_audited_sums(name));
         let later = kinds_where(&|name| design.is_written_later(name) || is_in_memory(name)).without(counted);
         let unjudged = kinds_where(&|name| design.service().is_none() && !design.is_judged(name));
         let replicated =

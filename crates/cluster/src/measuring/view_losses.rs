@@ -17,6 +17,7 @@ use super::view_counts::{counting_rows, views_in};
 use crate::building::blueprint::stands_by;
 use crate::building::view::ClusterView;
 use crate::role::Role;
+use faultline_check::views::ViewLedger;
 use faultline_engine::{FaultId, NodeId, SimDuration, SimTime};
 use faultline_event_log::broker::{Broker, BrokerRole};
 use faultline_scenario::kind::Kind;
@@ -49,6 +50,9 @@ pub(crate) struct LostViews {
 /// Counts the lost views in a copy of a run, and returns the time for which the copy ran. The count is `None` if the holders stayed
 /// unknown. Views of windows that ended before `due` are overdue.
 pub(crate) fn lost_views(simulation: &Simulation, due: SimTime) -> (Option<LostViews>, SimDuration) {
+    let Some(acknowledged) = simulation.recorder().service.as_ref().map(|service| &service.views) else {
+        return (None, SimDuration::ZERO);
+    };
     let mut copy = simulation.clone();
     copy.tap = None;
     copy.record_sends(false);
@@ -65,8 +69,13 @@ pub(crate) fn lost_views(simulation: &Simulation, due: SimTime) -> (Option<LostV
     while elapsed < SETTLING_MAX {
         elapsed = elapsed + SimDuration(elapsed.0 / 2).clamp(STEP_MIN, STEP_MAX);
         copy.run_until(began + elapsed);
-        let Some(lost) = unheld_views(&copy, due) else { continue };
+        let Some(lost) = unheld_views(&copy, acknowledged, due) else { continue };
         let is_healthy = is_healthy(copy.view());
+        // What the copy loses later, as to retention, is not lost yet in the run itself.
+        let earlier = latest
+            .map(|(found, _)| found)
+            .filter(|(found, was_healthy)| *was_healthy && found.all <= lost.all);
+        let (lost, is_healthy) = earlier.unwrap_or((lost, is_healthy));
         let since = latest.filter(|(found, _)| *found == (lost, is_healthy)).map_or(elapsed, |(_, at)| at);
         latest = Some(((lost, is_healthy), since));
         let confirmation = match (is_healthy, lost.all) {
@@ -82,10 +91,9 @@ pub(crate) fn lost_views(simulation: &Simulation, due: SimTime) -> (Option<LostV
 }
 
 /// The acknowledged views that nothing holds now. `None` if that depends on a holder whose state is unknown.
-fn unheld_views(simulation: &Simulation, due: SimTime) -> Option<LostViews> {
+fn unheld_views(simulation: &Simulation, acknowledged: &ViewLedger, due: SimTime) -> Option<LostViews> {
     let view = simulation.view();
     let service = view.blueprint.counting()?;
-    let acknowledged = &simulation.recorder().service.as_ref()?.views;
     let mut is_known = service.nodes.collectors.iter().all(|node| match view.world.process(*node) {
         Role::Collector(collector) => collector.held_views() == 0,
         _ => true,

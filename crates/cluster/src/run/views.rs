@@ -47,6 +47,12 @@ impl ClusterRun {
         self.compared_views().map(|compared| self.explain_views(compared).0)
     }
 
+    /// The acknowledged writes that are lost, including the views among them. It costs as much as [`view_outcome`](Self::view_outcome).
+    pub fn lost_writes_and_views(&self) -> u64 {
+        let views = self.view_outcome().filter(|_| self.blueprint().counts_writes());
+        self.lost_acknowledged_writes() + views.map_or(0, |views| views.lost)
+    }
+
     /// What the periodic audit knew at a time. It notices a loss once the view is overdue, or at the end of the run.
     /// `None` without a counting service.
     pub fn audited_views(&self, at: SimTime) -> Option<ViewOutcome> {

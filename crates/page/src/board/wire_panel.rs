@@ -27,13 +27,16 @@ impl Editor {
         let stated = drawing
             .said_on((from, to), "as")
             .and_then(|name| meanings_of((from, to), drawing).iter().find(|meaning| name == meaning.name()));
-        let meaning = stated.copied().or(running);
+        // The wire that closes a loop can do nothing else.
+        let closes_loop = running == Some(Meaning::Requeues) && stated != Some(&Meaning::Requeues);
+        let meaning = stated.copied().filter(|_| !closes_loop).or(running);
+        let possible = if closes_loop { &[] } else { meanings_of((from, to), drawing) };
         // Narrowing a wire may be what lets it run.
         let scoped = meaning.or(meanings_of((from, to), drawing).first().copied());
         html! {
             <section key={format!("{from} {to}")} class="board-part" aria-label={title.clone()}>
                 <div class="section-head"><h3>{ title }</h3>{ self.closes() }</div>
-                { for meaning.map(|meaning| self.meaning((from, to), meaning, drawing)) }
+                { for meaning.map(|meaning| self.meaning((from, to), meaning, possible, drawing)) }
                 if meaning == Some(Meaning::Derives) { { self.fan_out((from, to), drawing) }{ self.derived_kind((from, to), drawing) } }
                 if drawing.kind(to) == Some(Kind::Cache) && meaning.is_none_or(|meaning| meaning == Meaning::Caches) {
                     { self.caching((from, to), drawing) }
@@ -49,8 +52,14 @@ impl Editor {
     }
 
     /// What the wire does, and what else it could do.
-    fn meaning(&self, wire: (&str, &str), chosen: Meaning, drawing: &Drawing) -> Html {
-        let (from, to, possible) = (wire.0.to_string(), wire.1.to_string(), meanings_of(wire, drawing));
+    fn meaning(
+        &self,
+        wire: (&str, &str),
+        chosen: Meaning,
+        possible: &'static [Meaning],
+        drawing: &Drawing,
+    ) -> Html {
+        let (from, to) = (wire.0.to_string(), wire.1.to_string());
         let onchange = self.act.reform(move |event: Event| {
             let name = event.target_unchecked_into::<HtmlSelectElement>().value();
             Act::SetMeaning(

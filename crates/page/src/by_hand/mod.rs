@@ -135,7 +135,10 @@ struct Open {
     place: Place,
     /// By design.
     geometries: Vec<Geometry>,
-    verbs: Vec<Verb>,
+    /// By client.
+    verbs: Vec<Vec<Verb>>,
+    /// Whether each write is one event, and has no value to type.
+    counts_events: bool,
 }
 
 struct ByHand {
@@ -441,9 +444,13 @@ impl ByHand {
                 .iter()
                 .find(|place| place.steps_sent == last.steps_sent && playback.is_step_over(**place)),
         };
-        let (place, verbs) =
-            (place.copied().unwrap_or(last), scenario.as_deref().map(edit::verbs).unwrap_or_default());
-        self.open = Some(Open { scenario, playback, places, place, geometries: Vec::new(), verbs });
+        let (place, verbs) = (
+            place.copied().unwrap_or(last),
+            scenario.as_deref().map(edit::verbs_by_client).unwrap_or_default(),
+        );
+        let counts_events = scenario.as_deref().is_some_and(edit::has_only_sums);
+        self.open =
+            Some(Open { counts_events, scenario, playback, places, place, geometries: Vec::new(), verbs });
         self.is_reported = false;
         self.lay_out();
     }

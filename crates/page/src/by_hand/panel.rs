@@ -137,8 +137,14 @@ impl ByHand {
         };
         // Until somebody has used a transaction, Begin is one of the further verbs.
         let is_in_head = |verb: &&Verb| !verb.has_key() && (figure.is_some() || script.has_transactions());
-        let (in_head, verbs): (Vec<&Verb>, Vec<&Verb>) =
-            open.verbs.iter().filter(is_offered).filter(fits).partition(is_in_head);
+        let (in_head, verbs): (Vec<&Verb>, Vec<&Verb>) = open
+            .verbs
+            .get(client)
+            .into_iter()
+            .flatten()
+            .filter(is_offered)
+            .filter(fits)
+            .partition(is_in_head);
         let only_adds = !verbs.iter().any(|verb| matches!(verb, Verb::Write(_) | Verb::Insert(_)));
         let typed = self.typed.get(&client).cloned().unwrap_or_else(|| {
             if only_adds {
@@ -179,7 +185,7 @@ impl ByHand {
                 <ul>{ for lines.iter().skip(lines.len().saturating_sub(shown)).map(line) }</ul>
                 <div class="hand-line-up">
                     { for verbs.iter().take(2).map(button) }
-                    if verbs.iter().any(|verb| matches!(verb, Verb::Write(_) | Verb::Add(_) | Verb::Insert(_))) {
+                    if !open.counts_events && verbs.iter().any(|verb| matches!(verb, Verb::Write(_) | Verb::Add(_) | Verb::Insert(_))) {
                         <input inputmode="numeric" maxlength="11" aria-label={text!("hand.value-of", client = node.title)}
                             aria-invalid={number.is_none().then_some("true")} value={typed} {oninput} />
                     }

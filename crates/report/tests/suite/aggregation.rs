@@ -193,7 +193,9 @@ fn sums_that_a_store_loses_are_lost_and_those_that_wait_for_it_are_not() {
     assert_eq!(counting(BOOK).fault(7_000, 500, crash("db", true)).run().lost_acknowledged_writes, lost);
     for wires in [BOOK, QUEUED, SHAPES[11].0] {
         let views = figures(&counting(wires).fault(3_000, 60_000, crash("db", false)).run()).views;
-        assert!(views.waiting > Some(1_000) && views.lost == Some(0), "{wires}: {views:?}");
+        // What was stored before the crash is on the disk, and waits for nothing.
+        assert!(views.counted > 300 && views.missing > 500, "{wires}: {views:?}");
+        assert_eq!((views.waiting, views.lost), (Some(views.taken - views.counted), Some(0)), "{wires}");
     }
 }
 
@@ -371,6 +373,40 @@ fn what_cannot_be_added_up_says_why() {
     ] {
         assert!(design.refusal().contains(wanted), "{}", design.refusal());
     }
+}
+
+#[test]
+fn a_store_that_is_down_at_the_end_has_the_sums_on_its_disk() {
+    let calm = figures(&counting(BOOK).run()).views;
+    assert_eq!(figures(&counting(BOOK).fault(24_900, 5_000, kill("db")).run()).views, calm);
+}
+
+#[test]
+fn counting_is_undecided_after_a_fault_if_users_read_a_copy_of_the_sums() {
+    let design = counting("people>app app>log app>db2 log>workers workers>db db>db2");
+    assert_eq!(design.clone().fault(12_000, 500, crash("db2", true)).verdict(ONCE), Verdict::Undecided);
+}
+
+#[test]
+fn two_parts_of_workers_can_feed_the_log_of_an_aggregator() {
+    let wires = "people>app app>queue app>db queue>workers2 queue>workers3 workers2>log workers3>log log>workers workers>db";
+    let views = figures(&counting(wires).run()).views;
+    assert!(views.taken > 2_000 && views.counted == views.taken, "{views:?}");
+}
+
+#[test]
+fn workers_remember_as_many_events_as_they_are_told_to() {
+    let twice = |remembered: u32| {
+        let design = counting("people>app app>log2 app>db log2>workers2 workers2>log log>workers workers>db");
+        errors(&design.set("workers", json!({"deduplicate_views": remembered})).fault(
+            4_500,
+            1_000,
+            kill("workers2"),
+        ))
+        .2
+    };
+    assert!(twice(0) > 100);
+    assert_eq!(twice(1_000), 0);
 }
 
 /// Crashes, pauses and cuts lose no disk, so every acknowledged event has to be counted in the end, and none twice.

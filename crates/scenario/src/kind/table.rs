@@ -340,7 +340,7 @@ const QUEUE: Spec = Spec {
         (&[Workers], &[Reads, Notifies, Instead, Requeues]),
     ],
     wire_hint: "a queue gives its messages only to workers; draw the wire the other way",
-    wire_refusal: |part| text!("board.no-wire-channel", part),
+    wire_refusal: |part| text!("board.no-wire-queue", part),
     products: &["activemq", "celery", "sidekiq"],
     ..Spec::DEFAULT
 };

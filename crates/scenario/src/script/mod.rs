@@ -80,6 +80,11 @@ impl Script {
         })
     }
 
+    /// All its waits together.
+    pub(crate) fn waits_ms(&self) -> f64 {
+        self.steps.iter().map(|step| if let Action::Wait { ms } = step.action { ms } else { 0.0 }).sum()
+    }
+
     /// Whether a step begins or ends a transaction, or locks a row.
     pub fn has_transactions(&self) -> bool {
         self.requests().any(|request| request.key.is_none() || request.verb == Verb::ReadForUpdate)

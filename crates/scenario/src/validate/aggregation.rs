@@ -83,7 +83,7 @@ fn wrong_setting(
     if let Some((field, _, problem)) = unused.into_iter().find(|(_, is_set, _)| *is_set) {
         return Some((field, problem.to_string()));
     }
-    let windows = (scenario.duration_ms / workers.window_ms).ceil() + 1.0;
+    let windows = (scenario.windows_span_ms() / workers.window_ms).ceil() + 1.0;
     let rows = f64::from(scenario.workload.keys) * windows * f64::from(design.sub_counts_of(part));
     if rows > TABLE_ROWS_MAX as f64 {
         let problem = format!(

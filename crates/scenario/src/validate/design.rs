@@ -151,6 +151,12 @@ fn who_is_called(from: &PartSection, to: &PartSection) -> Option<&'static str> {
         Kind::Database if may_call(to.kind(), Kind::Database) => {
             "a database calls nobody; draw the wire the other way"
         }
+        Kind::Queue if to.kind() == Kind::Queue => {
+            "a queue keeps its dead letters itself, after `deliveries_max`; to pass messages on, put workers between the two"
+        }
+        kind if kind.is_channel() && to.kind().is_channel() => {
+            "to pass events on, put workers between the two"
+        }
         kind => kind.spec().wire_hint,
     };
     let is_turned = may_call(to.kind(), from.kind());

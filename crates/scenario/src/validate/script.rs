@@ -22,6 +22,15 @@ const EXPECTED: [&str; 8] =
 pub(super) fn check(scenario: &Scenario, script: &Script) -> Checked {
     limits(scenario, script)?;
     let known = Known::of(scenario, script);
+    let is_summed =
+        |key: &Label| known.designs.iter().all(|design| design.aggregator_of(known.data_of(key)).is_some());
+    if let Some(index) = script.rows.iter().position(|(key, _)| is_summed(key)) {
+        let key = &script.rows[index].0;
+        let problem = format!(
+            "gives {key} a first value, but workers count its events from zero; name it in `watch` instead"
+        );
+        return Err(ScenarioError::wrong(format!("script.rows[{index}]"), problem));
+    }
     for (index, step) in script.steps.iter().enumerate() {
         let path = format!("script.steps[{index}]");
         known.action(&path, index, &step.action)?;
@@ -53,8 +62,7 @@ fn limits(scenario: &Scenario, script: &Script) -> Checked {
     if !start.contains(script.start_ms) {
         return Err(ScenarioError::wrong("script.start_ms", start.problem(script.start_ms, false)));
     }
-    let waits = script.steps.iter().map(|step| if let Action::Wait { ms } = step.action { ms } else { 0.0 });
-    if waits.sum::<f64>() > WAIT_MS_MAX {
+    if script.waits_ms() > WAIT_MS_MAX {
         return Err(ScenarioError::wrong(
             "script",
             format!("waits too long; all `wait_ms` together must be at most {WAIT_MS_MAX}"),
@@ -215,7 +223,15 @@ impl Known<'_> {
     }
 
     fn request(&self, path: &str, request: &Request) -> Checked {
-        if let Some(problem) = self.designs.iter().find_map(|design| self.out_of_reach(design, request)) {
+        // A step about a whole transaction has no key, and needs one key at least that could be in it.
+        let keys = request.key.as_ref().map_or_else(|| self.script.all_keys(), |key| vec![key]);
+        let out_of_reach = |design: &Design| {
+            keys.iter()
+                .map(|key| self.out_of_reach(design, request, key))
+                .collect::<Option<Vec<String>>>()?
+                .pop()
+        };
+        if let Some(problem) = self.designs.iter().find_map(out_of_reach) {
             return Err(ScenarioError::wrong(path, problem));
         }
         let problem = match (&request.verb, &self.counters) {
@@ -249,8 +265,8 @@ impl Known<'_> {
     }
 
     /// Why the wires of its client's users cannot carry a request, if the users write only to logs and queues or the key has sums.
-    fn out_of_reach(&self, design: &Design, request: &Request) -> Option<String> {
-        let (key, client) = (request.key.as_ref()?, &request.client);
+    fn out_of_reach(&self, design: &Design, request: &Request, key: &Label) -> Option<String> {
+        let client = &request.client;
         let players = self.script.players(design, &self.scenario.workload);
         let (users, data) = (players.iter().find(|player| player.label == client)?.users, self.data_of(key));
         let Some(workers) = design.aggregator_of(data) else {

@@ -17,7 +17,7 @@ pub struct Checkpoint {
     pub rows: Vec<CountedRow>,
     /// Where each view is stored: by video and window, how many there were.
     pub slots: Vec<(KeyId, u32)>,
-    /// Views that are known; see [`Seen`](super::seen::Seen).
+    /// The identities of the latest views, oldest first, by which duplicates are recognised.
     pub seen: Rc<Vec<u64>>,
 }
 

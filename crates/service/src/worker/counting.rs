@@ -93,7 +93,7 @@ pub struct Counts {
 
 impl Counts {
     pub fn new(settings: Rc<ServiceSettings>, partition: u16) -> Counts {
-        let seen = Seen::new(settings.processing.dedup_views);
+        let seen = Seen::new(settings.processing.dedup_views, &[]);
         Counts {
             settings,
             partition,
@@ -112,7 +112,7 @@ impl Counts {
         let mut counts = Counts::new(settings, partition);
         counts.code = from.code;
         counts.watermark = from.watermark;
-        counts.seen = Seen::of(Rc::clone(&from.seen));
+        counts.seen = Seen::new(counts.settings.processing.dedup_views, &from.seen);
         let kind = counts.kind();
         for row in &from.rows {
             let restored = counts.rows.entry(u64::from(row.key), || Row::new(kind));
@@ -142,13 +142,15 @@ impl Counts {
             watermark: self.watermark,
             rows: rows.collect(),
             slots: self.slots.iter().map(|(key, next)| (*key as KeyId, *next)).collect(),
-            seen: self.seen.slots(),
+            seen: Rc::new(self.seen.oldest_first()),
         }
     }
 
     fn is_closed(&self, window: u32) -> bool {
         let sizes = &self.settings.tables.sizes;
-        sizes.window_ends(window) + self.settings.processing.lateness <= self.watermark
+        // The last window also takes what comes after it, so it never ends.
+        window + 1 < sizes.windows
+            && sizes.window_ends(window) + self.settings.processing.lateness <= self.watermark
     }
 
     /// Counts a view that stands at an offset.

@@ -1,40 +1,46 @@
-//! The views that a worker knows to have counted.
-//!
-//! A cache of a fixed number of slots, one view in each: a view's number says which slot is its own, and a view
-//! is known until another one takes its slot. Which views are known depends on nothing but what was seen before.
+//! The latest views of a partition, by which a worker recognises duplicates. When it is full, the oldest one is forgotten.
 
-use faultline_engine::random::mix;
 use faultline_workload::operation::OperationId;
+use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
 
-/// Numbers of views by slot; zero where there is none. Shared with checkpoints until it changes.
 #[derive(Clone, Default)]
-pub struct Seen(Rc<Vec<u64>>);
+pub struct Seen {
+    capacity: usize,
+    /// Shared with copies of the run until it changes.
+    ids: Rc<Ids>,
+}
+
+#[derive(Clone, Default)]
+struct Ids {
+    oldest_first: VecDeque<u64>,
+    sorted: BTreeSet<u64>,
+}
 
 impl Seen {
-    /// Of so many slots; with none it knows nothing.
-    pub fn new(slots: usize) -> Seen {
-        Seen(Rc::new(vec![0; slots]))
+    /// Starts with the views that a checkpoint has. With a capacity of zero, every view is new.
+    pub fn new(capacity: usize, oldest_first: &[u64]) -> Seen {
+        let ids = oldest_first.iter().copied();
+        Seen { capacity, ids: Rc::new(Ids { oldest_first: ids.clone().collect(), sorted: ids.collect() }) }
     }
 
-    pub fn of(slots: Rc<Vec<u64>>) -> Seen {
-        Seen(slots)
+    pub fn oldest_first(&self) -> Vec<u64> {
+        self.ids.oldest_first.iter().copied().collect()
     }
 
-    pub fn slots(&self) -> Rc<Vec<u64>> {
-        Rc::clone(&self.0)
-    }
-
-    /// Remembers a view; false if it was known.
+    /// Remembers a view. Returns false if it was known.
     pub fn is_new(&mut self, id: OperationId) -> bool {
-        if self.0.is_empty() {
+        if self.capacity == 0 {
             return true;
         }
-        let slot = (mix(id.0) % self.0.len() as u64) as usize;
-        let is_new = self.0[slot] != id.0;
-        if is_new {
-            Rc::make_mut(&mut self.0)[slot] = id.0;
+        let Ids { oldest_first, sorted } = Rc::make_mut(&mut self.ids);
+        if !sorted.insert(id.0) {
+            return false;
         }
-        is_new
+        oldest_first.push_back(id.0);
+        if oldest_first.len() > self.capacity {
+            oldest_first.pop_front().map(|oldest| sorted.remove(&oldest));
+        }
+        true
     }
 }

@@ -88,11 +88,13 @@ impl ScriptPlayer {
 
 /// Whether a scenario runs as a session's does, until the first step is sent.
 fn begins_alike(session: &Session, scenario: &Scenario) -> bool {
+    let has_sums = session.clusters().iter().any(|run| !run.blueprint().aggregations.is_empty());
     let without_steps = |scenario: &Scenario| {
         let script = scenario.script.as_ref().map(|script| script.with_steps(Vec::new()));
         (
             Scenario { script, ..scenario.clone() },
             scenario.script.as_ref().map(|script| (script.only_adds(), script.has_transactions())),
+            has_sums.then(|| scenario.windows_span_ms()),
         )
     };
     session.bucket == bucket_for(expected_end(scenario))
