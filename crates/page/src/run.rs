@@ -7,6 +7,7 @@ use faultline_session::frame::{
     Bill, BranchFrame, ClusterFrame, ClusterLayout, FaultFrame, Figures, Frame, Inspector, Layout, Line,
     MarkFrame, NARRATION_MAX, NodeFrame, PartFrame, SeriesPoint, WireFrame,
 };
+use faultline_session::headlines::headlines;
 use faultline_session::story::{least_missed, read_once};
 use faultline_session::titles::Titles;
 use faultline_texts::text;
@@ -15,8 +16,6 @@ use std::rc::Rc;
 
 /// While it plays, numbers and lists change no more often than this: faster ones can't be read.
 const READING_MS: f64 = 220.0;
-/// So many of the last sentences have their numbers in the picture.
-const NUMBERED_MAX: usize = 4;
 
 /// The run's clock and controls.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
@@ -273,22 +272,21 @@ impl Run {
         self.place_numbers();
     }
 
-    /// Finds the places of the last sentences that are about a node.
+    /// Finds the places of the headlines that are about a node.
     fn place_numbers(&mut self) {
         let sentences: Vec<_> =
             read_once(self.story.iter()).into_iter().map(|(sentence, _)| sentence).collect();
+        let short = headlines(&Vec::from_iter(&sentences), self.clusters.len() as u8);
         for ((cluster, layout), now) in (0..).zip(&self.layout.clusters).zip(&mut self.clusters) {
-            let own = sentences
-                .iter()
-                .enumerate()
-                .filter(|(_, sentence)| sentence.clusters.is_empty() || sentence.clusters.contains(&cluster));
-            let placed = own.rev().take(2 * NUMBERED_MAX).filter_map(|(place, sentence)| {
+            let own =
+                short.iter().map(|at| &sentences[*at]).enumerate().filter(|(_, sentence)| {
+                    sentence.clusters.is_empty() || sentence.clusters.contains(&cluster)
+                });
+            let placed = own.filter_map(|(place, sentence)| {
                 let name = self.subjects.get(&sentence.line.number)?;
                 Some((layout.nodes.iter().position(|node| node.name == *name)? as u16, place as u16 + 1))
             });
-            let mut numbers: Vec<(u16, u16)> = placed.take(NUMBERED_MAX).collect();
-            numbers.reverse();
-            set(&mut now.numbers, numbers);
+            set(&mut now.numbers, placed.collect());
         }
     }
 }

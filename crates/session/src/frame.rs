@@ -33,6 +33,12 @@ pub struct Layout {
     pub price_sheet: String,
     /// Whether its scenario has a script, which another page shows.
     pub has_script: bool,
+    /// Whether its scenario has regions, or a fault that names a zone.
+    #[serde(default)]
+    pub is_about_zones: bool,
+    /// The regions with the indexes of their zones. Empty if a fault names a single zone, which a region would hide.
+    #[serde(default)]
+    pub regions: Vec<(String, Vec<u8>)>,
 }
 
 /// One cluster's nodes and fixed links.
@@ -352,7 +358,7 @@ pub enum ArcKind {
     Checkpoint,
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct NodeFrame {
     pub condition: Condition,
     /// Whether the requests that fail now are put down to it.
@@ -381,6 +387,9 @@ pub struct NodeFrame {
     pub arc: Option<(f32, ArcKind)>,
     /// Ring nodes: whom it believes dead, the first 64.
     pub believes_dead: Vec<u16>,
+    /// Clients: the requests that have ended in about the last second, and those of them that failed.
+    pub requests_ended: u32,
+    pub requests_failed: u32,
 }
 
 /// What a message is, for the picture.

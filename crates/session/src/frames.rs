@@ -226,7 +226,10 @@ fn node_frame(run: &ClusterRun, node: NodeId, conditions: &Conditions) -> NodeFr
         Some((length, limit)) => (length as u32, limit as u32),
         None => (machine.queue_len() as u32, machine.queue_limit),
     };
+    let (requests_ended, requests_failed) = run.recent_requests(node);
     NodeFrame {
+        requests_ended,
+        requests_failed,
         condition: conditions.node(node),
         is_cause: conditions.is_cause(node),
         up: !body.is_down(),

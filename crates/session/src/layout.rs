@@ -15,7 +15,7 @@ use faultline_scenario::kind::Kind;
 use faultline_scenario::meaning::{Meaning, Operations};
 use faultline_scenario::names::{Post, Seat};
 use faultline_scenario::schema::{
-    FencingMode, GossipPeers, LevelName, ReadFrom, ReplicationMode, WorkloadSection,
+    FencingMode, GossipPeers, LevelName, ReadFrom, RegionSection, ReplicationMode, WorkloadSection,
 };
 use faultline_sql::shard_map::ShardMap;
 use faultline_texts::text;
@@ -32,7 +32,14 @@ pub fn layout(session: &Session) -> Layout {
     for (cluster, design) in clusters.iter_mut().zip(scenario.draft.iter().flat_map(Draft::designs)) {
         lay_out(cluster, &Drawing::new(design.clone()));
     }
+    let mut selectors = scenario.faults.iter().flat_map(|scheduled| scheduled.fault.selectors());
+    let names_zone = selectors.any(|nodes| !nodes.zones.is_empty());
+    let zones_of = |region: &RegionSection| {
+        let zones = (0..).zip(&scenario.zones).filter(|(_, zone)| region.zones.contains(zone));
+        (region.name.clone(), zones.map(|(index, _)| index).collect())
+    };
     Layout {
+        regions: scenario.regions.iter().filter(|_| !names_zone).map(zones_of).collect(),
         scenario_name: scenario.name.clone(),
         title: scenario.title.clone(),
         question: scenario.question.clone(),
@@ -44,6 +51,7 @@ pub fn layout(session: &Session) -> Layout {
         clusters,
         price_sheet: format!("{}, {}", session.prices().title, session.prices().date),
         has_script: scenario.script.is_some(),
+        is_about_zones: names_zone || !scenario.regions.is_empty(),
     }
 }
 
@@ -371,20 +379,6 @@ fn links(blueprint: &Blueprint) -> Vec<LinkLayout> {
                 shard.nodes.iter().for_each(|node| link(config, node.0, LinkUse::HealthCheck));
             }
         }
-    }
-    // One line from each to one of the next says the way; all of them would be a mesh.
-    let mut way = |from: fn(&Post) -> bool, to: fn(&Post) -> bool| {
-        let to: Vec<u16> = nodes(to).collect();
-        for (place, node) in nodes(from).enumerate().filter(|_| !to.is_empty()) {
-            link(node, to[place % to.len()], LinkUse::Query);
-        }
-    };
-    if blueprint.service.is_some() {
-        way(|post| matches!(post, Post::Client(_)), |post| matches!(post, Post::Collector(_)));
-        way(|post| matches!(post, Post::Collector(_)), |post| matches!(post, Post::Broker(_)));
-        way(|post| matches!(post, Post::Worker(_)), |post| matches!(post, Post::ObjectStore));
-        way(|post| matches!(post, Post::Reader(_)), |post| matches!(post, Post::QueryProxy(_)));
-        way(|post| matches!(post, Post::Client(_)), |post| matches!(post, Post::Reader(_)));
     }
     let ring: Vec<u16> = nodes(|post| matches!(post, Post::RingNode(_))).collect();
     let knows_all = blueprint.design.ring().is_some_and(|ring| ring.gossip.peers == GossipPeers::Everybody);

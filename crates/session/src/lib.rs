@@ -27,6 +27,8 @@ mod fact_words;
 pub mod frame;
 pub mod frames;
 mod front_words;
+#[doc(hidden)]
+pub mod headlines;
 pub mod inspector;
 pub mod lanes;
 pub mod layout;

@@ -6,6 +6,7 @@
 
 pub mod bill;
 pub mod capacity;
+mod client_answers;
 pub mod copies;
 mod counted_events;
 pub mod flows;

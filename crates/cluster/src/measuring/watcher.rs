@@ -1,5 +1,6 @@
 //! Routes the outputs of nodes: operations go to the recorder, and [`Notable`] events to a queue for the narrator.
 
+use super::client_answers::ClientAnswers;
 use super::incidents::IncidentWatch;
 use super::trouble::RootCause;
 use super::user_figures::UserTally;
@@ -202,6 +203,7 @@ pub(crate) struct Watcher {
     /// Ring nodes that were believed dead since the last bucket, once for each that came to believe it.
     convicted: Vec<NodeId>,
     notable: VecDeque<(SimTime, Notable)>,
+    pub answers: ClientAnswers,
     /// None with a counting service, whose views have a checker of their own.
     pub writes: Option<Box<Writes>>,
     /// The events of users that are under way, if their sums are audited.
@@ -219,6 +221,7 @@ impl Watcher {
         let users = blueprint.design.parts_of(Kind::Users).count();
         Watcher {
             users: if users > 1 { vec![UserTally::new(); users] } else { Vec::new() },
+            answers: ClientAnswers::default(),
             failed_at: vec![None; blueprint.design.parts.len()],
             blueprint,
             recorder,
@@ -393,6 +396,7 @@ impl Watcher {
 
     #[inline]
     fn note_request(&mut self, now: SimTime, client: NodeId, done: &Completed) {
+        self.answers.record(client, done.outcome.is_failure(), now);
         if !self.users.is_empty() && done.probe.is_none() {
             let part = self.part_of(client);
             self.users[part].record(done, now);

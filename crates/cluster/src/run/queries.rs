@@ -389,6 +389,11 @@ impl ClusterRun {
         Some([tally.whole_run(), tally.recent(self.world().now())])
     }
 
+    /// The requests of a client that have ended in about the last second, and those of them that failed.
+    pub fn recent_requests(&self, client: NodeId) -> (u32, u32) {
+        self.simulation.watcher.answers.recent(client, self.world().now())
+    }
+
     /// All causes of waiting and failure so far, in the order in which they were first seen.
     pub fn blamed(&self) -> &[Blamed] {
         self.diagnostics.blame.all()

@@ -107,12 +107,8 @@ impl App {
         true
     }
 
-    pub(super) fn cut_between(&mut self, sides: [Vec<String>; 2]) -> bool {
-        let side = |nodes| Selector { nodes, ..Selector::default() };
-        // The smaller side is the one that is cut off.
-        let [one, other] = sides;
-        let (small, large) = if one.len() <= other.len() { (one, other) } else { (other, one) };
-        self.begin(FaultSpec::Partition { groups: vec![side(small), side(large)] }, self.for_ms)
+    pub(super) fn cut_between(&mut self, sides: [Selector; 2]) -> bool {
+        self.begin(FaultSpec::Partition { groups: sides.into() }, self.for_ms)
     }
 
     pub(super) fn start_drawing(&mut self) -> bool {

@@ -29,7 +29,7 @@ use super::running::Running;
 use super::shared::Shared;
 use super::sizing::{Act, AnySizing};
 use super::theme::Theme;
-use faultline_scenario::fault::FaultSpec;
+use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_session::command::Command;
 use faultline_session::frame::{Answers, Layout};
 use faultline_session::protocol::{FromWorker, ToWorker};
@@ -124,7 +124,7 @@ pub enum Message {
     /// Begins a fault, for so many simulated ms or until it is lifted.
     Begin(FaultSpec, Option<f64>),
     /// Begins a cut between two sets of nodes: a line was drawn.
-    CutBetween([Vec<String>; 2]),
+    CutBetween([Selector; 2]),
     StartDrawing,
     StopDrawing,
     Inspect(Option<NodeAddress>),

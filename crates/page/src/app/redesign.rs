@@ -2,6 +2,7 @@
 
 use super::{App, Popup};
 use crate::board::{Boards, Order};
+use crate::route::Route;
 use crate::running::Running;
 use crate::shared::Shared;
 use faultline_scenario::document::parse_tree;
@@ -87,7 +88,9 @@ impl App {
     /// Whoever opens designs that were drawn can go on drawing, and an empty one shows what can be put there.
     pub(super) fn choose_board(&mut self, layout: &Layout, is_new: bool) {
         let boards = Boards::open(layout, 0, None);
-        if is_new && boards.are_beside {
+        // A bundled scenario about zones opens in lanes. People's own drawings open as they drew them.
+        let shows_lanes = layout.is_about_zones && matches!(Route::current(), Route::Scenario(_));
+        if is_new && boards.are_beside && !shows_lanes {
             self.boards = boards;
             self.shows_palette = layout.clusters.iter().any(|cluster| cluster.parts.is_empty());
         }

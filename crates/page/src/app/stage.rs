@@ -46,7 +46,8 @@ impl App {
             clusters => format!("clusters-{clusters}"),
         };
         // Drawings are wide, so two of them stand above each other.
-        let are_wide = run.layout.clusters.iter().all(|cluster| cluster.kind == "design");
+        let shows_lanes = run.layout.is_about_zones && self.boards.open.is_none();
+        let are_wide = !shows_lanes && run.layout.clusters.iter().all(|cluster| cluster.kind == "design");
         let class = classes!(
             "stage",
             arrangement,

@@ -6,9 +6,9 @@ use super::hand::Held;
 use super::in_place::{InPlace, Typing};
 use super::layer::Layer;
 use super::state::Editor;
-use crate::picture::lettering::wrapped;
 use faultline_board::layout::{Pair, place_seen, seen};
 use faultline_board::{NOTE_CHARS_MAX, Note};
+use faultline_picture::lettering::wrapped;
 use faultline_texts::text;
 use yew::prelude::*;
 
@@ -61,8 +61,10 @@ impl Layer<'_> {
         let (across, down) =
             self.hand().filter(|hand| hand.held == Held::Note(number)).map_or((0.0, 0.0), |hand| hand.way());
         let lines = wrapped(&note.text, WIDTH.min(self.ground.size.0 - x).max(SEEN.0), LETTERS);
-        let widest =
-            lines.iter().map(|line| crate::picture::lettering::width_of(line, LETTERS)).fold(24.0, f32::max);
+        let widest = lines
+            .iter()
+            .map(|line| faultline_picture::lettering::width_of(line, LETTERS))
+            .fold(24.0, f32::max);
         let line = |(row, line): (usize, &String)| html! { <text y={(LINE * row as f32).to_string()}>{ line.clone() }</text> };
         let is_typed = self.typing() == Some(&Typing::Note(number));
         html! {

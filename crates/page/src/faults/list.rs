@@ -131,5 +131,6 @@ fn touched(fault: &FaultFrame, names: &[String]) -> Html {
     let of_cluster = |(touch, name): (&FaultTouch, &String)| {
         html! { <p><strong>{ name.clone() }</strong>{ " " }{ told(touch) }</p> }
     };
-    fault.touched.iter().zip(names).map(of_cluster).collect()
+    // These figures would push the story out of sight.
+    html! { <details><summary>{ text!("faults.figures") }</summary>{ for fault.touched.iter().zip(names).map(of_cluster) }</details> }
 }

@@ -27,7 +27,7 @@ use faultline_engine::SimDuration;
 use faultline_learn::figure::Figure;
 use faultline_learn::task::Attempt;
 use faultline_report::expression::Expression;
-use faultline_scenario::fault::{FaultSpec, Selector};
+use faultline_scenario::fault::FaultSpec;
 use faultline_scenario::script::Step;
 use faultline_scenario::{Scenario, document, parse};
 use faultline_session::command::{Command, LoggedCommand};
@@ -459,9 +459,8 @@ impl WithTraffic {
             Message::StepEvent => self.player.step_event(),
             Message::SetSpeed(speed) => self.player.set_speed(speed),
             Message::NewSeed => self.player.new_seed(),
-            Message::CutBetween([one, other]) => {
-                let side = |nodes| Selector { nodes, ..Selector::default() };
-                self.begin(FaultSpec::Partition { groups: vec![side(one), side(other)] }, None);
+            Message::CutBetween(sides) => {
+                self.begin(FaultSpec::Partition { groups: sides.into() }, None);
             }
             _ => {}
         }

@@ -17,7 +17,7 @@ const WIDTH_MAX: f64 = 7.0;
 /// Bands drawn at most, widest first.
 const BANDS_MAX: usize = 64;
 /// Straight pieces of one band.
-const PIECES: u8 = 12;
+const PIECES: u8 = 48;
 
 #[derive(Default)]
 pub struct Flows {

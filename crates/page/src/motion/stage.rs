@@ -61,7 +61,7 @@ impl Ways {
 
     /// The stretches of that way on which the slow layer draws no wire.
     pub fn beside_wires(&mut self, from: u16, to: u16) -> Vec<Curve> {
-        let stretches = self.scene.as_ref().and_then(|scene| scene.within_parts(from, to));
+        let stretches = self.scene.as_ref().and_then(|scene| scene.banded(from, to));
         stretches.unwrap_or_else(|| self.find(from, to).into_iter().collect())
     }
 

@@ -26,7 +26,11 @@ impl Stops {
         let is_new = |stop: &&StopFrame| last_ns.is_none_or(|last| stop.at_ns > last);
         for stop in stops.iter().filter(is_new).rev().take(CROSSES_MAX) {
             let Some(way) = ways.find(stop.from, stop.to) else { continue };
-            let at_cut = ways.cuts.iter().find_map(|cut| cut.meets(&way));
+            let at_cut = ways
+                .cuts
+                .iter()
+                .filter(|cut| cut.parts((stop.from, stop.to)))
+                .find_map(|cut| cut.meets(&way));
             // Where no cut is met it was lost anywhere: spread by its time, which is as good as any.
             let share = at_cut.unwrap_or_else(|| 0.3 + (stop.at_ns / 1_000 % 400) as f32 / 1_000.0);
             self.crosses.push_back((way.at(share), now_ms));

@@ -5,12 +5,12 @@
 //! narrow, high picture the board is turned: boxes stand below each other.
 
 use super::curve::Curve;
-use super::lettering::{NAME_SIZE, width_of, wrapped};
-use super::path_scene::{fill, insert};
+use super::open_part::{fill, insert};
 use super::ring_scene;
 use super::scene::{Line, Mark, Scene, Shape};
 use faultline_board::layout::{Pair, Placed, Wanted, arrange, is_turned, room_for, seen};
 use faultline_board::routes::routes;
+use faultline_picture::lettering::{NAME_SIZE, width_of, wrapped};
 use faultline_session::frame::{ClusterLayout, NodeLayout, PartLayout};
 use faultline_session::titles::part_title;
 
@@ -149,7 +149,6 @@ fn closed(part: &PartLayout, Placed { at, size }: Placed) -> Mark {
         label: String::new(),
         zone: 0,
         words: None,
-        is_label_beside: false,
         reach: 0.0,
     }
 }

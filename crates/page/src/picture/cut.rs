@@ -9,16 +9,17 @@ use super::curve::{Curve, Point};
 use super::scene::Scene;
 use faultline_engine::order::ascending;
 use faultline_engine::table::Table;
+use faultline_picture::{CutMarks, GROUP_NONE};
 use std::fmt::Write;
 
 /// Pixels between points of the grid.
 const GRID: f32 = 11.0;
-/// A node that a partition leaves alone is in this group.
-pub const GROUP_NONE: u8 = u8::MAX;
 
 /// A cut, for one scene.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Default)]
 pub struct Cut {
+    /// Among cards, it has these marks in place of an outline.
+    pub marks: Option<CutMarks>,
     /// Outlines of the parts that are cut off, as the `d` of an SVG path.
     pub outline: String,
     /// Where there is room for a few words on the line.
@@ -43,6 +44,13 @@ struct Post {
 impl Cut {
     /// The cut between groups of nodes. None where there are no two groups.
     pub fn new(scene: &Scene, groups: &[u8], one_way: bool) -> Option<Cut> {
+        if let Some(cards) = &scene.cards {
+            return Some(Cut {
+                marks: Some(cards.cut(groups, one_way)),
+                groups: groups.to_vec(),
+                ..Cut::default()
+            });
+        }
         let posts = posts(scene, groups);
         let mut sizes: Table<usize> = Table::default();
         for post in &posts {
@@ -53,8 +61,7 @@ impl Cut {
         }
         // The largest group is what the others are cut off from.
         let largest = sizes.iter().max_by_key(|(_, size)| *size).map(|(group, _)| *group)?;
-        let mut cut =
-            Cut { outline: String::new(), words_at: None, open_way: None, posts, groups: groups.to_vec() };
+        let mut cut = Cut { posts, groups: groups.to_vec(), ..Cut::default() };
         let mut line = Vec::new();
         for (group, _) in sizes.iter().filter(|(group, _)| *group != largest) {
             for outline in outlines(scene, |point| cut.depth(point, *group as u8)) {
@@ -68,7 +75,8 @@ impl Cut {
 
     /// Whether two nodes are on different sides. The way between two on one side may cross the line, too.
     pub fn parts(&self, (one, other): (u16, u16)) -> bool {
-        self.groups.get(usize::from(one)) != self.groups.get(usize::from(other))
+        let side = |node: u16| self.groups.get(usize::from(node)).filter(|side| **side != GROUP_NONE);
+        side(one).zip(side(other)).is_some_and(|(one, other)| one != other)
     }
 
     /// On whose side a point lies.
@@ -90,6 +98,12 @@ impl Cut {
     /// Where on a curve the cut is met, as a share of the way. A part with nodes on both sides still reaches everything.
     pub fn meets(&self, curve: &Curve) -> Option<f32> {
         const STEPS: usize = 24;
+        if let Some(marks) = &self.marks {
+            return marks
+                .crossing(curve.points())
+                .map(|(share, _)| share)
+                .or(marks.lines.is_empty().then_some(0.5));
+        }
         let side = |share: f32| self.nearest(curve.at(share)).map(|post| post.group);
         if [0.0, 1.0].iter().any(|end| self.nearest(curve.at(*end)).is_some_and(|post| post.is_piece)) {
             return None;

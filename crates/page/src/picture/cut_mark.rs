@@ -3,7 +3,10 @@
 use super::cut::Cut;
 use yew::prelude::*;
 
-pub fn cut_mark(cut: &Cut, label: &str) -> Html {
+pub fn cut_mark(cut: &Cut, label: &str, width: f32) -> Html {
+    if let Some(marks) = &cut.marks {
+        return super::lane_marks::cut_among_cards(marks, width);
+    }
     let words = cut.words_at.map(|at| {
         html! { <text class="cut-words" x={at.x.to_string()} y={(at.y - 6.0).to_string()}>{ label.to_string() }</text> }
     });

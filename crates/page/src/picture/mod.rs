@@ -2,20 +2,20 @@
 //! which it is seen ([`viewport`]).
 
 mod board_scene;
+mod card_mark;
 mod curve;
 mod cut;
 mod cut_mark;
-pub mod lettering;
+mod lane_marks;
 mod node_mark;
+mod open_part;
 mod part_mark;
 mod partition_strip;
-mod path_scene;
 mod region_marks;
 mod ring_scene;
 mod ring_track;
 mod scene;
 pub mod signs;
-mod sql_scene;
 mod stroke;
 mod view;
 mod viewport;

@@ -1,5 +1,6 @@
 //! One node in the picture, or all clients of one zone.
 
+use super::card_mark::CardMark;
 use super::curve::sine_and_cosine;
 use super::ring_scene::share;
 use super::scene::{Mark, Shape};
@@ -12,11 +13,13 @@ use web_sys::{KeyboardEvent, MouseEvent};
 use yew::prelude::*;
 
 /// Load is shown in this many steps, so that a node is drawn anew only when it looks different.
-const LOAD_STEPS: f32 = 10.0;
+pub(super) const LOAD_STEPS: f32 = 10.0;
 const QUEUE_STEPS: f32 = 8.0;
 const ARC_STEPS: f32 = 24.0;
 /// A smaller node has no room for its share of a ring.
 const OWNS_RADIUS_MIN: f32 = 17.0;
+
+pub(super) const CROWN: &str = "M-7.5 5V-4.5L-3.5 -0.5L0 -6L3.5 -0.5L7.5 -4.5V5Z";
 
 /// What a mark looks like now.
 #[derive(Clone, PartialEq, Debug)]
@@ -183,6 +186,8 @@ pub struct NodeMark {
     pub mark: Mark,
     pub zone: AttrValue,
     pub view: NodeView,
+    /// What it shows if it is a named card.
+    pub card: Option<CardMark>,
     /// The one node of its picture that the tab key reaches; arrow keys go on from there.
     pub is_tab_stop: bool,
     /// Whether it can be opened.
@@ -194,7 +199,6 @@ pub struct NodeMark {
 impl View for NodeMark {
     fn view(&self) -> Html {
         let NodeMark { mark, view, .. } = self;
-        let radius = mark.radius;
         let on_open = self.on_open.clone();
         let onclick = Callback::from(move |event: MouseEvent| {
             event.stop_propagation();
@@ -203,6 +207,7 @@ impl View for NodeMark {
         });
         let class = classes!(
             "node",
+            self.card.as_ref().map(CardMark::class),
             (!view.is_up).then_some("down"),
             view.is_paused.then_some("paused"),
             view.recovers.then_some("recovers"),
@@ -213,6 +218,23 @@ impl View for NodeMark {
             (view.condition == Condition::Full).then_some("full"),
         );
         let tabindex = self.opens.then_some(if self.is_tab_stop { "0" } else { "-1" });
+        html! {
+            <g id={self.id.clone()} {class} role={if self.opens { "button" } else { "img" }} {tabindex}
+                aria-haspopup={self.opens.then_some("dialog")}
+                transform={format!("translate({:.1},{:.1})", mark.at.x, mark.at.y)}
+                onclick={onclick.clone()} oncontextmenu={onclick} onkeydown={self.on_key.clone()}>
+                <title>{ view.description.clone() }</title>
+                { self.card.as_ref().map_or_else(|| self.shape(), |card| card.draw(view)) }
+            </g>
+        }
+    }
+}
+
+impl NodeMark {
+    /// A node of a ring or of an open part.
+    fn shape(&self) -> Html {
+        let NodeMark { mark, view, .. } = self;
+        let radius = mark.radius;
         let body = outline(mark.shape, radius);
         let clip = format!("{}-clip", self.id);
         let reach = if mark.shape == Shape::Box { radius * 0.72 } else { radius };
@@ -225,8 +247,7 @@ impl View for NodeMark {
         // A bold letter is about this wide, and a small one.
         let letters = mark.label.chars().count() as f32;
         let is_long = letters * 6.9 > half_width * 1.9;
-        let is_beside =
-            mark.is_label_beside || letters * 5.0 > half_width * 2.0 + if is_small { 4.0 } else { 8.0 };
+        let is_beside = letters * 5.0 > half_width * 2.0 + if is_small { 4.0 } else { 8.0 };
         let label =
             classes!("label", (is_small || is_long).then_some("small"), is_beside.then_some("beside"));
         let owns = view.owns.filter(|_| radius >= OWNS_RADIUS_MIN);
@@ -237,11 +258,7 @@ impl View for NodeMark {
             () => 4.0,
         };
         html! {
-            <g id={self.id.clone()} {class} role={if self.opens { "button" } else { "img" }} {tabindex}
-                aria-haspopup={self.opens.then_some("dialog")}
-                transform={format!("translate({:.1},{:.1})", mark.at.x, mark.at.y)}
-                onclick={onclick.clone()} oncontextmenu={onclick} onkeydown={self.on_key.clone()}>
-                <title>{ view.description.clone() }</title>
+            <>
                 <circle class="hit" r={(radius + 4.0).max(22.0).min(mark.reach).to_string()} />
                 if is_card {
                     <path class="halo" d={rounded(half_width + 4.0, radius + 4.0, 9.0)} />
@@ -269,7 +286,7 @@ impl View for NodeMark {
                     <path class="doubt" d={format!("M{0:.1} {0:.1}L{1:.1} {1:.1}M{0:.1} {1:.1}L{1:.1} {0:.1}", -radius * 0.9, radius * 0.9)} />
                 }
                 { words(mark, view) }
-            </g>
+            </>
         }
     }
 }
@@ -342,12 +359,12 @@ fn crown(radius: f32) -> Html {
     let (x, y) = (radius * 0.8, -radius * 0.98);
     html! {
         <path class="crown" transform={format!("translate({x:.1},{y:.1})scale({:.2})", sign_scale(radius))}
-            d="M-7.5 5V-4.5L-3.5 -0.5L0 -6L3.5 -0.5L7.5 -4.5V5Z" />
+            d={CROWN} />
     }
 }
 
 /// How far a health check or suspicion has run: full circle means dead. Of a worker: how soon it makes a checkpoint.
-fn arc(view: &NodeView, radius: f32) -> Html {
+pub(super) fn arc(view: &NodeView, radius: f32) -> Html {
     let Some((steps, kind)) = view.arc_steps else { return Html::default() };
     let share = (f32::from(steps) / ARC_STEPS).min(0.999);
     let (sine, cosine) = sine_and_cosine(share * TAU);

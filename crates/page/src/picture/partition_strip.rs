@@ -30,6 +30,12 @@ pub struct PartitionView {
 }
 
 impl PartitionView {
+    /// How full its bar is, from 0 to 1, if one of these brokers leads it.
+    pub(super) fn lag_at(&self, brokers: &[u16]) -> Option<f32> {
+        let is_there = self.leader.is_some_and(|leader| brokers.contains(&leader));
+        is_there.then(|| f32::from(self.lag_steps) / f32::from(LAG_STEPS))
+    }
+
     pub fn new(partition: &PartitionFrame) -> PartitionView {
         let PartitionFrame { leader, worker, lag, at_risk, .. } = *partition;
         PartitionView { leader, worker, lag_steps: steps(lag), at_risk_steps: steps(at_risk) }

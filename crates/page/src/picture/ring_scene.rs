@@ -22,11 +22,7 @@ pub fn place(scene: &mut Scene, cluster: &ClusterLayout) {
 
     let has_clients = scene.marks.iter().any(|mark| mark.shape == Shape::Box);
     if has_clients {
-        scene.headings.push(Heading {
-            at: Point::new(clients_x, 12.0),
-            text: text!("picture.clients"),
-            is_split: false,
-        });
+        scene.headings.push(Heading { at: Point::new(clients_x, 12.0), text: text!("picture.clients") });
     }
     let left = if has_clients { clients_x + 34.0 } else { 0.0 };
     let margin = if has_words { 82.0 } else { 32.0 };
@@ -55,7 +51,6 @@ pub fn place(scene: &mut Scene, cluster: &ClusterLayout) {
             label: node.label.clone(),
             zone: node.zone,
             words: has_words.then(|| outwards(sine, cosine, node_radius)),
-            is_label_beside: false,
             reach: 0.0,
         });
     }

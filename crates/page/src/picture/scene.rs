@@ -5,15 +5,15 @@
 
 use super::board_scene::{self, Plan};
 use super::curve::{Curve, Point};
-use super::{path_scene, ring_scene, sql_scene};
+use super::ring_scene;
 use faultline_board::layout::Pair;
 use faultline_engine::table::Table;
-use faultline_session::frame::{ClusterLayout, LinkLayout, LinkUse, NodeLayout};
+use faultline_picture::{Card, Cards, has_cards};
+use faultline_scenario::kind::Kind;
+use faultline_session::frame::{ClusterLayout, Layout, LinkLayout, LinkUse};
 
 /// Among more marks than this, ways go straight: there is no room to go round any.
 const MARKS_AVOIDED_MAX: usize = 36;
-/// More lines than this for health checks would hide what they lead to.
-const HEALTH_CHECK_LINES_MAX: usize = 24;
 
 /// The form of a mark tells its role before its words do.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -26,7 +26,7 @@ pub enum Shape {
     Drum,
     /// The configuration service.
     Hexagon,
-    /// Brokers: as high as a disc, and so wide that what they lead has room in it.
+    /// A named card, or a broker in an open part.
     Card { half_width: f32 },
     /// A part of a design, with all of its nodes.
     Part { half_width: f32 },
@@ -57,13 +57,24 @@ pub struct Mark {
     pub zone: u8,
     /// Where its state is written; none where there is no room.
     pub words: Option<Words>,
-    /// Its label shows only when it is looked at.
-    pub is_label_beside: bool,
     /// Half the way to its nearest neighbour: what belongs to it reaches no farther.
     pub reach: f32,
 }
 
 impl Mark {
+    fn of_card(card: &Card, cluster: &ClusterLayout) -> Mark {
+        Mark {
+            nodes: card.nodes.clone(),
+            at: card.rect.centre().into(),
+            radius: card.rect.height / 2.0,
+            shape: Shape::Card { half_width: card.rect.width / 2.0 },
+            label: String::new(),
+            zone: cluster.nodes[usize::from(card.nodes[0])].zone,
+            words: None,
+            reach: 0.0,
+        }
+    }
+
     pub fn half_width(&self) -> f32 {
         match self.shape {
             Shape::Card { half_width } | Shape::Part { half_width } => half_width,
@@ -106,8 +117,6 @@ pub struct Line {
 pub struct Heading {
     pub at: Point,
     pub text: &'static str,
-    /// One line for each word: the columns are narrow.
-    pub is_split: bool,
 }
 
 /// The track that ring nodes stand on.
@@ -129,8 +138,8 @@ pub struct Scene {
     pub plan: Plan,
     /// The place of each node's part among those boxes.
     pub(super) part_of: Vec<Option<u8>>,
-    /// So many shards that lines which leave one would hide them.
-    pub is_crowded: bool,
+    /// The cards of a finished system. Each has the mark with the same index.
+    pub cards: Option<Cards>,
     /// The mark of each node.
     mark_of: Vec<u16>,
 }
@@ -147,30 +156,35 @@ pub enum Arrangement {
 
 impl Arrangement {
     /// Whether a cluster is drawn as boxes and wires.
-    pub fn has_boxes(self, cluster: &ClusterLayout) -> bool {
-        self == Arrangement::Board || cluster.kind == "design"
+    pub fn has_boxes(self, layout: &Layout, cluster: &ClusterLayout) -> bool {
+        self == Arrangement::Board || cluster.kind == "design" && !has_cards(layout, cluster)
     }
 }
 
 impl Scene {
     /// Places a cluster's nodes; on a board within its parts.
-    pub fn new(cluster: &ClusterLayout, arrangement: Arrangement, width: f32, height: f32) -> Scene {
-        let mut scene = Scene::empty(width, height);
-        if arrangement.has_boxes(cluster) {
+    pub fn new(layout: &Layout, index: usize, arrangement: Arrangement, (width, height): Pair) -> Scene {
+        let (mut scene, cluster) = (Scene::empty(width, height), &layout.clusters[index]);
+        if arrangement.has_boxes(layout, cluster) {
             board_scene::place(&mut scene, cluster);
             scene.index(cluster.nodes.len());
             board_scene::draw_lines(&mut scene, cluster);
             return scene;
         }
-        if cluster.nodes.iter().any(|node| node.role == "broker") {
-            path_scene::place(&mut scene, cluster);
-        } else if cluster.nodes.iter().any(|node| node.role == "ring-node") {
-            ring_scene::place(&mut scene, cluster);
-        } else {
-            sql_scene::place(&mut scene, cluster);
+        scene.cards = Cards::of(layout, index, (width, height));
+        match &scene.cards {
+            Some(picture) => {
+                scene.marks = picture.cards.iter().map(|card| Mark::of_card(card, cluster)).collect()
+            }
+            None => ring_scene::place(&mut scene, cluster),
         }
         scene.index(cluster.nodes.len());
-        scene.draw_lines(cluster);
+        if scene.cards.is_none() {
+            let line = |link: &LinkLayout| {
+                Some(Line { curve: scene.way(link.from, link.to)?, use_for: link.use_for })
+            };
+            scene.lines = cluster.links.iter().filter_map(line).collect();
+        }
         scene
     }
 
@@ -184,7 +198,7 @@ impl Scene {
             track: None,
             plan: Plan::default(),
             part_of: Vec::new(),
-            is_crowded: false,
+            cards: None,
             mark_of: Vec::new(),
         }
     }
@@ -195,6 +209,9 @@ impl Scene {
 
     /// The way from one mark to another, round those that stand between them.
     pub fn curve(&self, from: u16, to: u16) -> Option<Curve> {
+        if let Some(cards) = &self.cards {
+            return Some(Curve::through(cards.route(from.into(), to.into())));
+        }
         let a = self.marks.get(usize::from(from))?;
         let b = self.marks.get(usize::from(to))?;
         let bent =
@@ -238,8 +255,19 @@ impl Scene {
         if from == to { None } else { self.curve(from, to) }
     }
 
-    /// The stretches of that way within open parts; none if it takes no wire.
-    pub fn within_parts(&self, from: u16, to: u16) -> Option<Vec<Curve>> {
+    /// The stretches of that way that get a band of traffic; none if that is all of it. Wires between parts show their traffic
+    /// themselves. Among cards only wires and the ways to servers get a band, so that there is none for every pair.
+    pub fn banded(&self, from: u16, to: u16) -> Option<Vec<Curve>> {
+        if let Some(picture) = &self.cards {
+            let (from, to) = (usize::from(self.mark_of(from)?), usize::from(self.mark_of(to)?));
+            let is_wired =
+                picture.wires.iter().any(|wire| wire.ends == (from, to) || wire.ends == (to, from));
+            let is_to_server =
+                [from, to].iter().filter(|card| picture.cards[**card].icon == Kind::Database).count() == 1;
+            return Some(Vec::from_iter(
+                (is_wired || is_to_server).then(|| Curve::through(picture.route(from, to))),
+            ));
+        }
         let wire = self.wire(from, to)?;
         let ends = self.ends(from, to, &wire).into_iter().zip([wire.at(0.0), wire.at(1.0)]);
         Some(ends.filter_map(|(node, port)| Some(Curve::through([port.into(), node?.into()]))).collect())
@@ -280,52 +308,6 @@ impl Scene {
                 others.map(|(_, other)| other.at.distance(at) / 2.0).fold(f32::MAX, f32::min);
         }
     }
-
-    fn draw_lines(&mut self, cluster: &ClusterLayout) {
-        let marks =
-            |link: &LinkLayout| Some((self.mark_of(link.from)?, self.mark_of(link.to)?, link.use_for));
-        let shard = |node: u16| cluster.nodes[usize::from(node)].shard;
-        let checks = cluster.links.iter().filter(|link| link.use_for == LinkUse::HealthCheck).count();
-        let is_shown = |link: &&LinkLayout| {
-            (!self.is_crowded || shard(link.from) == shard(link.to))
-                && (link.use_for != LinkUse::HealthCheck || checks <= HEALTH_CHECK_LINES_MAX)
-        };
-        let mut wanted: Vec<(u16, u16, LinkUse)> =
-            cluster.links.iter().filter(is_shown).filter_map(marks).collect();
-        // On a ring any node may be asked: a line for each would hide the rest. A service asks for its viewers.
-        let asks_itself = |node: &NodeLayout| node.role == "broker" || node.role == "ring-node";
-        if !cluster.nodes.iter().any(asks_itself) {
-            wanted.extend(self.client_lines(cluster));
-        }
-        let mut drawn: Vec<((u16, u16), LinkUse)> = Vec::new();
-        for (from, to, use_for) in wanted {
-            let ends = (from.min(to), from.max(to));
-            if from == to || drawn.contains(&(ends, use_for)) {
-                continue;
-            }
-            drawn.push((ends, use_for));
-            if let Some(curve) = self.curve(ends.0, ends.1) {
-                self.lines.push(Line { curve, use_for });
-            }
-        }
-    }
-
-    /// From all clients to all query proxies: any may ask any.
-    fn client_lines(&self, cluster: &ClusterLayout) -> Vec<(u16, u16, LinkUse)> {
-        let of_role = |role: &'static str| {
-            let has_role = move |mark: &Mark| {
-                mark.nodes.first().is_some_and(|node| cluster.nodes[usize::from(*node)].role == role)
-            };
-            self.marks
-                .iter()
-                .enumerate()
-                .filter(move |(_, mark)| has_role(mark))
-                .map(|(index, _)| index as u16)
-        };
-        of_role("client")
-            .flat_map(|client| of_role("query-proxy").map(move |proxy| (client, proxy, LinkUse::Query)))
-            .collect()
-    }
 }
 
 /// Clients of one zone stand together: one box for each zone, down a column.
@@ -349,7 +331,6 @@ pub fn place_clients(scene: &mut Scene, cluster: &ClusterLayout, x: f32, top: f3
             label,
             zone: *zone as u8,
             words: None,
-            is_label_beside: false,
             reach: 0.0,
             nodes: nodes.clone(),
         });

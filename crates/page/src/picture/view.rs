@@ -1,8 +1,10 @@
 //! The slow layer of one cluster's picture, and the canvas of the fast one.
 
+use super::card_mark::CardMark;
 use super::curve::Point;
 use super::cut::Cut;
 use super::cut_mark::cut_mark;
+use super::lane_marks::LaneMarks;
 use super::node_mark::{NodeMark, NodeView};
 use super::part_mark::PartMark;
 use super::partition_strip::partition_strip;
@@ -185,7 +187,7 @@ impl Picture {
     /// Places everything anew, for the size that the picture has.
     fn place(&mut self, context: &Context<Self>) -> bool {
         let props = context.props();
-        let (Some(canvas), Some(cluster)) = (self.canvas.cast::<HtmlCanvasElement>(), self.cluster(props))
+        let Some(canvas) = self.canvas.cast::<HtmlCanvasElement>().filter(|_| self.cluster(props).is_some())
         else {
             return false;
         };
@@ -193,7 +195,8 @@ impl Picture {
         if width < 40 || height < 40 {
             return false;
         }
-        let scene = Scene::new(cluster, props.arrangement, width as f32, height as f32);
+        let scene =
+            Scene::new(&props.layout, props.cluster.into(), props.arrangement, (width as f32, height as f32));
         if !scene.marks.get(usize::from(self.tab_stop)).is_some_and(is_node) {
             self.tab_stop = scene.marks.iter().position(is_node).unwrap_or(0) as u16;
         }
@@ -214,23 +217,23 @@ impl Picture {
         let props = context.props();
         let link = context.link();
         let heading = |heading: &super::scene::Heading| {
-            let lines: Vec<&str> =
-                if heading.is_split { heading.text.split(' ').collect() } else { vec![heading.text] };
-            let line = |(number, text): (usize, &&str)| {
-                html! {
-                    <text class="heading" x={heading.at.x.to_string()}
-                        y={(heading.at.y + 12.0 * number as f32).to_string()}>{ text.to_string() }</text>
-                }
-            };
-            lines.iter().enumerate().map(line).collect::<Html>()
+            html! { <text class="heading" x={heading.at.x.to_string()} y={heading.at.y.to_string()}>{ heading.text }</text> }
         };
+        let cut_off: Vec<u16> =
+            self.cuts.iter().flat_map(|cut| &cut.marks).flat_map(|marks| marks.cut_off.clone()).collect();
         let node = |(index, mark): (usize, &super::scene::Mark)| {
             let index = index as u16;
             let zone = props.layout.zones.get(usize::from(mark.zone)).map_or("", String::as_str);
             let mut view = NodeView::new(mark, &cluster.nodes, &props.now.nodes, zone);
             view.is_selected = props.selected.is_some_and(|node| mark.nodes.contains(&node));
             view.is_doubted = mark.nodes.iter().any(|node| props.doubted.contains(node));
+            let card = scene.cards.as_ref().map(|picture| {
+                let card = &picture.cards[usize::from(index)];
+                CardMark::new(card, cluster, &props.now, &cut_off)
+            });
+            card.iter().for_each(|card| card.describe(&mut view));
             let node = NodeMark {
+                card,
                 id: mark_id(self.number, index).into(),
                 mark: mark.clone(),
                 zone: short_zone(zone).into(),
@@ -250,8 +253,9 @@ impl Picture {
         };
         html! {
             <svg role="group" aria-label={label} width={scene.width.to_string()} height={scene.height.to_string()}>
+                { draw(LaneMarks { scene: scene.clone(), cuts: self.cuts.clone() }) }
                 { for scene.headings.iter().map(heading) }
-                { region_marks(cluster, &scene.plan.boxes) }
+                if scene.cards.is_none() { { region_marks(cluster, &scene.plan.boxes) } }
                 { draw(WireMarks {
                     layout: props.layout.clone(), cluster: props.cluster, scene: scene.clone(), wires: props.now.wires.clone(), parts: props.now.parts.clone(),
                 }) }
@@ -260,9 +264,9 @@ impl Picture {
                 }) }</g>
                 { ring_track(scene, cluster, props.selected) }
                 <g class="links">{ for scene.lines.iter().map(|line| html! { <path class={link_class(line.use_for)} d={line.curve.path()} /> }) }</g>
-                { for self.cuts.iter().zip(props.now.cuts.iter()).map(|(cut, view)| cut_mark(cut, &view.label)) }
+                { for self.cuts.iter().zip(props.now.cuts.iter()).map(|(cut, view)| cut_mark(cut, &view.label, scene.width)) }
                 <g>{ for scene.marks.iter().enumerate().filter(|(_, mark)| is_node(mark)).map(node) }</g>
-                { partition_strip(scene, cluster, &props.now.partitions) }
+                if scene.cards.is_none() { { partition_strip(scene, cluster, &props.now.partitions) } }
                 { numbers(scene, &props.now.numbers) }
                 if let Some(stroke) = &self.stroke { <path class="stroke" d={stroke.path()} /> }
             </svg>
@@ -307,9 +311,11 @@ impl Picture {
             return false;
         };
         if let Some(sides) = stroke.sides(scene) {
-            let name = |node: &u16| cluster.nodes[usize::from(*node)].name.clone();
-            let sides = sides.map(|side| side.iter().map(name).collect());
-            props.send.emit(Message::CutBetween(sides));
+            props.send.emit(Message::CutBetween(faultline_picture::drawn_sides(
+                &props.layout,
+                cluster,
+                sides,
+            )));
         }
         true
     }
@@ -378,6 +384,7 @@ fn numbers(scene: &Scene, numbers: &[(u16, u16)]) -> Html {
             _ if numbers[place + 1..].iter().any(|(other, _)| scene.mark_of(*other) == Some(own)) => {
                 return None;
             }
+            _ if scene.cards.is_some() => mark.at.plus(-mark.half_width(), 3.0 - mark.radius),
             _ => mark.at.plus(-mark.half_width() - RADIUS + 1.0, mark.radius * 0.5),
         };
         let x = at.x.max(RADIUS);

@@ -238,7 +238,7 @@ impl Viewport {
             .layout
             .clusters
             .get(usize::from(props.cluster))
-            .filter(|cluster| props.arrangement.has_boxes(cluster));
+            .filter(|cluster| props.arrangement.has_boxes(&props.layout, cluster));
         let needed = cluster.map_or((0.0, 0.0), |cluster| room(cluster, self.size));
         let larger = (needed.0 / width).max(needed.1 / height).max(1.0);
         let within = |pan: f32, length: f32| pan.clamp(length * (0.5 - self.zoom), length * 0.5);

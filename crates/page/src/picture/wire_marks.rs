@@ -2,13 +2,13 @@
 
 use super::board_scene::{Plan, Wire};
 use super::curve::Point;
-use super::lettering::{LABEL_SIZE, width_of};
 use super::scene::Scene;
 use crate::number;
 use crate::shared::Shared;
 use crate::view::View;
 use faultline_board::layout::{Pair, Placed};
 use faultline_board::routes::label_place;
+use faultline_picture::lettering::{LABEL_SIZE, width_of};
 use faultline_scenario::meaning::Meaning;
 use faultline_session::conditions::rounded;
 use faultline_session::frame::{ClusterLayout, Layout, PartFrame, WireFrame};

@@ -9,6 +9,7 @@ use crate::picture::{Arrangement, Picture, Viewport};
 use crate::run::ClusterNow;
 use crate::shared::Shared;
 use crate::view::View;
+use faultline_picture::has_cards;
 use faultline_session::frame::Layout;
 use faultline_texts::text;
 use std::rc::Rc;
@@ -66,7 +67,7 @@ impl View for ClusterPanel {
             <section {class} aria-label={layout.name.clone()} {oncontextmenu}>
                 <div class="cluster-head">
                     <h2>{ layout.name.clone() }</h2>
-                    <p class={classes!(arrangement.has_boxes(layout).then_some("hidden"))} title={layout.summary.clone()}>{ layout.summary.clone() }</p>
+                    <p class={classes!((is_open || layout.kind == "design").then_some("hidden"))} title={layout.summary.clone()}>{ layout.summary.clone() }</p>
                     { self.ways(is_open, has_stepped_back) }
                     <button class="plain to-design" aria-haspopup="dialog" aria-label={text!("cluster.menu", design = layout.name)}
                         title={text!("cluster.menu", design = layout.name)} onclick={menu}>{ icon("more") }</button>
@@ -100,6 +101,9 @@ impl ClusterPanel {
             <>
                 if is_open && !self.boards.are_beside && (clusters.len() > 1 || clusters[0].kind != "design") {
                     <button onclick={show(all)}>{ if clusters.len() > 1 { text!("cluster.side-by-side") } else { text!("cluster.all-nodes") } }</button>
+                }
+                if is_open && self.boards.are_beside && has_cards(&self.layout, &clusters[usize::from(self.cluster)]) {
+                    <button onclick={show(Boards::one(None, None))}>{ text!("cluster.show-zones") }</button>
                 }
                 if has_stepped_back {
                     <button aria-label={text!("cluster.change-it", cluster = name)} onclick={show(Boards::one(Some(self.cluster), None))}>{ text!("cluster.change") }</button>

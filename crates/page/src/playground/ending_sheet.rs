@@ -52,7 +52,7 @@ impl View for EndingSheet {
                 if let Some(data) = charts { { draw(PaperCharts(data.clone())) } }
                 if !story.is_empty() {
                     <h2>{ text!("print.story") }</h2>
-                    <Story story={story.clone()} hues={hues.clone()} names={Rc::new(run::names(layout))} />
+                    <Story is_whole=true story={story.clone()} hues={hues.clone()} names={Rc::new(run::names(layout))} />
                 }
             </Paper>
         }

@@ -74,7 +74,12 @@ pub fn marks(
             "primary",
         ),
         mark(has("ring-node"), text!("cluster.mark-gossip"), text!("cluster.about-gossip"), "gossip"),
-        mark(has("config"), text!("cluster.mark-checks"), text!("cluster.about-checks"), "failure detector"),
+        mark(
+            has("config") && layout.kind == "design",
+            text!("cluster.mark-checks"),
+            text!("cluster.about-checks"),
+            "failure detector",
+        ),
         mark(
             has_arc(ArcKind::HealthCheck),
             text!("cluster.mark-missed"),

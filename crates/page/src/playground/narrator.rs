@@ -3,6 +3,7 @@
 use crate::app::Message;
 use crate::number;
 use faultline_session::frame::{Evidence, Line, Severity};
+use faultline_session::headlines::headlines;
 use faultline_session::question::Sight;
 use faultline_session::story::{Sentence, read_once};
 use faultline_texts::text;
@@ -25,9 +26,12 @@ pub struct Props {
     /// Who hears that somebody wants to see why; nobody, where there is no room for it.
     #[prop_or_default]
     pub send: Option<Callback<Message>>,
+    /// Whether it lists every event, as on paper.
+    #[prop_or_default]
+    pub is_whole: bool,
 }
 
-/// The transcript: it follows what is new, unless somebody reads further up.
+/// The headlines, or after a press all events. The list follows what is new, unless somebody reads further up.
 #[component]
 pub fn Story(props: &Props) -> Html {
     let list = use_node_ref();
@@ -50,19 +54,38 @@ pub fn Story(props: &Props) -> Html {
             }
         })
     };
+    let is_open = use_state(|| false);
+    let sentences = read_once(props.story.iter());
+    let short =
+        headlines(&Vec::from_iter(sentences.iter().map(|(sentence, _)| sentence)), props.names.len() as u8);
+    // Only headlines have numbers, and the picture has the same ones.
+    let item = |(at, sentence)| match short.iter().position(|headline| *headline == at) {
+        _ if props.is_whole => Some(show(sentence, Some(at + 1), props)),
+        None if !*is_open => None,
+        number => Some(show(sentence, number.map(|number| number + 1), props)),
+    };
+    let toggle = {
+        let is_open = is_open.clone();
+        move |_| is_open.set(!*is_open)
+    };
     html! {
         <>
             if props.story.is_empty() { <p class="hint">{ text!("story.nothing") }</p> }
             // Scrollable regions must be reachable by keyboard.
             <ol class="story" ref={list} tabindex="0" aria-label={text!("story.transcript")} {onscroll}>
-                { for read_once(props.story.iter()).iter().zip(1..).map(|(sentence, number)| show(sentence, number, props)) }
+                { for sentences.iter().enumerate().filter_map(item) }
             </ol>
+            if short.len() < sentences.len() && !props.is_whole {
+                <button class="plain all-events" aria-expanded={is_open.to_string()} onclick={toggle}>
+                    { text!("story.all", count = sentences.len()) }
+                </button>
+            }
         </>
     }
 }
 
 /// The picture has its number at the node that it is about.
-fn show((sentence, others): &(Sentence, usize), number: u16, props: &Props) -> Html {
+fn show((sentence, others): &(Sentence, usize), number: Option<usize>, props: &Props) -> Html {
     let line = sentence.line;
     let (class, words) = match line.severity {
         Severity::Plain => ("", ""),
@@ -86,7 +109,7 @@ fn show((sentence, others): &(Sentence, usize), number: u16, props: &Props) -> H
     });
     html! {
         <li key={line.number} class={class}>
-            <i>{ number }</i>
+            <i>{ for number }</i>
             <p>
                 if !words.is_empty() { <span class="hidden">{ words }</span> }
                 if is_of_some { { for sentence.clusters.iter().filter_map(name) } }

@@ -315,3 +315,24 @@ fn an_ending_does_not_say_that_nothing_was_lost_where_nothing_was_checked() {
         );
     }
 }
+
+#[test]
+fn the_headlines_are_the_fault_what_it_did_to_each_design_and_its_end() {
+    let preset =
+        faultline_content::presets::PRESETS.iter().find(|preset| preset.name == "three-regions").unwrap();
+    let session = faultline_test_runs::run(preset.scenario().unwrap());
+    let sentences = faultline_session::story::read(session.narration());
+    let short = faultline_session::headlines::headlines(&Vec::from_iter(&sentences), 3);
+    let short = Vec::from_iter(short.iter().map(|at| &sentences[*at]));
+    let told = Vec::from_iter(short.iter().map(|sentence| &sentence.line.text));
+    assert!(sentences.len() > 15 && short.len() == 5, "{told:#?}");
+    assert!(
+        told[0].contains("cut") && told.iter().any(|text| text.starts_with("This has ended")),
+        "{told:#?}"
+    );
+    assert!(
+        (0..3).all(|design| short.iter().any(|sentence| sentence.clusters.contains(&design))),
+        "{told:#?}"
+    );
+    assert!(told.iter().any(|text| text.contains("lost")), "{told:#?}");
+}

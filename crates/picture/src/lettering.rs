@@ -9,6 +9,7 @@ pub fn width_of(text: &str, size: f32) -> f32 {
         'i' | 'j' | 'l' | 'I' | ' ' | '.' | ',' | ':' | '\'' | '!' => 0.36,
         'f' | 't' | 'r' | '-' | '/' | '(' | ')' => 0.48,
         'm' | 'w' | 'M' | 'W' | '%' | '@' => 1.05,
+        '…' => 1.0,
         // The scripts of East Asia, and emoji.
         '\u{2E80}'.. => 1.1,
         _ if letter.is_uppercase() => 0.79,
@@ -33,4 +34,14 @@ pub fn wrapped(text: &str, width: f32, size: f32) -> Vec<String> {
         }
     }
     lines.iter().map(|line| line.trim().to_string()).filter(|line| !line.is_empty()).collect()
+}
+
+/// A text that ends in an ellipsis if it is wider than this.
+pub fn shortened(text: &str, width: f32, size: f32) -> String {
+    if width_of(text, size) <= width {
+        return text.to_string();
+    }
+    let mut kept = text.to_string();
+    while width_of(&kept, size) + size > width && kept.pop().is_some() {}
+    format!("{}…", kept.trim_end())
 }

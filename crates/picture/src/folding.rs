@@ -1,0 +1,154 @@
+//! Decides which nodes share a card, and names the cards.
+
+use crate::lettering::width_of;
+use crate::{TEXT_INSET, TEXT_SIZE, TITLE_INSET};
+use faultline_scenario::kind::Kind;
+use faultline_scenario::names::*;
+use faultline_session::frame::{ClusterLayout, NodeLayout};
+use faultline_session::titles::part_title;
+use faultline_texts::text;
+
+/// The least widths of a card, so that its usual states fit.
+const USERS_WIDTH_MIN: f32 = 92.0;
+const WIDTH_MIN: f32 = 124.0;
+
+/// How far nodes are folded. Each step includes those before it.
+///
+/// The *main* nodes fold last. They are the brokers and workers of a counting service, and otherwise the servers of stores.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Fold {
+    /// Only users share a card.
+    Nothing,
+    /// The other nodes share one for each role.
+    Roles,
+    /// Query proxies and shard proxies share one.
+    Proxies,
+    /// All nodes of a part that are not main nodes share one.
+    Others,
+    /// The main nodes of a shard share one.
+    Shards,
+    MainNodes,
+    Parts,
+}
+
+impl Fold {
+    pub const ALL: [Fold; 7] =
+        [Fold::Nothing, Fold::Roles, Fold::Proxies, Fold::Others, Fold::Shards, Fold::MainNodes, Fold::Parts];
+}
+
+/// A card before it has a place.
+pub(crate) struct Group {
+    pub nodes: Vec<u16>,
+    pub title: String,
+    pub icon: Kind,
+    pub lane: usize,
+    /// Its place on the way of a request. The cards of a tier stand below each other.
+    pub tier: usize,
+    pub width_min: f32,
+}
+
+/// The roles that stand before the main nodes of their part, in this order.
+const BEFORE_MAIN: [&[&str]; 3] = [&[CONFIG, BACKUP_STORE], &[QUERY_PROXY], &[SHARD_PROXY]];
+
+fn tier(depth: usize, role: &str) -> usize {
+    let within = BEFORE_MAIN.iter().position(|roles| roles.contains(&role)).unwrap_or(BEFORE_MAIN.len());
+    depth * (BEFORE_MAIN.len() + 1) + within
+}
+
+/// For each part, the length of the longest path of wires to it. Stores that replicate to each other stand side by side.
+fn depths(cluster: &ClusterLayout) -> Vec<usize> {
+    let (wires, parts) = (cluster.leading_wires(), cluster.parts.len());
+    let mut depths = vec![0; parts];
+    for (from, to) in (0..parts).flat_map(|_| &wires).map(|(from, to)| (usize::from(*from), usize::from(*to)))
+    {
+        depths[to] = depths[to].max(depths[from] + 1).min(parts);
+    }
+    depths
+}
+
+/// The cards of a design, by tier. `zones` has the zones of each lane, and is empty without lanes.
+pub(crate) fn fold(cluster: &ClusterLayout, fold: Fold, zones: &[Vec<u8>]) -> Vec<Group> {
+    let has_workers = cluster.kind != "design" && cluster.nodes.iter().any(|node| node.role == WORKER);
+    let main = if has_workers { [BROKER, WORKER] } else { [MYSQL, RING_NODE] };
+    let mut keyed = Vec::new();
+    for (part, layout) in cluster.parts.iter().enumerate() {
+        for id in layout.nodes.iter().copied() {
+            let node = &cluster.nodes[usize::from(id)];
+            let (role, lane) =
+                (node.role.as_str(), zones.iter().position(|zones| zones.contains(&node.zone)).unwrap_or(0));
+            let shared = match (main.contains(&role), fold) {
+                _ if role == CLIENT || fold == Fold::Parts => ("", 0),
+                (true, Fold::MainNodes) => (role, 0),
+                (true, Fold::Shards) if node.shard.is_some() => (role, node.shard.map_or(0, u16::from)),
+                (true, _) | (false, Fold::Nothing) => (role, id),
+                (false, _) if fold >= Fold::Others => ("", 0),
+                (false, Fold::Proxies) if role == SHARD_PROXY => (QUERY_PROXY, 0),
+                (false, _) => (role, 0),
+            };
+            match keyed.iter_mut().find(|(key, _)| *key == (part, lane, shared)) {
+                Some((_, nodes)) => Vec::push(nodes, id),
+                None => keyed.push(((part, lane, shared), vec![id])),
+            }
+        }
+    }
+    let depths = depths(cluster);
+    let mut groups: Vec<Group> = keyed
+        .into_iter()
+        .map(|((part, lane, _), nodes)| group(cluster, (part, depths[part], lane), nodes))
+        .collect();
+    groups.sort_by_key(|group| group.tier);
+    groups
+}
+
+fn group(cluster: &ClusterLayout, (part, depth, lane): (usize, usize, usize), ids: Vec<u16>) -> Group {
+    let nodes: Vec<&NodeLayout> = ids.iter().map(|id| &cluster.nodes[usize::from(*id)]).collect();
+    let are = |roles: &[&str]| nodes.iter().all(|node| roles.contains(&node.role.as_str()));
+    let first = nodes[0];
+    // The title of a node is the name of its part, and then its caption.
+    let part_name = first.title.strip_suffix(&first.caption).map(|name| name.trim_end_matches(", "));
+    let part_name = part_name
+        .filter(|name| !name.is_empty())
+        .map_or_else(|| part_title(&cluster.parts[part]), String::from);
+    let has_shards = cluster.nodes.iter().any(|node| node.shard > Some(0));
+    // "Copy 2" says enough where the design has one such part.
+    let is_only_one =
+        cluster.parts.iter().filter(|other| other.kind == cluster.parts[part].kind).count() == 1;
+    let is_known_by_caption =
+        is_only_one && are(&[MYSQL, RING_NODE, BROKER, QUERY_PROXY, SHARD_PROXY, CONFIG, BACKUP_STORE]);
+    let title = match first.shard {
+        _ if are(&[CLIENT]) => part_name,
+        _ if nodes.len() == 1 && (first.caption.is_empty() || !is_known_by_caption) => first.title.clone(),
+        _ if nodes.len() == 1 => capitalised(&first.caption),
+        _ if are(&[QUERY_PROXY]) => text!("picture.query-proxies").to_string(),
+        _ if are(&[SHARD_PROXY]) => text!("picture.shard-proxies").to_string(),
+        _ if are(&[QUERY_PROXY, SHARD_PROXY]) => text!("picture.proxies").to_string(),
+        _ if are(&[CONFIG]) => text!("picture.watchers").to_string(),
+        _ if are(&[QUERY_PROXY, SHARD_PROXY, CONFIG, BACKUP_STORE]) => {
+            text!("picture.assistants").to_string()
+        }
+        Some(shard) if has_shards && are(&[MYSQL]) && nodes.iter().all(|node| node.shard == first.shard) => {
+            capitalised(&text!("title.shard", number = u16::from(shard) + 1))
+        }
+        _ => part_name,
+    };
+    let icon = match () {
+        () if are(&[CONFIG]) => Kind::Service,
+        () if are(&[BACKUP_STORE]) => Kind::ObjectStore,
+        () if are(&[QUERY_PROXY, SHARD_PROXY, CONFIG, BACKUP_STORE]) => Kind::LoadBalancer,
+        () => Kind::of(&cluster.parts[part].kind).unwrap_or(Kind::Service),
+    };
+    let least = if are(&[CLIENT]) { USERS_WIDTH_MIN } else { WIDTH_MIN };
+    Group {
+        width_min: least.max(TITLE_INSET + width_of(&title, TEXT_SIZE) + TEXT_INSET),
+        tier: nodes.iter().map(|node| tier(depth, &node.role)).max().unwrap_or(0),
+        nodes: ids,
+        title,
+        icon,
+        lane,
+    }
+}
+
+pub(crate) fn capitalised(text: &str) -> String {
+    let mut letters = text.chars();
+    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
+}

@@ -1,0 +1,178 @@
+//! Places cards in columns, from left to right as a request travels, and in the lanes of their zones.
+//!
+//! Each tier gets columns of its own if the picture is wide enough. Otherwise as few tiers as possible share a column.
+
+use crate::folding::Group;
+use crate::lettering::shortened;
+use crate::{Card, Cards, LINE_HEIGHT, Lane, Rect, TEXT_INSET, TEXT_SIZE, TITLE_INSET};
+use faultline_board::layout::Pair;
+
+/// More cards than this are not taken in at a glance: without lanes, and with them.
+const CARDS_MAX: (usize, usize) = (14, 24);
+/// All ways to share columns are tried for so many tiers.
+const TIERS_MAX: usize = 10;
+/// A card with one line of state. It is high enough for a finger.
+const CARD_HEIGHT: f32 = 44.0;
+const CARD_WIDTH_MAX: f32 = 190.0;
+/// The least and the most room between two cards of a column, and between two columns.
+const GAP: Pair = (7.0, 22.0);
+const GUTTER: Pair = (24.0, 64.0);
+/// Beside the first column, and beside the last one, where wires between its cards pass.
+const MARGINS: Pair = (8.0, 22.0);
+/// Between two lanes, which is where a cut is drawn.
+const LANE_GAP: f32 = 12.0;
+/// From a lane's edge to its cards, and from the picture's edge to the lanes.
+const PADDING: f32 = 3.0;
+const LABEL_HEIGHT: f32 = 17.0;
+
+/// The indexes of the groups in one column.
+type Column = Vec<usize>;
+
+struct Grid<'g> {
+    groups: &'g [Group],
+    lanes: usize,
+    size: Pair,
+    /// Of state, in each card.
+    lines: usize,
+}
+
+/// `None` if the cards do not fit. With one lane, none is drawn.
+pub(crate) fn place(groups: &[Group], lanes: usize, size: Pair) -> Option<Cards> {
+    let mut tiers: Vec<Column> = Vec::new();
+    for (index, group) in groups.iter().enumerate() {
+        match tiers.last_mut().filter(|tier| groups[tier[0]].tier == group.tier) {
+            Some(tier) => tier.push(index),
+            None => tiers.push(vec![index]),
+        }
+    }
+    if tiers.len() > TIERS_MAX || groups.len() > if lanes == 1 { CARDS_MAX.0 } else { CARDS_MAX.1 } {
+        return None;
+    }
+    // Bit n says that tier n + 1 joins the column of the tier before it. Users share theirs last.
+    let mut joins: Vec<u32> = (0..1 << tiers.len().checked_sub(1)?).collect();
+    joins.sort_by_key(|joins| (joins.count_ones(), joins & 1));
+    joins.into_iter().find_map(|joins| {
+        [2, 1].into_iter().find_map(|lines| {
+            let grid = Grid { groups, lanes, size, lines };
+            grid.cards(&grid.columns(&tiers, joins)?)
+        })
+    })
+}
+
+/// One column, as high as it has to be.
+pub(crate) fn stack(groups: &[Group], width: f32) -> Cards {
+    let height = groups.len() as f32 * (CARD_HEIGHT + GAP.0) + 4.0 * PADDING;
+    let grid = Grid { groups, lanes: 1, size: (width, height), lines: 1 };
+    let column = Vec::from_iter(0..groups.len());
+    grid.placed(&[column], &[(width - MARGINS.0 - MARGINS.1).clamp(0.0, CARD_WIDTH_MAX)])
+}
+
+impl Grid<'_> {
+    fn card_height(&self) -> f32 {
+        CARD_HEIGHT + LINE_HEIGHT * (self.lines - 1) as f32
+    }
+
+    fn lane(&self, lane: usize) -> Rect {
+        let height = (self.size.1 - 2.0 * PADDING + LANE_GAP) / self.lanes as f32 - LANE_GAP;
+        let y = PADDING + lane as f32 * (height + LANE_GAP);
+        Rect { x: PADDING, y, width: self.size.0 - 2.0 * PADDING, height }
+    }
+
+    /// The top and the height of the room for cards in a lane. The first column leaves room for the lane's name.
+    fn room(&self, lane: usize, column: usize) -> Pair {
+        let (lane, has_label) = (self.lane(lane), self.lanes > 1 && column == 0);
+        let top = if has_label { LABEL_HEIGHT } else { PADDING };
+        (lane.y + top, lane.height - top - PADDING)
+    }
+
+    fn rows(&self, column: usize) -> usize {
+        ((self.room(0, column).1 + GAP.0) / (self.card_height() + GAP.0)) as usize
+    }
+
+    fn in_lane(&self, groups: &[usize], lane: usize) -> Column {
+        groups.iter().copied().filter(|group| self.groups[*group].lane == lane).collect()
+    }
+
+    fn fullest_lane(&self, groups: &[usize]) -> usize {
+        (0..self.lanes).map(|lane| self.in_lane(groups, lane).len()).max().unwrap_or(0)
+    }
+
+    /// A tier that is too high for one column wraps into several.
+    fn columns(&self, tiers: &[Column], joins: u32) -> Option<Vec<Column>> {
+        let mut columns: Vec<Column> = Vec::new();
+        for (number, tier) in tiers.iter().enumerate() {
+            if number > 0 && joins >> (number - 1) & 1 == 1 {
+                let last = columns.len() - 1;
+                columns[last].extend(tier);
+                if self.fullest_lane(&columns[last]) > self.rows(last) {
+                    return None;
+                }
+                continue;
+            }
+            let (first, rows) = (columns.len(), Some(self.rows(columns.len())).filter(|rows| *rows > 0)?);
+            let count = self.fullest_lane(tier).div_ceil(rows);
+            columns.resize(first + count, Vec::new());
+            for lane in 0..self.lanes {
+                let own = self.in_lane(tier, lane);
+                let chunks = own.chunks(own.len().div_ceil(count).max(1));
+                columns[first..].iter_mut().zip(chunks).for_each(|(column, chunk)| column.extend(chunk));
+            }
+        }
+        columns.retain(|column| !column.is_empty());
+        Some(columns)
+    }
+
+    /// Room that is left over goes to the cards first, because their states are often longer than their titles.
+    fn cards(&self, columns: &[Column]) -> Option<Cards> {
+        let width_min =
+            |column: &Column| column.iter().map(|group| self.groups[*group].width_min).fold(0.0, f32::max);
+        let widths: Vec<f32> = columns.iter().map(width_min).collect();
+        let (all, gutters) = (widths.iter().sum::<f32>(), GUTTER.0 * (columns.len() - 1) as f32);
+        let room = self.size.0 - MARGINS.0 - MARGINS.1 - gutters;
+        let growth = Some(room / all).filter(|growth| *growth >= 1.0)?;
+        let grown =
+            |width: &f32| (width * (1.0 + (growth - 1.0) * 0.7).min(1.5)).min(CARD_WIDTH_MAX.max(*width));
+        Some(self.placed(columns, &Vec::from_iter(widths.iter().map(grown))))
+    }
+
+    fn placed(&self, columns: &[Column], widths: &[f32]) -> Cards {
+        let (spare, gutters) =
+            (self.size.0 - MARGINS.0 - MARGINS.1 - widths.iter().sum::<f32>(), (columns.len() - 1) as f32);
+        let gutter = (spare / gutters.max(1.0)).clamp(GUTTER.0, GUTTER.1);
+        let left = MARGINS.0 + (spare - gutter * gutters).max(0.0) / 2.0;
+        let (mut cards, mut x, height) = (Vec::new(), left, self.card_height());
+        for (column, (groups, width)) in columns.iter().zip(widths.iter().copied()).enumerate() {
+            for lane in 0..self.lanes {
+                let (own, (top, room)) = (self.in_lane(groups, lane), self.room(lane, column));
+                let count = own.len() as f32;
+                let gap = ((room - count * height) / (count + 1.0)).clamp(GAP.0, GAP.1);
+                // All columns are centred alike, so that wires between single cards are level.
+                let first = (self.lane(lane).centre().1 - (count * (height + gap) - gap) / 2.0).max(top);
+                for (row, group) in own.into_iter().map(|group| &self.groups[group]).enumerate() {
+                    cards.push(Card {
+                        nodes: group.nodes.clone(),
+                        title: shortened(&group.title, width - TITLE_INSET - TEXT_INSET + 0.01, TEXT_SIZE),
+                        icon: group.icon,
+                        rect: Rect { x, y: first + row as f32 * (height + gap), width, height },
+                        lines: self.lines,
+                        lane,
+                        column,
+                    });
+                }
+            }
+            x += width + gutter;
+        }
+        let lane = |lane: usize| {
+            let rect = self.lane(lane);
+            let label = Rect {
+                x: MARGINS.0,
+                y: rect.y + 3.0,
+                width: left + widths[0] - MARGINS.0,
+                height: LABEL_HEIGHT - 4.0,
+            };
+            Lane { name: String::new(), rect, label }
+        };
+        let lanes = (0..self.lanes).filter(|_| self.lanes > 1).map(lane).collect();
+        Cards { cards, lanes, wires: Vec::new(), size: self.size }
+    }
+}

@@ -1,0 +1,98 @@
+//! Paths between cards. A path changes its height only between two columns, and passes a column between two of its cards.
+
+use crate::{Cards, Rect};
+use faultline_board::layout::Pair;
+
+/// The straight pieces of one bend.
+const PIECES: u8 = 6;
+/// The least and the preferred distance of a path from a card that it passes.
+const CLEARANCE: Pair = (3.0, 8.0);
+/// How far a path between two cards of one column swings out.
+const SWING: f32 = 12.0;
+const CORNER: f32 = 7.0;
+
+impl Cards {
+    /// The path from the edge of one card to the edge of another.
+    pub fn route(&self, from: usize, to: usize) -> Vec<Pair> {
+        let (one, other) = (&self.cards[from], &self.cards[to]);
+        if (other.column, other.rect.y) < (one.column, one.rect.y) {
+            return self.route(to, from).into_iter().rev().collect();
+        }
+        if one.column == other.column {
+            return self.within_column(one.column, one.rect, other.rect);
+        }
+        let (start, end) = ((one.rect.right(), one.rect.centre().1), (other.rect.x, other.rect.centre().1));
+        let mut path = vec![start];
+        for column in one.column + 1..other.column {
+            let Some(card) = self.cards.iter().find(|card| card.column == column) else { continue };
+            let y = self.passage(column, (start.1 + end.1) / 2.0);
+            bend_to(&mut path, (card.rect.x, y));
+            path.push((card.rect.right(), y));
+        }
+        bend_to(&mut path, end);
+        path
+    }
+
+    /// The cards and the names of lanes in a column.
+    fn obstacles(&self, column: usize) -> impl Iterator<Item = Rect> {
+        let labels = self.lanes.iter().map(|lane| lane.label).filter(move |_| column == 0);
+        self.cards.iter().filter(move |card| card.column == column).map(|card| card.rect).chain(labels)
+    }
+
+    /// The free height in a column that is nearest to `wanted`.
+    fn passage(&self, column: usize, wanted: f32) -> f32 {
+        let distance =
+            |y: f32| self.obstacles(column).map(|rect| rect.distance((rect.x, y))).fold(f32::MAX, f32::min);
+        let beside =
+            |rect: Rect| [CLEARANCE.1, CLEARANCE.0 + 0.5].map(|by| [rect.y - by, rect.bottom() + by]);
+        let heights = self.obstacles(column).flat_map(beside).flatten().chain([wanted]);
+        let free = heights.filter(|y| distance(*y) >= CLEARANCE.0 && (0.0..self.size.1).contains(y));
+        let cost = |y: &f32| (y - wanted).abs() + 2.0 * (CLEARANCE.1 - distance(*y)).max(0.0);
+        free.min_by(|one, other| cost(one).total_cmp(&cost(other))).unwrap_or(wanted)
+    }
+
+    fn within_column(&self, column: usize, upper: Rect, lower: Rect) -> Vec<Pair> {
+        let (x, right) = (upper.centre().0, upper.right());
+        let is_between = |rect: Rect| rect.y >= upper.bottom() && rect.bottom() <= lower.y;
+        if !self.obstacles(column).any(is_between) {
+            return vec![(x, upper.bottom()), (x, lower.y)];
+        }
+        let (from, to) = (upper.centre().1, lower.centre().1);
+        let mut path = vec![(right, from)];
+        along_trunk(&mut path, right + SWING, (right, to));
+        path
+    }
+}
+
+/// Leads on to a point in the next column. Wires that change their height much share one trunk in the middle of the gutter.
+fn bend_to(path: &mut Vec<Pair>, to: Pair) {
+    let from = path[path.len() - 1];
+    let middle = (from.0 + to.0) / 2.0;
+    match (to.1 - from.1).abs() > 2.0 * CORNER {
+        true => along_trunk(path, middle, to),
+        false => curve(path, [(middle, from.1), (middle, to.1), to]),
+    }
+}
+
+/// Leads level to the trunk at `x`, along it, and level to a point, with round corners.
+fn along_trunk(path: &mut Vec<Pair>, x: f32, to: Pair) {
+    let from = path[path.len() - 1];
+    let (down, beside) = (CORNER.copysign(to.1 - from.1), |end: f32| x + CORNER.copysign(end - x));
+    path.push((beside(from.0), from.1));
+    curve(path, [(x, from.1), (x, from.1), (x, from.1 + down)]);
+    path.push((x, to.1 - down));
+    curve(path, [(x, to.1), (x, to.1), (beside(to.0), to.1)]);
+    path.push(to);
+}
+
+/// Adds a cubic Bézier curve, by its two control points and its end.
+fn curve(path: &mut Vec<Pair>, [first, second, end]: [Pair; 3]) {
+    let start = path[path.len() - 1];
+    path.extend((1..=PIECES).map(|piece| {
+        let t = f32::from(piece) / f32::from(PIECES);
+        let u = 1.0 - t;
+        let at =
+            |a: f32, b: f32, c: f32, d: f32| u * u * (u * a + 3.0 * t * b) + t * t * (3.0 * u * c + t * d);
+        (at(start.0, first.0, second.0, end.0), at(start.1, first.1, second.1, end.1))
+    }));
+}

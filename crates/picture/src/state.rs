@@ -1,0 +1,187 @@
+//! What a card says below its title, and how loudly.
+
+use crate::lettering::{shortened, width_of, wrapped};
+use crate::{Card, TEXT_INSET, TEXT_SIZE};
+use faultline_scenario::names::{CLIENT, MYSQL, RING_NODE};
+use faultline_session::answers::percent;
+use faultline_session::frame::{ClusterLayout, Condition, NodeFrame, NodeLayout};
+use faultline_texts::text;
+
+/// Widths are estimated for bold type. Regular type is this much narrower.
+const REGULAR: f32 = 0.9;
+/// A card with more primaries than this does not list them.
+const PRIMARIES_MAX: usize = 2;
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Tone {
+    Calm,
+    /// Something is wrong, and it still does its work.
+    Watch,
+    Bad,
+}
+
+#[derive(Clone, PartialEq, Debug)]
+#[non_exhaustive]
+pub struct CardState {
+    pub tone: Tone,
+    /// That of its worst node.
+    pub condition: Condition,
+    /// Whether it has the primary of a shard.
+    pub has_crown: bool,
+    /// They fit the card.
+    pub lines: Vec<String>,
+    /// All that there is to say, of which `lines` can lack the end.
+    pub words: String,
+}
+
+#[derive(Clone, Copy)]
+struct Node<'a> {
+    fixed: &'a NodeLayout,
+    now: &'a NodeFrame,
+    condition: Condition,
+}
+
+impl Node<'_> {
+    fn tone(&self) -> Tone {
+        match self.condition {
+            _ if self.now.is_cause || self.now.conflict || !self.now.up => Tone::Bad,
+            Condition::Calm if self.now.believes_dead.is_empty() => Tone::Calm,
+            _ => Tone::Watch,
+        }
+    }
+
+    fn is_primary(&self) -> bool {
+        self.now.primary && self.fixed.role == MYSQL
+    }
+
+    /// Puts the range of keys before the words of a server that has only some of them.
+    fn with_range(&self, words: String) -> String {
+        let has_range =
+            self.fixed.role == MYSQL && self.fixed.label.contains('–') && self.fixed.label != "A–Z";
+        if has_range { format!("{}: {words}", self.fixed.label) } else { words }
+    }
+}
+
+impl CardState {
+    /// A partition cuts both sides off from each other. Only the nodes on its smaller side (`cut_off`) show that.
+    pub fn of(card: &Card, cluster: &ClusterLayout, frames: &[NodeFrame], cut_off: &[u16]) -> CardState {
+        let node = |id: &u16| {
+            let (fixed, now) = (cluster.nodes.get(usize::from(*id))?, frames.get(usize::from(*id))?);
+            let condition = match now.condition {
+                Condition::CutOff if cut_off.is_empty() || cut_off.contains(id) => Condition::CutOff,
+                Condition::CutOff if now.is_cause => Condition::Waiting,
+                Condition::CutOff => Condition::Calm,
+                condition => condition,
+            };
+            Some(Node { fixed, now, condition })
+        };
+        let nodes: Vec<Node> = card.nodes.iter().filter_map(node).collect();
+        // A card with all the servers has the primaries whatever happens.
+        let servers = cluster.nodes.iter().filter(|node| node.role == MYSQL).count();
+        let shows_primaries =
+            nodes.len() == 1 || nodes.iter().filter(|node| node.fixed.role == MYSQL).count() < servers;
+        let worst =
+            nodes.iter().max_by_key(|node| (node.tone(), !node.now.up, node.condition != Condition::Calm));
+        let (tone, condition, words) = match worst {
+            None => (Tone::Calm, Condition::Calm, String::new()),
+            Some(worst) if worst.fixed.role == CLIENT => of_users(&nodes),
+            Some(only) if nodes.len() == 1 => (only.tone(), only.condition, of_node(only)),
+            Some(worst) => (worst.tone(), worst.condition, of_several(&nodes, worst, shows_primaries)),
+        };
+        let has_crown = shows_primaries && nodes.iter().any(Node::is_primary);
+        CardState { tone, condition, has_crown, lines: fitted(&words, card), words }
+    }
+}
+
+/// Names the troubled node if there is one, and says what the primaries do.
+fn of_several(nodes: &[Node], worst: &Node, shows_primaries: bool) -> String {
+    let alike = nodes.iter().filter(|node| node.condition == worst.condition).count();
+    let trouble = trouble(worst).map(|state| match alike {
+        1 if !worst.fixed.caption.is_empty() && worst.condition != Condition::Waiting => {
+            format!("{} {state}", worst.fixed.caption.replace(", ", " "))
+        }
+        _ if alike == nodes.len() => state.to_string(),
+        some => text!("part.some", some, nodes = nodes.len(), state),
+    });
+    let mut primaries: Vec<&Node> =
+        nodes.iter().filter(|node| shows_primaries && node.is_primary()).collect();
+    primaries.sort_by_key(|node| !node.now.conflict);
+    let primaries = primaries.iter().filter(|_| primaries.len() <= PRIMARIES_MAX);
+    let mut clauses =
+        Vec::from_iter(primaries.map(|node| node.with_range(text!("picture.primary").to_string())));
+    // The sign of a cut says enough where there is more to say.
+    clauses.splice(0..0, trouble.filter(|_| worst.condition != Condition::CutOff || clauses.is_empty()));
+    if clauses.is_empty() {
+        clauses.extend([text!("part.nodes", count = nodes.len()), busy(nodes)]);
+    }
+    clauses.join(", ")
+}
+
+fn of_users(nodes: &[Node]) -> (Tone, Condition, String) {
+    let sum = |count: fn(&NodeFrame) -> u32| nodes.iter().map(|node| u64::from(count(node.now))).sum::<u64>();
+    let words = match (sum(|now| now.requests_ended), sum(|now| now.requests_failed)) {
+        (0, _) => return (Tone::Calm, Condition::Calm, String::new()),
+        (_, 0) => return (Tone::Calm, Condition::Calm, text!("picture.answered").to_string()),
+        (ended, failed) if failed == ended => text!("picture.all-fail").to_string(),
+        (ended, failed) => text!("part.fail", share = percent(failed as f64 / ended as f64)),
+    };
+    (Tone::Bad, Condition::Failing, words)
+}
+
+fn trouble(Node { now, condition, .. }: &Node) -> Option<&'static str> {
+    Some(match condition {
+        _ if !now.up => text!("part.down"),
+        Condition::Calm | Condition::Failing => return None,
+        Condition::Down => text!("part.down"),
+        Condition::Full => text!("condition.full"),
+        Condition::Waiting => text!("said.state.waits"),
+        Condition::Refusing => text!("picture.refuses"),
+        Condition::CutOff => text!("part.cut-off"),
+        Condition::Stalled if now.paused => text!("part.paused"),
+        Condition::Stalled => text!("part.slow"),
+        Condition::Recovering => text!("part.recovers"),
+    })
+}
+
+/// The most important comes first, because the end may not fit.
+fn of_node(node: &Node) -> String {
+    let Node { fixed, now, condition } = *node;
+    // A node that is down says how. One that is cut off or waits has a sign for that, and says what it makes of it.
+    let says_more = !now.state.is_empty()
+        && (!now.up || matches!(condition, Condition::CutOff | Condition::Waiting | Condition::Recovering));
+    let mut clauses = Vec::from_iter(trouble(node).filter(|_| !says_more).map(String::from));
+    clauses.extend((!now.state.is_empty()).then(|| now.state.clone()));
+    if clauses.is_empty() && fixed.role == RING_NODE {
+        let share: f32 = fixed.arcs.iter().map(|(_, length)| length).sum();
+        clauses.push(text!("picture.owns", percent = (share * 100.0).round()));
+    } else if clauses.is_empty() && !fixed.machine_type.is_empty() {
+        clauses.push(busy(&[*node]));
+    }
+    node.with_range(clauses.join(", "))
+}
+
+fn busy(nodes: &[Node]) -> String {
+    faultline_session::conditions::busy(nodes.iter().map(|node| node.now.load).fold(0.0, f32::max))
+}
+
+/// As many clauses as the card has room for. Only the first one is ever broken or shortened.
+fn fitted(words: &str, card: &Card) -> Vec<String> {
+    let width = (card.rect.width - 2.0 * TEXT_INSET) / REGULAR;
+    let fits = |line: &str| width_of(line, TEXT_SIZE) <= width;
+    let mut clauses = words.split(", ");
+    let mut lines = wrapped(clauses.next().unwrap_or_default(), width, TEXT_SIZE);
+    if lines.len() > card.lines {
+        let rest = lines.split_off(card.lines - 1).join(" ");
+        lines.push(shortened(&rest, width, TEXT_SIZE));
+        return lines;
+    }
+    for clause in clauses {
+        let has_room = lines.len() < card.lines;
+        match lines.last_mut() {
+            Some(last) if fits(&format!("{last}, {clause}")) => *last = format!("{last}, {clause}"),
+            _ if has_room && fits(clause) => lines.push(clause.to_string()),
+            _ => break,
+        }
+    }
+    lines
+}

@@ -1,0 +1,55 @@
+//! The few sentences of a story that stay in sight: the latest fault, what it did to each design and why, and the recovery.
+
+use super::frame::{Evidence, Severity};
+use super::story::Sentence;
+use faultline_texts::text;
+use std::cmp::Reverse;
+
+pub const HEADLINES_MAX: usize = 5;
+
+/// The indexes of those sentences, in the order of time. A story that is short enough is shown whole.
+pub fn headlines(sentences: &[&Sentence], designs: u8) -> Vec<usize> {
+    let all = || 0..sentences.len();
+    let (severity, is_of_all) =
+        (|at: usize| sentences[at].line.severity, |at: usize| sentences[at].clusters.is_empty());
+    let fault = all().rfind(|at| is_of_all(*at) && severity(*at) == Severity::Warning);
+    let since = fault.unwrap_or(0);
+    let lifted = all().rfind(|at| *at > since && is_of_all(*at) && severity(*at) == Severity::Good);
+    // "No confirmed write is lost by that" means nothing without the sentence before it.
+    let stands_alone = |at: usize| sentences[at].line.text != text!("said.none_lost");
+    let recovery = lifted
+        .or_else(|| all().rfind(|at| *at > since && severity(*at) == Severity::Good && stands_alone(*at)));
+    // Damage stays in sight when the next fault begins. Of failures, the latest sentence has the cause that holds now.
+    let rank = |at: &usize| match (severity(*at), &sentences[*at].line.evidence) {
+        (Severity::Violation, _) => (u8::from(*at < since), Reverse(0), *at),
+        _ if *at < since || !stands_alone(*at) => (6, Reverse(*at), 0),
+        (Severity::Warning, Some(Evidence::Failures)) => (2, Reverse(*at), 0),
+        (Severity::Warning, _) => (3, Reverse(0), *at),
+        (Severity::Good, _) => (4, Reverse(*at), 0),
+        (Severity::Plain, _) => (5, Reverse(*at), 0),
+    };
+    let mut chosen = Vec::from_iter(fault);
+    for round in 0..HEADLINES_MAX {
+        let mut picks: Vec<usize> = Vec::new();
+        for design in 0..designs {
+            if chosen.iter().filter(|at| sentences[**at].clusters.contains(&design)).count() > round {
+                continue;
+            }
+            let is_own = |at: &usize| sentences[*at].clusters.contains(&design) || is_of_all(*at);
+            let candidates = all().filter(|at| is_own(at) && !chosen.contains(at));
+            // The second sentence of a design says why, however much damage there is to tell.
+            let pick = candidates.min_by_key(|at| {
+                (round == 1 && severity(*at) == Severity::Violation && *at >= since, rank(at))
+            });
+            picks.extend(pick.filter(|pick| !picks.contains(pick)));
+        }
+        picks.sort_by_key(rank);
+        chosen.extend(picks);
+        if round == 0 {
+            chosen.extend(recovery.filter(|recovery| !chosen.contains(recovery)));
+        }
+    }
+    chosen.truncate(HEADLINES_MAX);
+    chosen.sort_unstable();
+    chosen
+}
