@@ -25,7 +25,7 @@ impl Cards {
         let mut path = vec![start];
         for column in one.column + 1..other.column {
             let Some(card) = self.cards.iter().find(|card| card.column == column) else { continue };
-            let y = self.passage(column, (start.1 + end.1) / 2.0);
+            let y = self.passage(column, start.1);
             bend_to(&mut path, (card.rect.x, y));
             path.push((card.rect.right(), y));
         }
@@ -39,7 +39,7 @@ impl Cards {
         self.cards.iter().filter(move |card| card.column == column).map(|card| card.rect).chain(labels)
     }
 
-    /// The free height in a column that is nearest to `wanted`.
+    /// The free height in a column that is nearest to `wanted`. Between two lanes it is the last choice, because a cut is drawn there.
     fn passage(&self, column: usize, wanted: f32) -> f32 {
         let distance =
             |y: f32| self.obstacles(column).map(|rect| rect.distance((rect.x, y))).fold(f32::MAX, f32::min);
@@ -47,7 +47,12 @@ impl Cards {
             |rect: Rect| [CLEARANCE.1, CLEARANCE.0 + 0.5].map(|by| [rect.y - by, rect.bottom() + by]);
         let heights = self.obstacles(column).flat_map(beside).flatten().chain([wanted]);
         let free = heights.filter(|y| distance(*y) >= CLEARANCE.0 && (0.0..self.size.1).contains(y));
-        let cost = |y: &f32| (y - wanted).abs() + 2.0 * (CLEARANCE.1 - distance(*y)).max(0.0);
+        let is_between_lanes =
+            |y: f32| self.lanes.windows(2).any(|pair| y > pair[0].rect.bottom() && y < pair[1].rect.y);
+        let cost = |y: &f32| {
+            let detour = (y - wanted).abs() + 2.0 * (CLEARANCE.1 - distance(*y)).max(0.0);
+            detour + if is_between_lanes(*y) { self.size.1 } else { 0.0 }
+        };
         free.min_by(|one, other| cost(one).total_cmp(&cost(other))).unwrap_or(wanted)
     }
 

@@ -201,3 +201,15 @@ fn a_line_that_is_drawn_between_lanes_cuts_their_places_and_any_other_its_nodes(
     );
     assert_eq!(drawn("video-views", |node| node.name == "mysql-1-1")[0], "mysql-1-1");
 }
+
+#[test]
+fn a_wire_crosses_a_cut_and_does_not_run_along_it() {
+    let layout = layout_of("two-primaries");
+    let picture = Cards::of(&layout, 0, SIZES[0]).unwrap();
+    let line = picture.cut(&cuts(&layout.clusters[0])[0], false).lines[0];
+    let mut pieces = picture.wires.iter().flat_map(|wire| wire.path.windows(2));
+    assert!(
+        !pieces.any(|piece| piece.iter().all(|(_, y)| (y - line).abs() < 6.0)
+            && (piece[0].0 - piece[1].0).abs() > 20.0)
+    );
+}
