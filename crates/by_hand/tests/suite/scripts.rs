@@ -242,19 +242,10 @@ fn users_who_only_publish_can_write_and_not_read() {
 #[test]
 fn the_sums_of_a_key_are_its_value_in_every_kind_of_store() {
     for store in ["database", "ring", "cache", "object_store"] {
-        let parts = json!({"people": {"users": {}}, "app": {"service": {}}, "log": {"event_log": {}},
-            "workers": {"workers": {"task": "add_up"}}, "counts": {store: {}}});
-        let wires = json!([
-            ["people", "app"],
-            ["app", "log"],
-            ["log", "workers"],
-            ["workers", "counts"],
-            ["app", "counts"]
-        ]);
         let view = json!(["ada", "add", "clip", 1]);
         let steps = json!([{"wait_ms": 3_000}, view, view, view, {"wait_ms": 5_000}]);
-        let scenario = json!({"version": 1, "name": "sums", "title": "Sums", "script": {"steps": steps},
-            "clusters": [{"design": {"parts": parts, "wires": wires}}]});
+        let mut scenario = counting(json!({"steps": steps}));
+        scenario["clusters"][0]["design"]["parts"]["counts"] = json!({store: {}});
         let session = faultline_test_runs::run(faultline_test_runs::scenario(&scenario));
         let report = ScriptReport::of(&session.clusters()[0]).unwrap();
         assert_eq!(report.rows["clip"], Some(3), "{store}");
