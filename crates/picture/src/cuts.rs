@@ -4,12 +4,11 @@ use crate::lettering::width_of;
 use crate::{Cards, Rect, TEXT_SIZE};
 use faultline_board::layout::Pair;
 use faultline_board::routes::point_on;
+use faultline_engine::fault::GROUP_NONE;
 use faultline_scenario::fault::Selector;
 use faultline_session::frame::{ClusterLayout, Layout};
 use faultline_texts::text;
 
-/// The group of a node that a partition leaves alone.
-pub const GROUP_NONE: u8 = u8::MAX;
 pub const MARK_RADIUS: f32 = 7.0;
 const LABEL_HEIGHT: f32 = 16.0;
 /// The points of a wire that are tried for its cross.

@@ -31,7 +31,7 @@ mod routes;
 mod state;
 mod wires;
 
-pub use cuts::{CutMarks, GROUP_NONE, MARK_RADIUS, drawn_sides};
+pub use cuts::{CutMarks, MARK_RADIUS, drawn_sides};
 pub use rect::Rect;
 pub use state::{CardState, Tone};
 pub use wires::{Wire, WireUse};

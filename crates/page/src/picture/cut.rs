@@ -7,9 +7,10 @@
 
 use super::curve::{Curve, Point};
 use super::scene::Scene;
+use faultline_engine::fault::GROUP_NONE;
 use faultline_engine::order::ascending;
 use faultline_engine::table::Table;
-use faultline_picture::{CutMarks, GROUP_NONE};
+use faultline_picture::CutMarks;
 use std::fmt::Write;
 
 /// Pixels between points of the grid.
