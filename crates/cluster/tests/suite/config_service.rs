@@ -1424,6 +1424,7 @@ fn states_are_never_lost_or_forked_and_one_node_leads_at_a_time() {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn the_service_keeps_its_promises_whatever_breaks() {
     every_seed(1..151, service_holds);
 }

@@ -965,6 +965,7 @@ fn every_seed(seeds: std::ops::Range<u64>, as_kafka: bool) {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn nothing_acknowledged_is_lost_or_there_twice_whatever_crashes() {
     every_seed(1..41, false);
 }
@@ -1187,6 +1188,7 @@ fn a_replica_without_its_disk_votes_when_it_has_everything_again() {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn what_is_too_old_or_too_much_is_dropped_everywhere() {
     for (retention_ms, retention_views) in [(1_000, 1_000_000), (600_000, 300)] {
         let mut checked = Checked::new(1, Choice { retention_ms, retention_views, ..PLAIN });

@@ -81,6 +81,7 @@ fn level_holds(level: Level) {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn the_first_question_tells_three_candidates_apart() {
     tells_candidates_apart("url-shortener");
 }

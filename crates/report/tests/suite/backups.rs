@@ -198,6 +198,7 @@ fn check_broken(seed: u64) {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn a_restore_in_which_things_break_ends_with_a_shard_that_serves() {
     (1..=40).for_each(check_broken);
 }

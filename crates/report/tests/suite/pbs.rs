@@ -125,6 +125,7 @@ fn every_row_of_table_4_on_ssds() {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn every_row_of_table_4_on_disks() {
     rows("pbs-lnkd-disk", &DISK);
 }

@@ -194,6 +194,7 @@ fn check_broken(seed: u64) {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn a_move_in_which_things_break_leaves_every_row_once() {
     (1..=60).for_each(check_broken);
 }

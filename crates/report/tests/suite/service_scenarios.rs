@@ -48,6 +48,7 @@ fn workers_that_are_added_catch_up_and_cost_while_they_are_on() {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long content"]
 fn a_crash_loses_or_doubles_or_neither() {
     for (seed, reports, _) in over_seeds("service-reliable") {
         let [most, least, exactly] = &reports[..] else { panic!("three clusters") };
@@ -62,6 +63,7 @@ fn a_crash_loses_or_doubles_or_neither() {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long content"]
 fn an_acknowledged_view_is_lost_unless_a_majority_had_it() {
     for (seed, reports, session) in over_seeds("acknowledgements") {
         let missing: Vec<u64> = reports.iter().map(|report| report.views.missing).collect();

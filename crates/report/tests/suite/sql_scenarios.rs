@@ -81,6 +81,7 @@ fn capacity(shards: u32) -> f64 {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long content"]
 fn throughput_at_a_fixed_p99_grows_with_the_shards() {
     let (one, two, four) = (capacity(1), capacity(2), capacity(4));
     assert!((1.5..2.3).contains(&(two / one)), "two shards carry {two}, one {one}");
@@ -214,6 +215,7 @@ fn recovers(trigger_cpus: f64, trigger_s: f64, load: f64, seed: u64) -> bool {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long content"]
 fn the_four_cases_of_the_retry_experiment_end_as_published() {
     for seed in seeds() {
         assert!(recovers(0.45, 10.0, 1.0, seed), "baseline recovers");

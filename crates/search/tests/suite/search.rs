@@ -38,6 +38,7 @@ fn breaks_truly(quest: Quest) -> bool {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn every_breakable_design_is_broken_by_one_of_the_first_guesses() {
     let all = quests(BREAKABLE, 1);
     assert!(all.len() >= 12);
@@ -65,6 +66,7 @@ fn good_designs_hold(pass: Pass, guesses: u32) {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn good_designs_hold_against_guesses_changes_and_chance() {
     good_designs_hold(Pass::Skipped, 48);
 }

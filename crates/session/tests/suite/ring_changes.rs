@@ -366,6 +366,7 @@ fn quorums_of_all_regions_show_nothing_old_while_a_region_is_added() {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn changes_in_which_things_break_heal() {
     (1..=25).for_each(check_broken);
 }

@@ -640,6 +640,7 @@ fn drawn_runs_heal_once_all_faults_are_lifted() {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn drawn_raft_shards_are_safe_and_heal() {
     let run = |seed| run_seed_with_raft(seed).unwrap_or_else(|why| panic!("swarm seed {seed}: {why}"));
     let later_leaders: usize = (1..=12).map(run).sum();

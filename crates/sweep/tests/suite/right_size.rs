@@ -46,6 +46,7 @@ fn a_worker_of_the_page_measures_the_same() {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn the_search_finds_the_cheapest_of_a_small_space_in_fewer_runs() {
     let limits = [
         Target { read_ms_p99_max: Some(12.0), success_share_min: Some(0.999), ..Target::default() },
@@ -105,6 +106,7 @@ fn a_search_says_that_it_left_out_designs_without_the_node_of_a_fault() {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn more_workers_than_a_round_has_runs_find_the_same_in_fewer_turns() {
     let target = Target { read_ms_p99_max: Some(7.0), success_share_min: Some(0.99), ..Target::default() };
     // Every free worker takes a run, and `finishing` of those under way end before the next turn.
