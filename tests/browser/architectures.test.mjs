@@ -19,7 +19,7 @@ test("idle workers leave the rest running, a queue gives them work, and its wire
   assert.equal(await page.locator(".questions.outdated").count(), 0);
 
   await addParts(page, "Queue");
-  await label(/^takes$/);
+  await label(/^takes/);
   await partIn(page, "Service").click();
   await page.locator(".board-called").getByText("Queue", { exact: true }).click();
   await page.getByLabel("What it does").selectOption("notify");

@@ -164,7 +164,7 @@ test("the worksheet lists the steps that a prediction asks about, and the answer
   const { opened, page, hand } = await openPuzzles("/worksheet");
   await hand.getByText("ada: write preis 12").waitFor();
   const steps = await hand.getByRole("listitem").allInnerTexts();
-  assert.deepEqual(steps, ["bob: read preis", "ada: write preis 12", "bob: read preis"]);
+  assert.deepEqual(steps, ["Bob: read preis", "Ada: write preis 12", "Bob: read preis"]);
   await page.getByRole("link", { name: "Answers for the teacher" }).click();
   await hand.locator(".hand-story b", { hasText: "gelöscht" }).waitFor();
   assert.doesNotMatch(await hand.innerText(), /\*/);

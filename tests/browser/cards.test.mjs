@@ -1,9 +1,10 @@
-// Cards in lanes can be read in a real browser, whose fonts the layout only estimates.
+// Pictures and the page around them can be read in a real browser, whose fonts the layout only estimates.
 
 import assert from "node:assert/strict";
 import { after, afterEach, before, test } from "node:test";
 
-import { launchBrowser, long, openPage, settings } from "./harness.mjs";
+import { launchBrowser, long, openPage, screens, settings } from "./harness.mjs";
+import { illegible } from "./legibility.mjs";
 
 const LAPTOP = { viewport: { width: 1280, height: 720 } };
 
@@ -14,16 +15,29 @@ afterEach(async () => {
   for (const context of browser.contexts()) await context.close();
 });
 
-const open = (name, locale) => openPage(browser, { url: `${settings.url}#/s/${name}`, screen: LAPTOP, locale });
+const open = (name, locale, screen = LAPTOP) => openPage(browser, { url: `${settings.url}#/s/${name}`, screen, locale });
 
-/** The texts of cards that are too small, or reach out of their card. Runs in the page. */
-function unreadable() {
-  return [...document.querySelectorAll(".node.named text")].flatMap((text) => {
-    const [own, card] = [text, text.closest(".node").querySelector(".body")].map((element) => element.getBoundingClientRect());
-    const size = parseFloat(getComputedStyle(text).fontSize) * text.getScreenCTM().a;
-    if (size < 11.99) return [`"${text.textContent}" has ${size} px`];
-    return own.right > card.right || own.bottom > card.bottom ? [`"${text.textContent}" leaves its card`] : [];
-  });
+/** Plays quickly to a moment during the scenario's first fault, and stops there. */
+async function goToFault({ page }, name) {
+  const scenario = await (await fetch(`${settings.url}static/scenarios/${name}.json`)).json();
+  const fault = scenario.faults?.[0] ?? { at_ms: 0 };
+  const ms = fault.at_ms + Math.min(3_000, 0.7 * (fault.for_ms ?? Infinity));
+  await page.locator(".to-playback").click();
+  for (let step = 0; step < 2; step += 1) await page.locator(".speed input").press("ArrowRight");
+  await page.keyboard.press("Escape");
+  await page.waitForFunction((ms) => document.querySelector(".slider[role=slider]").ariaValueNow >= ms, ms, { timeout: 120_000 });
+  await page.locator(".transport .play").click();
+}
+
+async function assertLegible(names, locale, screen) {
+  const found = [];
+  for (const name of names) {
+    const opened = await open(name, locale, screen);
+    await goToFault(opened, name);
+    found.push(...(await illegible(opened.page)).map((problem) => `${name}: ${problem}`));
+    await opened.close();
+  }
+  assert.deepEqual(found, []);
 }
 
 test("a cut between regions is a line across all designs, and the story stays short", async () => {
@@ -34,30 +48,37 @@ test("a cut between regions is a line across all designs, and the story stays sh
   await page.getByRole("button", { name: "Pause", exact: true }).click();
   assert.equal(await page.locator(".cut .border").count(), 3);
   assert.deepEqual(await page.getByRole("region", { name: "Raft", exact: true }).locator(".lane text").allTextContents(), ["East", "West", "South"]);
-  assert.deepEqual(await page.evaluate(unreadable), []);
+  assert.deepEqual(await illegible(page), []);
 
   assert.equal(await page.locator(".story li").count(), 5);
+  assert.ok(await page.locator(".story li").last().evaluate((last) => last.getBoundingClientRect().bottom < innerHeight), "all are in sight");
   await page.getByRole("button", { name: /^All \d+ events/ }).click();
   await page.locator(".story li").nth(5).waitFor();
   opened.assertNoProblems();
 });
 
-for (const locale of ["en", "de"]) {
-  test(`the cards of every scenario can be read in the language ${locale}`, long, async () => {
+test("a drawing in German, and a ring on a phone, have no small, covered or clipped text", async () => {
+  await assertLegible(["hotel-booking"], "de", LAPTOP);
+  await assertLegible(["clock-skew"], "en", screens.phone);
+});
+
+test("the dialog of a cut shows what stands in each zone, and the cut turns a drawing into lanes", async () => {
+  const opened = await open("with-a-cache", "en");
+  const { page } = opened;
+  await page.getByRole("button", { name: "Cut the network" }).click();
+  assert.match(await page.locator(".zone-lane").first().innerText(), /Zone a[^]*Users/);
+  assert.equal(await page.locator(".lane").count(), 0);
+  await page.locator(".fault-form [type=submit]").click();
+  await page.locator(".cut .border").first().waitFor();
+  await page.getByRole("button", { name: "Show drawing" }).first().click();
+  await page.locator(".cut .cross").first().waitFor();
+  assert.equal(await page.locator(".lane").count(), 0);
+  opened.assertNoProblems();
+});
+
+for (const [locale, screen] of [["en", LAPTOP], ["de", LAPTOP], ["de", screens.phone]]) {
+  test(`every scenario can be read during its fault, in ${locale} at ${screen.viewport.width} px`, long, async () => {
     const index = await (await fetch(`${settings.url}static/scenarios/index.json`)).json();
-    const found = [];
-    let withCards = 0;
-    for (const { name } of index) {
-      const opened = await open(name, locale);
-      await opened.page.locator(".picture > svg").first().waitFor();
-      if ((await opened.page.locator(".node.named").count()) > 0) {
-        withCards += 1;
-        await opened.page.locator(".card-state").first().waitFor();
-        found.push(...(await opened.page.evaluate(unreadable)).map((problem) => `${name}: ${problem}`));
-      }
-      await opened.page.context().close();
-    }
-    assert.deepEqual(found, []);
-    assert.ok(withCards > 30, `${withCards} scenarios have cards`);
+    await assertLegible(index.map(({ name }) => name), locale, screen);
   });
 }

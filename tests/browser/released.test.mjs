@@ -141,7 +141,7 @@ for (const [file, { names, faults }] of Object.entries(SAVED_RUNS)) {
     await assertParts(page, Object.values(names));
     assert.deepEqual(await page.locator(".band.active title").allTextContents(), faults);
     const openParts = (board?.open ?? []).map((key) => names[key]);
-    assert.deepEqual(await page.locator(".part.open .part-name").allTextContents(), openParts, "parts that show their nodes");
+    assert.deepEqual(await page.locator(".part.open .card-title").allTextContents(), openParts, "parts that show their nodes");
     // No part of these runs was moved by hand. The tidy layout puts each part that users reach behind its caller.
     const fromLeft = await partsAlong(page, "x");
     for (const [from, to] of wires.map((wire) => (Array.isArray(wire) ? wire : [wire.from, wire.to]))) {

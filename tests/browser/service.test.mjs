@@ -31,13 +31,13 @@ async function until(what, condition, timeoutMs = 60_000) {
 
 /** The widest fill of a bar of the partitions. */
 const fullest = (opened) =>
-  opened.page.locator(".strip .lag").evaluateAll((bars) => Math.max(...bars.map((bar) => Number(bar.getAttribute("width")))));
+  opened.page.locator(".partitions .load").evaluateAll((bars) => Math.max(...bars.map((bar) => Number(bar.getAttribute("width")))));
 
 test("in an outage of the database the partitions fill, and drain when it is over", long, async () => {
   // A run that ends in the middle of the outage, which lasts from second 15 to second 45.
   const cutShort = async (route) => route.fulfill({ json: { ...(await (await route.fetch()).json()), duration_ms: 30_000 } });
   const during = await open("database-down", { answers: { "database-down.json": cutShort } });
-  assert.equal(await during.page.locator(".strip .bar").count(), 8);
+  assert.equal(await during.page.locator(".partitions .room").count(), 8);
   await runToTheEnd(during);
   await until("views wait in the log", async () => (await fullest(during)) > 25);
   await during.page.getByText("it fetches nothing more").first().waitFor();

@@ -139,9 +139,10 @@ const NOT_TRANSLATED: [&str; 26] = [
     // Names of classes that are chosen outside of an element.
     "setting pending",
     "setting pending refused",
-    "link query",
-    "link replication",
-    "link gossip",
+    "part open",
+    "node disc",
+    // An entry of the glossary.
+    "consistent hashing",
 ];
 
 #[test]

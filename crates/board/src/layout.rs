@@ -11,7 +11,7 @@ use super::BOARD;
 /// A point, or a width and a height.
 pub type Pair = (f32, f32);
 
-/// From this width on a board is never turned. A phone shows a large drawing scaled down, so its board is wider than its screen.
+/// From this width on a board is never turned.
 pub const WIDE_FROM: f32 = 1_600.0;
 
 /// Whether a picture of some size shows the board turned.
@@ -87,13 +87,18 @@ pub fn room_for(sizes: &[Pair], wires: &[(u8, u8)], gaps: Pair) -> Pair {
 /// The middles of boxes in columns: callers to the left of those they call. Frame and boxes can be turned: then they stand in
 /// rows.
 pub fn tidy(sizes: &[Pair], wires: &[(u8, u8)], frame: Pair) -> Vec<Pair> {
-    let columns = columns(sizes.len(), wires);
+    spread(&columns(sizes.len(), wires), sizes, frame)
+}
+
+/// The middles of boxes in these columns, with the spare room shared evenly.
+#[doc(hidden)]
+pub fn spread(columns: &[Vec<usize>], sizes: &[Pair], frame: Pair) -> Vec<Pair> {
     let width_of = |column: &Vec<usize>| column.iter().map(|number| sizes[*number].0).fold(0.0, f32::max);
     let widths: f32 = columns.iter().map(width_of).sum();
     let gap = (frame.0 - widths) / columns.len().max(1) as f32;
     let mut places = vec![(0.0, 0.0); sizes.len()];
     let mut left = gap / 2.0;
-    for column in &columns {
+    for column in columns {
         let width = width_of(column);
         let heights: f32 = column.iter().map(|number| sizes[*number].1).sum();
         let space = (frame.1 - heights) / column.len() as f32;
@@ -108,7 +113,8 @@ pub fn tidy(sizes: &[Pair], wires: &[(u8, u8)], frame: Pair) -> Vec<Pair> {
 }
 
 /// Boxes by column, each column from top to bottom. A box stands about as high as those that call it.
-fn columns(count: usize, wires: &[(u8, u8)]) -> Vec<Vec<usize>> {
+#[doc(hidden)]
+pub fn columns(count: usize, wires: &[(u8, u8)]) -> Vec<Vec<usize>> {
     let wires: Vec<(usize, usize)> = wires
         .iter()
         .map(|(from, to)| (usize::from(*from), usize::from(*to)))
@@ -152,7 +158,8 @@ fn columns(count: usize, wires: &[(u8, u8)]) -> Vec<Vec<usize>> {
 
 /// The place for each box that is nearest to where it is wanted and free; none where there is no room. Large boxes come first,
 /// then those that somebody put there.
-fn settle(
+#[doc(hidden)]
+pub fn settle(
     sizes: &[Pair],
     wanted: &[Pair],
     is_put: impl Fn(usize) -> bool,

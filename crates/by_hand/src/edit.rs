@@ -104,6 +104,19 @@ pub fn fault(kind: &str, target: &Target, all: &[Target]) -> Option<FaultSpec> {
     })
 }
 
+/// One fault that hits the nodes of two of the same kind.
+#[doc(hidden)]
+pub fn joined(mut one: FaultSpec, other: FaultSpec) -> FaultSpec {
+    for (own, more) in one.selectors_mut().into_iter().zip(other.selectors()) {
+        let new = Vec::from_iter(more.nodes.iter().filter(|node| !own.nodes.contains(node)).cloned());
+        own.nodes.extend(new);
+        if own.all || more.all {
+            *own = Selector::all();
+        }
+    }
+    one
+}
+
 /// The verbs that every design of a scenario takes from its first client, each with the number 1.
 pub fn verbs(scenario: &Scenario) -> Vec<Verb> {
     verbs_of(scenario, 0)

@@ -8,16 +8,16 @@ use std::f64::consts::{PI, TAU};
 
 /// The height of a node's title, and of each of its rows.
 pub const HEAD: f64 = 40.0;
-pub const ROW: f64 = 34.0;
+pub const ROW: f64 = 31.0;
 /// The height of the figure that stands for a client, with its name.
-pub const PERSON: f64 = 64.0;
+pub const PERSON: f64 = 54.0;
 
 const HOLDER_WIDTH: f64 = 152.0;
 const PLAIN_WIDTH: f64 = 116.0;
-const MARGIN: f64 = 14.0;
+const MARGIN: f64 = 6.0;
 /// Between nodes that exchange messages, and between those that do not.
 const WIRE: f64 = 84.0;
-const GAP: f64 = 18.0;
+const GAP: f64 = 14.0;
 /// How far the middle of a line is moved aside, in the order in which that is tried.
 const BENDS: [f64; 11] = [0.0, 30.0, -30.0, 55.0, -55.0, 80.0, -80.0, 110.0, -110.0, 150.0, -150.0];
 const SAMPLES: u32 = 64;
@@ -47,6 +47,22 @@ pub struct Geometry {
     pub links: Vec<Curve>,
     /// All of it, with a margin.
     pub bounds: Rect,
+}
+
+/// How the nodes of a group stand.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Peers {
+    Circle,
+    /// Two abreast, which needs less room across the way of requests.
+    Pairs,
+}
+
+#[derive(Clone, Copy)]
+pub(crate) struct Spacing {
+    pub peers: Peers,
+    /// Between nodes that exchange messages.
+    pub wire: f64,
+    pub is_upright: bool,
 }
 
 impl Rect {
@@ -123,15 +139,26 @@ fn between(one: Point, other: Point, t: f64) -> Point {
 
 impl Geometry {
     pub fn of(nodes: &[Node], links: &[(usize, usize)], is_upright: bool) -> Geometry {
-        let turned = |rect: Rect| if is_upright { rect.transposed() } else { rect };
-        let mut rects: Vec<Rect> = nodes.iter().map(size).map(turned).collect();
+        let sizes = Vec::from_iter(nodes.iter().map(usual_size));
+        Geometry::spaced(nodes, &sizes, links, Spacing { peers: Peers::Circle, wire: WIRE, is_upright })
+    }
+
+    pub(crate) fn spaced(
+        nodes: &[Node],
+        sizes: &[Point],
+        links: &[(usize, usize)],
+        spacing: Spacing,
+    ) -> Geometry {
+        let turned = |rect: Rect| if spacing.is_upright { rect.transposed() } else { rect };
+        let rect = |(width, height): &Point| Rect { centre: (0.0, 0.0), width: *width, height: *height };
+        let mut rects: Vec<Rect> = sizes.iter().map(rect).map(turned).collect();
         let (mut first, mut left) = (0, 0.0);
         for column in nodes.chunk_by(|one, next| one.column == next.column) {
             let own = &mut rects[first..first + column.len()];
-            place_column(column, own);
+            place_column(column, own, spacing);
             let all = Rect::around(own.iter().copied());
             own.iter_mut().for_each(|rect| *rect = rect.moved((left - all.left(), -all.centre.1)));
-            (first, left) = (first + column.len(), left + all.width + WIRE);
+            (first, left) = (first + column.len(), left + all.width + spacing.wire);
         }
         let nodes: Vec<Rect> = rects.into_iter().map(turned).collect();
         let links: Vec<Curve> = links.iter().map(|link| route(&nodes, *link)).collect();
@@ -145,35 +172,43 @@ impl Geometry {
     }
 }
 
-fn size(node: &Node) -> Rect {
-    let (width, height) = match node.hue {
+fn usual_size(node: &Node) -> Point {
+    match node.hue {
         Some(_) => (PLAIN_WIDTH, PERSON + ROW),
         None if node.rows == 0 => (PLAIN_WIDTH, HEAD + 4.0),
         None => (HOLDER_WIDTH, HEAD + ROW * f64::from(node.rows) + 4.0),
-    };
-    Rect { centre: (0.0, 0.0), width, height }
+    }
 }
 
 /// Puts the groups of a column below each other.
-fn place_column(nodes: &[Node], rects: &mut [Rect]) {
+fn place_column(nodes: &[Node], rects: &mut [Rect], spacing: Spacing) {
     let (mut first, mut top) = (0, 0.0);
     for group in nodes.chunk_by(|one, next| one.group.is_some() && one.group == next.group) {
         let own = &mut rects[first..first + group.len()];
-        place_peers(own);
+        place_peers(own, spacing);
         let all = Rect::around(own.iter().copied());
         own.iter_mut().for_each(|rect| *rect = rect.moved((-all.centre.0, top - all.top())));
-        let gap = if group[0].hue.is_some() && nodes.len() == 2 { WIRE - GAP } else { GAP };
+        let gap = if group[0].hue.is_some() && nodes.len() == 2 { spacing.wire } else { GAP };
         (first, top) = (first + group.len(), top + all.height + gap);
     }
 }
 
 /// The first two face the callers, and the others follow around the circle.
-fn place_peers(rects: &mut [Rect]) {
+fn place_peers(rects: &mut [Rect], Spacing { peers, wire, .. }: Spacing) {
     let count = rects.len() as f64;
     if rects.len() < 2 {
         return;
     }
     let largest = Rect::around(rects.iter().copied());
+    if peers == Peers::Pairs {
+        for (index, rect) in rects.iter_mut().enumerate() {
+            // An odd one at the end stands in the middle.
+            let across =
+                if index.is_multiple_of(2) && index + 1 == count as usize { 0.5 } else { (index % 2) as f64 };
+            rect.centre = ((index / 2) as f64 * (largest.width + wire), across * (largest.height + wire));
+        }
+        return;
+    }
     let angle = |index: f64| PI - PI / count + index * TAU / count;
     let units: Vec<Point> = (0..rects.len())
         .map(|index| angle(index as f64))
@@ -186,7 +221,7 @@ fn place_peers(rects: &mut [Rect]) {
     };
     let radius = (0..units.len()).map(needed).fold(0.0, f64::max);
     for (rect, (x, y)) in rects.iter_mut().zip(&units) {
-        rect.centre = (x * radius * (largest.width + WIRE), y * radius * (largest.height + WIRE));
+        rect.centre = (x * radius * (largest.width + wire), y * radius * (largest.height + wire));
     }
 }
 

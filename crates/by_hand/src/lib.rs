@@ -10,8 +10,11 @@ pub mod anomalies;
 pub mod cursor;
 pub mod edit;
 mod findings;
+#[doc(hidden)]
+pub mod fitting;
 pub mod follow;
 pub mod geometry;
+mod locks;
 pub mod playback;
 mod raft;
 mod scenes;

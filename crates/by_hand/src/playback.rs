@@ -74,6 +74,8 @@ pub struct Scene {
     pub messages: Vec<Message>,
     /// The Raft groups that have a watched row.
     pub groups: Vec<Group>,
+    /// The clients that wait for each other's locks.
+    pub waits: Vec<Wait>,
     /// The indexes of the links that are cut, in one direction or both.
     pub cuts: Vec<usize>,
     /// The steps whose faults last, each with its words.
@@ -128,6 +130,8 @@ pub struct Shown {
     /// `primary`, `crashed` and the like; mostly empty.
     pub state: String,
     pub is_down: bool,
+    /// Whether it takes the writes of its group.
+    pub is_primary: bool,
     /// Whether the sentence is about it.
     pub acts: bool,
     pub rows: Vec<Row>,
@@ -140,6 +144,37 @@ pub struct Row {
     pub chip: Chip,
     /// How it is kept, and its version.
     pub note: String,
+    /// Set if it is no value, but a lock on the key. Its chip then has the colour of the client, and its note says it in words.
+    pub lock: Option<RowLock>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct RowLock {
+    pub is_exclusive: bool,
+    pub is_waiting: bool,
+}
+
+/// An arrow of the wait-for graph, between two clients.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Wait {
+    pub waiter: usize,
+    pub holder: usize,
+    pub key: String,
+    /// Whether it is part of a circle that the server has just broken.
+    pub is_deadlock: bool,
+}
+
+impl Shown {
+    pub fn values(&self) -> impl Iterator<Item = &Row> {
+        self.rows.iter().filter(|row| row.lock.is_none())
+    }
+
+    /// The locks that are held on a key.
+    pub fn locks_on<'s>(&'s self, key: &'s str) -> impl Iterator<Item = &'s Row> {
+        self.rows.iter().filter(move |row| row.key == key && row.lock.is_some_and(|lock| !lock.is_waiting))
+    }
 }
 
 /// A value as it is drawn.

@@ -1,6 +1,9 @@
 //! Makes a scene of each moment of a watched cluster.
 
-use crate::playback::{Exchange, Message, MessageState, Place, Playback, Played, Row, Scene, Shown, Tone};
+use crate::locks::add_waits;
+use crate::playback::{
+    Chip, Exchange, Message, MessageState, Place, Playback, Played, Row, RowLock, Scene, Shown, Tone,
+};
 use crate::stage::Stage;
 use crate::values::{Subject, label};
 use faultline_cluster::run::ClusterRun;
@@ -50,12 +53,15 @@ pub(crate) fn played(run: &ClusterRun, titles: Titles) -> Option<Played> {
         last_answers: vec![None; stage.ids.len()],
         keys: runner.focus().keys.iter().copied().take(KEYS_SHOWN_MAX).collect(),
         requests: Vec::new(),
+        request_keys: Vec::new(),
+        deadlocks: Vec::new(),
         subject: &subject,
         stage: &stage,
     };
     let mut scenes: Vec<Scene> =
         runner.moments().iter().enumerate().map(|(index, moment)| writer.scene(index, moment)).collect();
     add_captions(&mut scenes, &subject);
+    add_waits(&mut scenes, &writer.requests, &writer.request_keys, &writer.deadlocks);
     let requests = writer.requests;
     let Stage { mut nodes, links, targets, .. } = stage;
     for (index, node) in nodes.iter_mut().enumerate() {
@@ -97,6 +103,9 @@ struct Writer<'a> {
     /// By node: what a client has read last.
     last_answers: Vec<Option<Vec<Row>>>,
     requests: Vec<Exchange>,
+    /// The key of each request, and the indexes of those that were rolled back to end a deadlock.
+    request_keys: Vec<String>,
+    deadlocks: Vec<usize>,
 }
 
 impl Writer<'_> {
@@ -119,6 +128,7 @@ impl Writer<'_> {
             nodes: (0..stage.ids.len()).map(|node| self.node(node, moment)).collect(),
             messages: self.messages(moment),
             groups: subject.groups(moment),
+            waits: Vec::new(),
             cuts: (0..stage.links.len()).filter(is_cut).collect(),
             faults: moment.faults.iter().filter_map(fault).collect(),
             has_other_faults: moment.has_other_faults,
@@ -155,6 +165,11 @@ impl Writer<'_> {
                         subject.answer(answer)
                     });
                 let ended = ended.or(answer.is_none().then_some(0)).map(|later| scene + later);
+                let key = request.key.as_ref().and_then(|key| runner.cast().key(key));
+                self.request_keys.push(key.map(|key| subject.key(key)).unwrap_or_default());
+                if answer.is_some_and(|answer| answer.done.outcome == Outcome::Failed(Cause::Deadlock)) {
+                    self.deadlocks.push(self.requests.len());
+                }
                 self.requests.push(Exchange {
                     client,
                     step: *index,
@@ -198,7 +213,7 @@ impl Writer<'_> {
         let write = faultline_workload::operation::OperationId(if is_count { 0 } else { done.result.value });
         let chip = subject.chip(&Value { number: done.result.number, write, ..Value::default() });
         let note = if answer.is_stale { text!("hand.kept.old") } else { "" };
-        vec![Row { key: subject.key(done.key), chip, note: note.to_string() }]
+        vec![Row { key: subject.key(done.key), chip, note: note.to_string(), lock: None }]
     }
 
     fn node(&self, node: usize, moment: &Moment) -> Shown {
@@ -220,12 +235,16 @@ impl Writer<'_> {
         let held = holdings.iter().filter(|holding| self.keys.contains(&holding.key)).take(ROWS_MAX);
         let mut rows = self.subject.rows(&held.collect::<Vec<_>>());
         let locks = locks.iter().filter(|lock| self.keys.contains(&lock.key));
-        rows.extend(
-            locks.take(LOCKS_MAX).map(|lock| Row { note: self.subject.lock(lock), ..Row::default() }),
-        );
+        rows.extend(locks.take(LOCKS_MAX).map(|lock| Row {
+            key: self.subject.key(lock.key),
+            chip: Chip { hue: self.subject.hue(lock.owner), ..Chip::default() },
+            note: self.subject.lock(lock),
+            lock: Some(RowLock { is_exclusive: lock.is_exclusive, is_waiting: lock.is_waiting }),
+        }));
         Shown {
             state: state.to_string(),
             is_down: *standing != Standing::Up,
+            is_primary: *standing == Standing::Up && *is_primary == Some(true) && has_peers,
             acts: moment.happenings.iter().any(|happening| actor(happening) == Some(id)),
             rows: self.last_answers[node].clone().unwrap_or(rows),
         }

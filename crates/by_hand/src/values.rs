@@ -124,24 +124,19 @@ impl<'a> Subject<'a> {
         Chip { text: value_text(value), hue: self.hue(value.write), is_outline: value.number.is_none() }
     }
 
-    /// A version vector belongs to all siblings together, and gets a row without a value below them.
+    /// Each sibling shows the write that made it. The version vector of all of them gets a row without a value below them.
     pub fn rows(&self, holdings: &[&Holding]) -> Vec<Row> {
         let are_siblings = |one: &&Holding, next: &&Holding| {
-            matches!(one.version, Version::Vector(_)) && (one.key, one.keeping) == (next.key, next.keeping)
+            matches!(one.version, Version::Sibling { .. })
+                && (one.key, one.keeping) == (next.key, next.keeping)
         };
         let mut rows = Vec::new();
         for group in holdings.chunk_by(are_siblings) {
-            let first = self.row(group[0]);
-            if group.len() == 1 {
-                rows.push(first);
-                continue;
+            rows.extend(group.iter().map(|holding| self.row(holding)));
+            if let Version::Sibling { seen, .. } = &group[0].version {
+                let note = self.version(&Version::Vector(seen.clone()));
+                rows.push(Row { note: text!("hand.kept.together", note), ..Row::default() });
             }
-            rows.extend(
-                group
-                    .iter()
-                    .map(|sibling| Row { note: text!("hand.kept.sibling").to_string(), ..self.row(sibling) }),
-            );
-            rows.push(Row { note: text!("hand.kept.together", note = first.note), ..Row::default() });
         }
         rows
     }
@@ -164,7 +159,7 @@ impl<'a> Subject<'a> {
                 Chip { is_outline: is_unread || holding.value.number.is_none(), ..self.chip(&holding.value) }
             }
         };
-        Row { key: self.key(holding.key), chip, note: self.note(holding) }
+        Row { key: self.key(holding.key), chip, note: self.note(holding), lock: None }
     }
 
     /// How a value is kept; its version if it is kept in the ordinary way.
@@ -200,6 +195,9 @@ impl<'a> Subject<'a> {
                 let entries: Vec<String> =
                     seen.iter().map(|(node, count)| entry(Some(*node), *count)).collect();
                 text!("hand.kept.seen", entries = entries.join(" "))
+            }
+            Version::Sibling { own: (node, count), .. } => {
+                text!("hand.kept.sibling", entry = entry(Some(*node), *count))
             }
             Version::Shares(shares) => {
                 let shares = shares.iter().filter(|(_, sum)| *sum != 0);

@@ -468,11 +468,9 @@ impl Subject<'_> {
     }
 
     fn holds(&self, node: &str, holding: &Holding, all: &[Holding]) -> String {
-        let is_sibling = |other: &&Holding| {
-            (other.key, other.keeping, &other.version) == (holding.key, holding.keeping, &holding.version)
-        };
+        let is_sibling = |other: &&Holding| (other.key, other.keeping) == (holding.key, holding.keeping);
         let value = match holding.version {
-            Version::Vector(_) => {
+            Version::Vector(_) | Version::Sibling { .. } => {
                 list(all.iter().filter(is_sibling).map(|sibling| value_text(&sibling.value)))
             }
             _ if holding.value.number.is_none() => text!("hand.value.deletion").to_string(),

@@ -49,6 +49,24 @@ pub struct Compared {
     pub dead: u64,
 }
 
+/// What the identities of the views tell about one video in one window.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug)]
+pub struct Followed {
+    /// Views that were taken, and that no worker has counted.
+    pub uncounted: u32,
+    /// Different views that workers have counted.
+    pub distinct: u32,
+}
+
+impl Followed {
+    const UNKNOWN: Followed = Followed { uncounted: 0, distinct: u32::MAX };
+
+    fn lacking(self, taken: u32, count: u64) -> u64 {
+        u64::from(taken).saturating_sub(count).max(self.uncounted.into())
+    }
+}
+
 impl ViewLedger {
     pub fn new(videos: u32, windows: u32, window: SimDuration) -> ViewLedger {
         let cells = PagedVec::filled(Cell::default(), (videos * windows) as usize);
@@ -92,6 +110,17 @@ impl ViewLedger {
     /// Compares with what is counted of each video in each window, of those that began until `now`. What is missing
     /// is overdue if its window ended before `due`.
     pub fn compare(&self, now: SimTime, due: SimTime, counted: impl Fn(KeyId, u32) -> u64) -> Compared {
+        self.compare_followed(now, due, |video, window| (counted(video, window), Followed::UNKNOWN))
+    }
+
+    /// The same for a caller that has also followed the views one by one, so that a surplus cannot hide what is missing, nor the reverse.
+    #[doc(hidden)]
+    pub fn compare_followed(
+        &self,
+        now: SimTime,
+        due: SimTime,
+        counted: impl Fn(KeyId, u32) -> (u64, Followed),
+    ) -> Compared {
         let mut compared = Compared { taken: self.taken, ..Compared::default() };
         let until = now.0 / self.window.0;
         for (at, cell) in self.cells.iter().enumerate() {
@@ -99,31 +128,30 @@ impl ViewLedger {
             if u64::from(window) > until {
                 continue;
             }
-            let count = counted(video, window);
+            let (count, followed) = counted(video, window);
             compared.counted += count;
-            let missing = u64::from(cell.taken).saturating_sub(count + u64::from(cell.dead));
+            let missing = followed.lacking(cell.taken, count).saturating_sub(cell.dead.into());
             compared.missing += missing;
             if (u64::from(window) + 1) * self.window.0 <= due.0 {
                 compared.overdue += missing;
             }
-            compared.excess += count.saturating_sub(u64::from(cell.possible));
+            compared.excess += count.saturating_sub(cell.possible.min(followed.distinct).into());
             compared.dead += u64::from(cell.dead);
         }
         compared
     }
 
-    /// The views that were taken and that `held` lacks: all of them, and those whose window ended before `due`.
-    /// Unlike [`compare`](Self::compare), it does not excuse dead letters.
-    pub fn shortfall(&self, due: SimTime, held: impl Fn(KeyId, u32) -> u64) -> (u64, u64) {
-        let (mut all, mut overdue) = (0, 0);
+    /// The views that were taken, whose window ended before `due`, and that are not counted. It does not excuse dead letters.
+    #[doc(hidden)]
+    pub fn overdue_or_dead(&self, due: SimTime, counted: impl Fn(KeyId, u32) -> (u64, Followed)) -> u64 {
+        let mut overdue = 0;
         for (at, cell) in self.cells.iter().enumerate().filter(|(_, cell)| cell.taken > 0) {
             let (video, window) = (at as u32 / self.windows, at as u32 % self.windows);
-            let lacking = u64::from(cell.taken).saturating_sub(held(video, window));
-            all += lacking;
             if (u64::from(window) + 1) * self.window.0 <= due.0 {
-                overdue += lacking;
+                let (count, followed) = counted(video, window);
+                overdue += followed.lacking(cell.taken, count);
             }
         }
-        (all, overdue)
+        overdue
     }
 }

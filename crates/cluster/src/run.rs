@@ -14,6 +14,7 @@ use crate::building::ledger_plan::ledger_plan;
 use crate::building::view::ClusterView;
 use crate::diagnosing::Diagnostics;
 use crate::measuring::bill::Bill;
+use crate::measuring::bill::CalmCost;
 use crate::measuring::flows::Flows;
 use crate::measuring::membership::Membership;
 use crate::measuring::meter::Meter;
@@ -32,6 +33,7 @@ use faultline_scenario::fault::FaultSpec;
 use faultline_scenario::prices::PriceSheet;
 use faultline_scenario::schema::{ClusterSection, Scenario};
 use faultline_workload::generator::Traffic;
+use std::cell::OnceCell;
 use std::rc::Rc;
 use views::ViewAudit;
 
@@ -63,6 +65,8 @@ pub struct ClusterRun {
     utilization: Utilization,
     flows: Flows,
     meter: Meter,
+    /// Set when the first fault begins.
+    calm_cost: OnceCell<Option<Rc<CalmCost>>>,
     membership: Membership,
     view_audit: ViewAudit,
     audit: Audit,
@@ -102,6 +106,7 @@ impl ClusterRun {
             lag_ms_max: None,
             flows: Flows::default(),
             meter: Meter::default(),
+            calm_cost: OnceCell::new(),
             membership: Membership::new(),
             view_audit: ViewAudit::default(),
             diagnostics: Diagnostics::new(SimDuration::from_ms_f64(scenario.workload.timeout_ms)),
@@ -114,7 +119,12 @@ impl ClusterRun {
     }
 
     fn bill(&self) -> Bill<'_> {
-        Bill { view: self.view(), recorder: self.recorder(), meter: &self.meter }
+        Bill {
+            view: self.view(),
+            recorder: self.recorder(),
+            meter: &self.meter,
+            calm: self.calm_cost.get().and_then(Option::as_deref),
+        }
     }
 
     pub fn rename(&mut self, name: &str) {
@@ -214,7 +224,9 @@ impl ClusterRun {
         let counts = counts.since(&std::mem::replace(&mut self.counts_at_bucket, counts));
 
         self.audit_views();
+        let recent_buckets = self.recent_buckets();
         let (view, watcher) = self.simulation.view_and_watcher();
+        watcher.answers.close_bucket(recent_buckets);
         self.meter.observe(view);
         self.membership.observe(view, watcher, bucket);
         watcher.tell_rest(now);
@@ -258,6 +270,7 @@ impl ClusterRun {
 
     /// Begins a fault now.
     pub fn begin_fault(&mut self, fault: &FaultSpec) -> FaultId {
+        self.calm_cost.get_or_init(|| self.bill().calm_cost(self.world().now()).map(Rc::new));
         let id = self.simulation.begin_fault(fault);
         self.notice_fault();
         id

@@ -5,8 +5,8 @@ use crate::consensus::{Server, Voter};
 use crate::fact::Fact;
 use crate::focus::{Focus, Watch};
 use crate::status::{
-    Belief, ClientStatus, Gauges, Lock, LockWait, Obstacle, PartitionStatus, Pool, Profile, ServerStatus,
-    StorageStatus, Time, Usage, ViewArchive, Work,
+    Belief, ClientStatus, Gauges, Lease, Lock, LockWait, Obstacle, PartitionStatus, Pool, Profile,
+    ServerStatus, StorageStatus, Time, Usage, ViewArchive, Work,
 };
 use faultline_engine::{NodeId, SimTime};
 use faultline_workload::client_event::Completed;
@@ -152,6 +152,11 @@ pub trait Describe {
     /// The locks on some rows, each followed by the statements that wait for it.
     fn locks(&self, _keys: &[KeyId]) -> Vec<Lock> {
         Vec::new()
+    }
+
+    /// Of the locks with a lease that its requests have taken, the one whose lease ends first.
+    fn lease(&self, _now: SimTime) -> Option<Lease> {
+        None
     }
 
     /// Its wait-for graph. A holder is idle if it has sent nothing since `idle_since`.

@@ -265,6 +265,14 @@ pub struct Lock {
     pub is_waiting: bool,
 }
 
+/// A lock with a lease, which a service believes that it has.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Lease {
+    pub token: u64,
+    /// Whether the lease has ended. The service does not know that.
+    pub is_over: bool,
+}
+
 /// An edge of a server's wait-for graph.
 #[derive(Clone, Copy, Debug)]
 pub struct LockWait {

@@ -115,4 +115,25 @@ pub enum Report {
         request: u64,
         is_refused: bool,
     },
+    /// A store adds to a sum. `is_applied` is false if the row shows it only after a commit, or at other replicas.
+    Added {
+        key: u32,
+        count: u32,
+        is_applied: bool,
+    },
+    Summing(Summing),
+}
+
+/// A step of a worker that adds events up.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Summing {
+    /// It has added the event at an offset to a sum in its memory.
+    Counted { id: u64, key: u32, window: u32, partition: u16, offset: u32 },
+    /// Its checkpoint was accepted.
+    Checkpointed { partition: u16, offset: u32 },
+    /// It goes on from the checkpoint at an offset.
+    Resumed { partition: u16, generation: u64, offset: u32 },
+    /// The store has acknowledged an addition to a row, or its whole count.
+    Written { key: u32, count: u32, is_addition: bool },
 }

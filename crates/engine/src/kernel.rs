@@ -41,6 +41,8 @@ pub struct Kernel<P: Process> {
     /// The reports of the latest event, if they are collected.
     pub reports: Vec<(NodeId, Report)>,
     pub collects_reports: bool,
+    /// Whether the reports are to include those about every write in a log or a buffer.
+    pub follows_writes: bool,
     pub(super) events: u64,
     pub(super) done: Vec<P::Token>,
     /// Sender, receiver and a copy of each message that was sent, while somebody asks for that.

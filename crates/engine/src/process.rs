@@ -313,10 +313,10 @@ impl<'a, P: Process> Context<'a, P> {
         self.kernel.record_report(self.id, report);
     }
 
-    /// Whether anybody collects reports. If not, a role can save the work of making them.
+    /// Whether anybody follows single writes. If not, a role can save the work of making reports about them.
     #[inline]
     pub fn is_reporting(&self) -> bool {
-        self.kernel.collects_reports
+        self.kernel.follows_writes
     }
 }
 

@@ -82,6 +82,7 @@ impl<P: Process> World<P> {
             outputs: Vec::new(),
             reports: Vec::new(),
             collects_reports: false,
+            follows_writes: false,
             events: 0,
             done: Vec::new(),
             sends: None,

@@ -31,7 +31,12 @@ impl CountedChannel {
 pub(crate) fn offer<P: FrontHost>(channel: NodeId, event: &mut Request, ctx: &mut Context<P>) {
     event.after = ctx.monotonic().0.max(1);
     if !event.is_malformed() {
-        ctx.output(FrontEvent::Offered { channel, key: event.key, at: SimTime(event.after) });
+        ctx.output(FrontEvent::Offered {
+            channel,
+            id: event.value,
+            key: event.key,
+            at: SimTime(event.after),
+        });
     }
 }
 
@@ -43,6 +48,12 @@ pub(crate) fn conclude<P: FrontHost>(
     ctx: &mut Context<P>,
 ) {
     if !event.is_malformed() {
-        ctx.output(FrontEvent::Published { channel, key: event.key, at: SimTime(event.after), outcome });
+        ctx.output(FrontEvent::Published {
+            channel,
+            id: event.value,
+            key: event.key,
+            at: SimTime(event.after),
+            outcome,
+        });
     }
 }

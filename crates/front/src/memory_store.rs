@@ -176,6 +176,7 @@ impl MemoryStore {
         self.report_leading(ctx);
         let (shard, version) = (self.shard_of(ctx.id()), content.version);
         ctx.report(Report::Stored { shard, write: request.as_write(), version });
+        request.report_addition(true, ctx);
         ctx.output(FrontEvent::Logged { key, content });
         if self.settings.persistence == Some(Sync::EveryBatch) {
             self.unsynced.push_back((from, answer(&request, content, 0)));

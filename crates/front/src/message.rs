@@ -288,12 +288,14 @@ pub enum FrontEvent {
     /// An event with this time is about to be sent to the [counted](crate::counted) log or queue of this node.
     Offered {
         channel: NodeId,
+        id: u64,
         key: KeyId,
         at: SimTime,
     },
     /// What has become of it.
     Published {
         channel: NodeId,
+        id: u64,
         key: KeyId,
         at: SimTime,
         outcome: Outcome,

@@ -31,6 +31,7 @@
 //! | `copies` | the writes that each derived copy is owed |
 //! | `nodes`, `survey` | asking nodes and messages what they hold |
 //! | [`loss`] | the result |
+//! | [`views`] | the events that workers add up, which have no rows of their own |
 //!
 //! TigerBeetle's `state_checker.zig` has the same shape: a set of holders for each commit, updated at every transition.
 
@@ -42,6 +43,7 @@ pub mod loss;
 mod nodes;
 pub mod plan;
 mod survey;
+pub mod views;
 
 pub use book::Balance;
 pub use copies::CopyCounts;

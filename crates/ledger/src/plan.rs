@@ -160,6 +160,11 @@ pub struct Plan {
 }
 
 impl Plan {
+    /// Whether any write has a row or a copy to go to. None has if all are events that workers add up.
+    pub fn has_destinations(&self) -> bool {
+        self.homes.iter().any(|home| !home.stores.is_empty()) || !self.copies.is_empty()
+    }
+
     /// The index of a row's kind in [`Plan::homes`].
     #[inline]
     pub(crate) fn kind_of(&self, key: u32) -> usize {

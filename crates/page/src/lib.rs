@@ -26,6 +26,7 @@ mod by_hand;
 mod challenge;
 mod clipboard;
 mod design;
+mod design_tabs;
 mod dialog;
 mod download;
 mod errand;

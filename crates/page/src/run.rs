@@ -188,6 +188,9 @@ impl Run {
             Rc::make_mut(&mut self.marks).extend(frame.marks);
         }
         self.label(&frame.clusters);
+        if !self.layout.is_about_zones && self.faults.iter().any(|fault| fault.is_about_zones) {
+            self.layout = Shared::new(Layout { is_about_zones: true, ..(*self.layout).clone() });
+        }
         let faults = self.faults.clone();
         for (index, new) in frame.clusters.into_iter().enumerate() {
             let (Some(cluster), Some(series)) = (self.clusters.get_mut(index), self.series.get_mut(index))
@@ -216,11 +219,12 @@ impl Run {
         self.is_drawn = true;
     }
 
-    /// Nodes are called otherwise when the shard map has changed, own other arcs when the ring has, and stand elsewhere when they are promoted.
+    /// Nodes are called otherwise when the shard map has changed, own other arcs when the ring has, and get other wires when they are promoted.
     fn label(&mut self, clusters: &[ClusterFrame]) {
         let differs = |(layout, frame): (&ClusterLayout, &ClusterFrame)| {
             layout.nodes.iter().zip(&frame.labels).any(|(node, label)| node.label != *label)
                 || layout.nodes.iter().zip(&frame.arcs).any(|(node, arcs)| node.arcs != *arcs)
+                || layout.nodes.iter().zip(&frame.moving_arcs).any(|(node, arcs)| node.moving_arcs != *arcs)
                 || layout.nodes.iter().zip(leading(layout, frame)).any(|(node, leads)| node.leads != leads)
         };
         if !self.layout.clusters.iter().zip(clusters).any(differs) {
@@ -233,6 +237,9 @@ impl Run {
             }
             for (node, arcs) in cluster.nodes.iter_mut().zip(&frame.arcs) {
                 node.arcs.clone_from(arcs);
+            }
+            for (node, arcs) in cluster.nodes.iter_mut().zip(&frame.moving_arcs) {
+                node.moving_arcs.clone_from(arcs);
             }
             let leading = leading(cluster, frame);
             cluster.nodes.iter_mut().zip(leading).for_each(|(node, leads)| node.leads = leads);
@@ -343,11 +350,7 @@ fn set<T: PartialEq>(kept: &mut Rc<T>, new: T) {
 fn cuts(faults: &[FaultFrame], cluster: usize) -> Vec<CutView> {
     let cuts = faults.iter().filter(|fault| fault.active).filter_map(|fault| {
         let groups = fault.groups.get(cluster).filter(|groups| !groups.is_empty())?;
-        Some(CutView {
-            groups: groups.clone(),
-            one_way: fault.one_way,
-            label: text!("picture.cut").to_string(),
-        })
+        Some(CutView { groups: groups.clone(), one_way: fault.one_way })
     });
     cuts.collect()
 }

@@ -1,11 +1,12 @@
 //! The marks of a network partition: a line between two lanes if it runs there, and a cross on each wire that it severs.
 
 use crate::lettering::width_of;
-use crate::{Cards, Rect, TEXT_SIZE};
+use crate::{Cards, Rect, TEXT_INSET, TEXT_SIZE, Wire, WireUse};
 use faultline_board::layout::Pair;
 use faultline_board::routes::point_on;
 use faultline_engine::fault::GROUP_NONE;
 use faultline_scenario::fault::Selector;
+use faultline_scenario::names::CLIENT;
 use faultline_session::frame::{ClusterLayout, Layout};
 use faultline_texts::text;
 
@@ -23,6 +24,7 @@ pub struct CutMarks {
     pub label: Option<(Rect, &'static str)>,
     /// The indexes of the wires that it severs.
     pub severed: Vec<usize>,
+    /// On those, and on drawn wires of which it severs some connections.
     pub crosses: Vec<Pair>,
     /// The nodes outside of its largest group.
     pub cut_off: Vec<u16>,
@@ -54,8 +56,13 @@ pub fn drawn_sides(layout: &Layout, cluster: &ClusterLayout, mut sides: [Vec<u16
                 .filter(|(zone, _)| is_in(&[*zone]))
                 .map(|(_, name)| name.clone())
                 .collect();
+        } else if is_first {
+            // The name of the cut has room for the first few, and servers say more than clients.
+            let mut nodes = Vec::from_iter(sides[0].iter().map(node));
+            nodes.sort_by_key(|node| node.role == CLIENT);
+            selector.nodes = nodes.iter().map(|node| node.name.clone()).collect();
         } else {
-            selector.nodes = sides[usize::from(!is_first)].iter().map(|id| node(id).name.clone()).collect();
+            selector = Selector::all();
         }
         selector
     };
@@ -99,13 +106,19 @@ impl Cards {
         };
         let severed: Vec<usize> = (0..self.wires.len()).filter(is_severed).collect();
         let mut marks = CutMarks { lines, label, severed, crosses: Vec::new(), cut_off };
-        for wire in marks.severed.clone() {
+        let is_touched = |wire: &usize| {
+            let Wire { ends: (from, to), use_for, .. } = self.wires[*wire];
+            matches!(use_for, WireUse::Drawn { .. })
+                && sides(from).any(|side| sides(to).any(|other| other != side))
+        };
+        for wire in (0..self.wires.len()).filter(|wire| is_severed(wire) || is_touched(wire)) {
             let path = &self.wires[wire].path;
             let at = marks.crossing(path).map(|(_, at)| at).unwrap_or_else(|| self.roomiest(path));
             // Wires that run together share a cross.
             let is_apart =
                 |other: &Pair| (other.0 - at.0).abs().max((other.1 - at.1).abs()) > 2.0 * MARK_RADIUS;
             if marks.crosses.iter().all(is_apart)
+                && self.is_clear(at)
                 && label.is_none_or(|(label, _)| label.distance(at) > MARK_RADIUS)
             {
                 marks.crosses.push(at);
@@ -114,13 +127,17 @@ impl Cards {
         marks
     }
 
+    /// Whether a cross there would cover no text. A card has none at its very edge.
+    fn is_clear(&self, at: Pair) -> bool {
+        let margin = |index: usize| if index < self.cards.len() { 3.0 - TEXT_INSET } else { 0.0 };
+        self.texts().enumerate().all(|(index, text)| text.grown(margin(index)).distance(at) >= MARK_RADIUS)
+    }
+
     /// The point of a path that is clear of all cards, and nearest to its middle.
     fn roomiest(&self, path: &[Pair]) -> Pair {
         let score = |share: &f32| {
             let at = point_on(path, *share);
-            let texts =
-                self.cards.iter().map(|card| card.rect).chain(self.lanes.iter().map(|lane| lane.label));
-            texts.map(|rect| rect.distance(at)).fold(MARK_RADIUS + 2.0, f32::min) - (share - 0.5).abs()
+            self.texts().map(|rect| rect.distance(at)).fold(MARK_RADIUS + 2.0, f32::min) - (share - 0.5).abs()
         };
         let shares = (1..SAMPLES).map(|sample| f32::from(sample) / f32::from(SAMPLES));
         point_on(path, shares.max_by(|one, other| score(one).total_cmp(&score(other))).unwrap_or(0.5))

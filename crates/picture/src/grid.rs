@@ -4,15 +4,13 @@
 
 use crate::folding::Group;
 use crate::lettering::shortened;
-use crate::{Card, Cards, LINE_HEIGHT, Lane, Rect, TEXT_INSET, TEXT_SIZE, TITLE_INSET};
+use crate::{CARD_HEIGHT, Card, Cards, Form, LINE_HEIGHT, Lane, Rect, TEXT_INSET, TEXT_SIZE, TITLE_INSET};
 use faultline_board::layout::Pair;
 
 /// More cards than this are not taken in at a glance: without lanes, and with them.
 const CARDS_MAX: (usize, usize) = (14, 24);
 /// All ways to share columns are tried for so many tiers.
-const TIERS_MAX: usize = 10;
-/// A card with one line of state. It is high enough for a finger.
-const CARD_HEIGHT: f32 = 44.0;
+pub(crate) const TIERS_MAX: usize = 10;
 const CARD_WIDTH_MAX: f32 = 190.0;
 /// The least and the most room between two cards of a column, and between two columns.
 const GAP: Pair = (7.0, 22.0);
@@ -60,8 +58,8 @@ pub(crate) fn place(groups: &[Group], lanes: usize, size: Pair) -> Option<Cards>
 }
 
 /// One column, as high as it has to be.
-pub(crate) fn stack(groups: &[Group], width: f32) -> Cards {
-    let height = groups.len() as f32 * (CARD_HEIGHT + GAP.0) + 4.0 * PADDING;
+pub(crate) fn stack(groups: &[Group], (width, height): Pair) -> Cards {
+    let height = height.max(groups.len() as f32 * (CARD_HEIGHT + GAP.0) + 4.0 * PADDING);
     let grid = Grid { groups, lanes: 1, size: (width, height), lines: 1 };
     let column = Vec::from_iter(0..groups.len());
     grid.placed(&[column], &[(width - MARGINS.0 - MARGINS.1).clamp(0.0, CARD_WIDTH_MAX)])
@@ -149,15 +147,17 @@ impl Grid<'_> {
                 // All columns are centred alike, so that wires between single cards are level.
                 let first = (self.lane(lane).centre().1 - (count * (height + gap) - gap) / 2.0).max(top);
                 for (row, group) in own.into_iter().map(|group| &self.groups[group]).enumerate() {
-                    cards.push(Card {
-                        nodes: group.nodes.clone(),
-                        title: shortened(&group.title, width - TITLE_INSET - TEXT_INSET + 0.01, TEXT_SIZE),
-                        icon: group.icon,
-                        rect: Rect { x, y: first + row as f32 * (height + gap), width, height },
-                        lines: self.lines,
-                        lane,
-                        column,
-                    });
+                    let title = shortened(&group.title, width - TITLE_INSET - TEXT_INSET + 0.01, TEXT_SIZE);
+                    let rect = Rect { x, y: first + row as f32 * (height + gap), width, height };
+                    let card = Card::new(
+                        Form::Nodes,
+                        group.nodes.clone(),
+                        vec![title],
+                        group.icon,
+                        rect,
+                        self.lines,
+                    );
+                    cards.push(Card { lane, column: Some(column), ..card });
                 }
             }
             x += width + gutter;
@@ -173,6 +173,6 @@ impl Grid<'_> {
             Lane { name: String::new(), rect, label }
         };
         let lanes = (0..self.lanes).filter(|_| self.lanes > 1).map(lane).collect();
-        Cards { cards, lanes, wires: Vec::new(), size: self.size }
+        Cards { cards, lanes, size: self.size, ..Cards::default() }
     }
 }

@@ -1,12 +1,11 @@
 //! How much room words take in a picture. SVG neither wraps nor tells before it draws, so this is estimated for a wide font.
 
-/// Font sizes of a part's name and of what stands on a wire, in pixels.
-pub const NAME_SIZE: f32 = 13.5;
-pub const LABEL_SIZE: f32 = 11.0;
+/// Widths are estimated for bold type. Regular type is this much narrower.
+pub(crate) const REGULAR: f32 = 0.9;
 
 pub fn width_of(text: &str, size: f32) -> f32 {
     let ems = |letter: char| match letter {
-        'i' | 'j' | 'l' | 'I' | ' ' | '.' | ',' | ':' | '\'' | '!' => 0.36,
+        'i' | 'j' | 'l' | 'I' | ' ' | '\u{a0}' | '.' | ',' | ':' | '\'' | '!' => 0.36,
         'f' | 't' | 'r' | '-' | '/' | '(' | ')' => 0.48,
         'm' | 'w' | 'M' | 'W' | '%' | '@' => 1.05,
         '…' => 1.0,
@@ -21,6 +20,8 @@ pub fn width_of(text: &str, size: f32) -> f32 {
 /// A text in lines of at most this width. A word that is longer is broken.
 pub fn wrapped(text: &str, width: f32, size: f32) -> Vec<String> {
     let mut lines = vec![String::new()];
+    // A number stays with its percent sign.
+    let text = text.replace(" %", "\u{a0}%");
     for word in text.split_inclusive([' ', '-']) {
         let pieces: Vec<&str> =
             if width_of(word, size) > width { word.split_inclusive(|_| true).collect() } else { vec![word] };
@@ -33,7 +34,7 @@ pub fn wrapped(text: &str, width: f32, size: f32) -> Vec<String> {
             }
         }
     }
-    lines.iter().map(|line| line.trim().to_string()).filter(|line| !line.is_empty()).collect()
+    lines.iter().map(|line| line.trim().replace('\u{a0}', " ")).filter(|line| !line.is_empty()).collect()
 }
 
 /// A text that ends in an ellipsis if it is wider than this.

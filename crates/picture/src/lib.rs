@@ -1,7 +1,8 @@
-//! Lays a design out as named cards, with a lane for each zone.
+//! Lays a design out as named cards: in a lane for each zone, as it was drawn on the board, or round a ring.
 //!
 //! The layout is a function of the design and of the size of the picture. It does not depend on the state of the run, so nothing
-//! moves when a node fails or changes its role. Text keeps its size: when room is short, nodes fold into shared cards.
+//! moves when a node fails or changes its role. Text keeps its size: when room is short, rows wrap, nodes fold into shared cards, and
+//! at last the picture grows downwards.
 //!
 //! ```text
 //! ┌ Zone a ────────────────────────────────────────┐
@@ -16,32 +17,41 @@
 //! | module | job |
 //! |---|---|
 //! | `folding` | which nodes share a card, and its title |
-//! | `grid` | where the cards stand |
+//! | `lanes`, `grid` | the cards of nodes, in columns and lanes |
+//! | `board`, `open_part`, `labels` | a card for each part of a drawing, the inside of an open one, and the words on wires |
+//! | `ring` | a ring with its tokens and keys |
 //! | `wires`, `routes` | which cards are connected, and paths that cross no card |
 //! | `cuts` | the line and the marks of a network partition |
-//! | `state` | what a card says at one moment |
+//! | `state`, `part_state` | what a card says at one moment |
 //! | [`lettering`] | the width of text |
 
+mod board;
 mod cuts;
 mod folding;
 mod grid;
+mod labels;
+mod lanes;
 pub mod lettering;
+mod open_part;
+mod part_state;
 mod rect;
+mod ring;
 mod routes;
 mod state;
 mod wires;
 
 pub use cuts::{CutMarks, MARK_RADIUS, drawn_sides};
+pub use labels::Label;
+pub use part_state::describe_part;
 pub use rect::Rect;
+pub use ring::{Ring, RingKey, RingRange, TRACK_WIDTH};
 pub use state::{CardState, Tone};
 pub use wires::{Wire, WireUse};
 
-use faultline_board::layout::Pair;
+use faultline_board::layout::{Pair, Placed};
 use faultline_scenario::kind::Kind;
 use faultline_scenario::names;
 use faultline_session::frame::{ClusterLayout, Layout};
-use faultline_texts::text;
-use folding::Fold;
 
 /// The size of all text, in pixels.
 pub const TEXT_SIZE: f32 = 12.0;
@@ -51,13 +61,28 @@ pub const TEXT_INSET: f32 = 7.0;
 /// From a card's top to the baseline of its title, and from one baseline to the next.
 pub const TITLE_BASELINE: f32 = 18.0;
 pub const LINE_HEIGHT: f32 = 15.0;
+/// A card with a title and one line of state. It is high enough for a finger. An open part has a head of this height.
+pub const CARD_HEIGHT: f32 = 44.0;
 
-/// One node, or several that are folded together.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Form {
+    /// One node, or several that are folded together.
+    Nodes,
+    /// A part of a drawing, with all of its nodes.
+    Part,
+    /// The frame round the cards of a part's nodes.
+    OpenPart,
+    /// A node's place on its ring. It is a twin if the node also has a card of its own.
+    Disc { is_twin: bool },
+}
+
 #[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Card {
+    pub form: Form,
     pub nodes: Vec<u16>,
-    pub title: String,
+    /// Only the name of a part can take several lines.
+    pub title: Vec<String>,
     /// The kind of part whose icon it has.
     pub icon: Kind,
     pub rect: Rect,
@@ -65,7 +90,23 @@ pub struct Card {
     pub lines: usize,
     /// Its index among the lanes. Zero without lanes.
     pub lane: usize,
-    column: usize,
+    /// On a board, the index of the part that it is or belongs to.
+    pub part: Option<usize>,
+    /// On a ring, the index of the colour of its node.
+    pub colour: Option<usize>,
+    /// None outside of a grid.
+    column: Option<usize>,
+}
+
+impl Card {
+    fn new(form: Form, nodes: Vec<u16>, title: Vec<String>, icon: Kind, rect: Rect, lines: usize) -> Card {
+        Card { form, nodes, title, icon, rect, lines, lane: 0, part: None, colour: None, column: None }
+    }
+
+    /// The room of its text.
+    pub fn head(&self) -> Rect {
+        if self.form == Form::OpenPart { Rect { height: CARD_HEIGHT, ..self.rect } } else { self.rect }
+    }
 }
 
 /// A zone or a region.
@@ -82,73 +123,58 @@ pub struct Lane {
 #[derive(Clone, PartialEq, Debug, Default)]
 #[non_exhaustive]
 pub struct Cards {
+    /// On a board, the first ones are those of its parts, in their order.
     pub cards: Vec<Card>,
     /// Empty if zones are not drawn.
     pub lanes: Vec<Lane>,
+    /// On a board, the frames of regions. One whose name has no room has an empty name.
+    pub regions: Vec<Lane>,
+    pub rings: Vec<Ring>,
+    /// On a board, the first ones are those that were drawn, in their order.
     pub wires: Vec<Wire>,
+    /// At least the size that was asked for.
     pub size: Pair,
 }
 
 impl Cards {
-    /// Lays out one design of a run. `None` unless it [has cards](has_cards).
-    ///
-    /// The designs of a run have lanes together or not at all, and their lanes have the same heights.
-    pub fn of(layout: &Layout, cluster: usize, size: Pair) -> Option<Cards> {
-        let own = layout.clusters.get(cluster).filter(|own| has_cards(layout, own))?;
-        let all = || layout.clusters.iter().filter(|other| has_cards(layout, other));
-        let mut places = places(layout);
-        places.retain(|(_, zones)| {
-            all().any(|cluster| cluster.nodes.iter().any(|node| zones.contains(&node.zone)))
-        });
-        let (names, zones): (Vec<String>, Vec<Vec<u8>>) = places.into_iter().unzip();
-        // Lanes are worth folding for only if the scenario is about zones.
-        let folds = if layout.is_about_zones { &Fold::ALL[..] } else { &Fold::ALL[..1] };
-        let in_lanes = |cluster: &ClusterLayout| {
-            folds
-                .iter()
-                .find_map(|fold| grid::place(&folding::fold(cluster, *fold, &zones), zones.len(), size))
+    /// Lays out one design of a run. `is_edited` asks for its board, whatever else it could be shown as.
+    pub fn of(layout: &Layout, cluster: &ClusterLayout, is_edited: bool, size: Pair) -> Cards {
+        let is_bare_ring = |cluster: &ClusterLayout| {
+            cluster.nodes.iter().all(|node| [names::CLIENT, names::RING_NODE].contains(&node.role.as_str()))
         };
-        let has_lanes = zones.len() > 1 && all().all(|cluster| in_lanes(cluster).is_some());
-        let mut picture = in_lanes(own).filter(|_| has_lanes).unwrap_or_else(|| without_lanes(own, size));
-        for (lane, name) in picture.lanes.iter_mut().zip(names) {
-            lane.name = lettering::shortened(&name, lane.label.width, TEXT_SIZE);
+        match () {
+            () if is_edited || !shows_nodes(layout, cluster) => Cards::of_board(cluster, size),
+            // Beside another kind of store, a ring has the same lanes as that.
+            () if !layout.is_about_zones && layout.clusters.iter().all(is_bare_ring) => {
+                ring::alone(cluster, size)
+            }
+            () => lanes::picture(layout, cluster, size),
         }
-        picture.wires = wires::wires(&picture, own);
-        Some(picture)
     }
 
-    /// The index of the card that has a node.
+    /// The index of the smallest card that has a node.
     pub fn card_of(&self, node: u16) -> Option<usize> {
-        self.cards.iter().position(|card| card.nodes.contains(&node))
+        self.cards.iter().rposition(|card| card.nodes.contains(&node))
+    }
+
+    /// On a board, the places of its parts.
+    pub fn boxes(&self) -> Vec<Placed> {
+        let parts = self.cards.iter().filter(|card| matches!(card.form, Form::Part | Form::OpenPart));
+        parts.map(|card| card.rect.into()).collect()
+    }
+
+    /// The room of every text.
+    pub fn texts(&self) -> impl Iterator<Item = Rect> {
+        let names = self.lanes.iter().chain(&self.regions).filter(|lane| !lane.name.is_empty());
+        let labels = self.wires.iter().flat_map(|wire| &wire.label).map(|label| label.rect);
+        let keys = self.rings.iter().flat_map(|ring| &ring.keys).map(|key| key.label);
+        self.cards.iter().map(Card::head).chain(names.map(|lane| lane.label)).chain(labels).chain(keys)
     }
 }
 
-/// The name and the zones of each possible lane.
-fn places(layout: &Layout) -> Vec<(String, Vec<u8>)> {
-    let region = |(name, zones): &(String, Vec<u8>)| (folding::capitalised(name), zones.clone());
-    let zone = |(index, zone): (u8, &String)| (text!("picture.zone", zone), vec![index]);
-    match layout.regions.len() {
-        0 | 1 => (0..).zip(&layout.zones).map(zone).collect(),
-        _ => layout.regions.iter().map(region).collect(),
-    }
-}
-
-/// In a scenario about zones, every design has cards. Otherwise a drawn design keeps its drawing, and a ring that stands alone or
-/// beside other rings is drawn as a ring.
-pub fn has_cards(layout: &Layout, cluster: &ClusterLayout) -> bool {
-    let is_bare_ring = |cluster: &ClusterLayout| {
-        cluster.nodes.iter().all(|node| [names::CLIENT, names::RING_NODE].contains(&node.role.as_str()))
-    };
-    let is_finished = cluster.kind != "design" && !layout.clusters.iter().all(is_bare_ring);
-    (layout.is_about_zones || is_finished)
+/// Whether a design is shown by its nodes while nobody edits it. A drawn design keeps its drawing, unless the run is about zones.
+pub fn shows_nodes(layout: &Layout, cluster: &ClusterLayout) -> bool {
+    (layout.is_about_zones || cluster.kind != "design")
         && !cluster.parts.is_empty()
         && cluster.parts.iter().all(|part| !part.nodes.is_empty())
-}
-
-/// If not even one card for each part fits, the picture is made higher than was asked for.
-fn without_lanes(cluster: &ClusterLayout, (width, height): Pair) -> Cards {
-    let fitting = Fold::ALL
-        .iter()
-        .find_map(|fold| grid::place(&folding::fold(cluster, *fold, &[]), 1, (width, height)));
-    fitting.unwrap_or_else(|| grid::stack(&folding::fold(cluster, Fold::Parts, &[]), width))
 }

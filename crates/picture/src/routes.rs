@@ -1,7 +1,8 @@
 //! Paths between cards. A path changes its height only between two columns, and passes a column between two of its cards.
 
-use crate::{Cards, Rect};
+use crate::{Cards, Form, Rect};
 use faultline_board::layout::Pair;
+use faultline_scenario::kind::Kind;
 
 /// The straight pieces of one bend.
 const PIECES: u8 = 6;
@@ -12,19 +13,58 @@ const SWING: f32 = 12.0;
 const CORNER: f32 = 7.0;
 
 impl Cards {
-    /// The path from the edge of one card to the edge of another.
-    pub fn route(&self, from: usize, to: usize) -> Vec<Pair> {
+    /// The path of a message from one node to another. `None` if they share a card, or if no wire leads there.
+    pub fn way(&self, from: u16, to: u16) -> Option<Vec<Pair>> {
+        let (from, to) = Some((self.card_of(from)?, self.card_of(to)?)).filter(|(from, to)| from != to)?;
+        let (one, other) = (&self.cards[from], &self.cards[to]);
+        match one.part.zip(other.part) {
+            Some((from, to)) if from != to => self.along_wire(from, to),
+            _ if one.column.and(other.column).is_some() => Some(self.route(from, to)),
+            // Between a ring and its users there is one wire.
+            _ => self.chord(from, to).or_else(|| {
+                let path = self.wires.first().filter(|wire| wire.ends == (0, 0))?.path.iter().copied();
+                Some(if from == 0 { path.collect() } else { path.rev().collect() })
+            }),
+        }
+    }
+
+    /// The path on which the traffic between two nodes is drawn as a band. The wires of a board show their traffic themselves. Among
+    /// other cards only wires and the ways to servers get a band, so that there is none for every pair.
+    pub fn band(&self, from: u16, to: u16) -> Option<Vec<Pair>> {
+        let ends = (self.card_of(from)?, self.card_of(to)?);
+        let (one, other) = (&self.cards[ends.0], &self.cards[ends.1]);
+        let is_wired = self.wires.iter().any(|wire| wire.ends == ends || wire.ends == (ends.1, ends.0));
+        let is_banded = match (one.form, other.form) {
+            _ if one.part != other.part => false,
+            (Form::Nodes, Form::Nodes) => {
+                is_wired || (one.icon == Kind::Database) != (other.icon == Kind::Database)
+            }
+            _ => one.icon == Kind::Users,
+        };
+        self.way(from, to).filter(|_| is_banded)
+    }
+
+    fn along_wire(&self, from: usize, to: usize) -> Option<Vec<Pair>> {
+        let path = |ends: (usize, usize)| {
+            Some(self.wires.iter().find(|wire| wire.ends == ends)?.path.iter().copied())
+        };
+        path((from, to)).map(Vec::from_iter).or_else(|| Some(path((to, from))?.rev().collect()))
+    }
+
+    /// The path from the edge of one card of a grid to the edge of another.
+    pub(crate) fn route(&self, from: usize, to: usize) -> Vec<Pair> {
         let (one, other) = (&self.cards[from], &self.cards[to]);
         if (other.column, other.rect.y) < (one.column, one.rect.y) {
             return self.route(to, from).into_iter().rev().collect();
         }
-        if one.column == other.column {
-            return self.within_column(one.column, one.rect, other.rect);
+        let (first, last) = (one.column.unwrap_or_default(), other.column.unwrap_or_default());
+        if first == last {
+            return self.within_column(first, one.rect, other.rect);
         }
         let (start, end) = ((one.rect.right(), one.rect.centre().1), (other.rect.x, other.rect.centre().1));
         let mut path = vec![start];
-        for column in one.column + 1..other.column {
-            let Some(card) = self.cards.iter().find(|card| card.column == column) else { continue };
+        for column in first + 1..last {
+            let Some(card) = self.cards.iter().find(|card| card.column == Some(column)) else { continue };
             let y = self.passage(column, start.1);
             bend_to(&mut path, (card.rect.x, y));
             path.push((card.rect.right(), y));
@@ -36,7 +76,7 @@ impl Cards {
     /// The cards and the names of lanes in a column.
     fn obstacles(&self, column: usize) -> impl Iterator<Item = Rect> {
         let labels = self.lanes.iter().map(|lane| lane.label).filter(move |_| column == 0);
-        self.cards.iter().filter(move |card| card.column == column).map(|card| card.rect).chain(labels)
+        self.cards.iter().filter(move |card| card.column == Some(column)).map(|card| card.rect).chain(labels)
     }
 
     /// The free height in a column that is nearest to `wanted`. Between two lanes it is the last choice, because a cut is drawn there.
@@ -91,7 +131,7 @@ fn along_trunk(path: &mut Vec<Pair>, x: f32, to: Pair) {
 }
 
 /// Adds a cubic Bézier curve, by its two control points and its end.
-fn curve(path: &mut Vec<Pair>, [first, second, end]: [Pair; 3]) {
+pub(crate) fn curve(path: &mut Vec<Pair>, [first, second, end]: [Pair; 3]) {
     let start = path[path.len() - 1];
     path.extend((1..=PIECES).map(|piece| {
         let t = f32::from(piece) / f32::from(PIECES);

@@ -1,14 +1,16 @@
 //! What a card says below its title, and how loudly.
 
-use crate::lettering::{shortened, width_of, wrapped};
+use crate::lettering::{REGULAR, shortened, width_of, wrapped};
 use crate::{Card, TEXT_INSET, TEXT_SIZE};
 use faultline_scenario::names::{CLIENT, MYSQL, RING_NODE};
 use faultline_session::answers::percent;
 use faultline_session::frame::{ClusterLayout, Condition, NodeFrame, NodeLayout};
 use faultline_texts::text;
 
-/// Widths are estimated for bold type. Regular type is this much narrower.
-const REGULAR: f32 = 0.9;
+/// A bar grows in steps, so that a card is drawn anew only when it looks different.
+const BAR_STEPS: f32 = 20.0;
+/// From this utilisation on, a node that has other things to say names it too.
+const LOAD_NAMED_FROM: f32 = 0.2;
 /// A card with more primaries than this does not list them.
 const PRIMARIES_MAX: usize = 2;
 
@@ -26,12 +28,20 @@ pub struct CardState {
     pub tone: Tone,
     /// That of its worst node.
     pub condition: Condition,
+    /// Whether the requests that fail now are put down to it.
+    pub is_cause: bool,
     /// Whether it has the primary of a shard.
     pub has_crown: bool,
+    /// Whether it has taken a lock.
+    pub has_lock: bool,
     /// They fit the card.
     pub lines: Vec<String>,
     /// All that there is to say, of which `lines` can lack the end.
     pub words: String,
+    /// How full the resource is that `lines` name, from 0 to 1.
+    pub bar: Option<f32>,
+    /// The requests or events that have piled up for a part.
+    pub waiting: u32,
 }
 
 #[derive(Clone, Copy)]
@@ -44,6 +54,7 @@ struct Node<'a> {
 impl Node<'_> {
     fn tone(&self) -> Tone {
         match self.condition {
+            _ if self.now.lease.is_some_and(|(_, is_over)| is_over) => Tone::Bad,
             _ if self.now.is_cause || self.now.conflict || !self.now.up => Tone::Bad,
             Condition::Calm if self.now.believes_dead.is_empty() => Tone::Calm,
             _ => Tone::Watch,
@@ -89,7 +100,26 @@ impl CardState {
             Some(worst) => (worst.tone(), worst.condition, of_several(&nodes, worst, shows_primaries)),
         };
         let has_crown = shows_primaries && nodes.iter().any(Node::is_primary);
-        CardState { tone, condition, has_crown, lines: fitted(&words, card), words }
+        let (lines, load) = (fitted(&words, card), load(&nodes));
+        let names_load = condition == Condition::Full || lines.join(" ").contains(&busy(&nodes));
+        let bar =
+            names_load.then(|| CardState::in_steps(if condition == Condition::Full { 1.0 } else { load }));
+        let is_cause = nodes.iter().any(|node| node.now.is_cause);
+        CardState {
+            tone,
+            condition,
+            is_cause,
+            has_crown,
+            has_lock: nodes.iter().any(|node| node.now.lease.is_some()),
+            lines,
+            words,
+            bar,
+            waiting: 0,
+        }
+    }
+
+    pub(crate) fn in_steps(share: f32) -> f32 {
+        (share.clamp(0.0, 1.0) * BAR_STEPS).round() / BAR_STEPS
     }
 }
 
@@ -112,8 +142,14 @@ fn of_several(nodes: &[Node], worst: &Node, shows_primaries: bool) -> String {
     // The sign of a cut says enough where there is more to say.
     clauses.splice(0..0, trouble.filter(|_| worst.condition != Condition::CutOff || clauses.is_empty()));
     if clauses.is_empty() {
-        clauses.extend([text!("part.nodes", count = nodes.len()), busy(nodes)]);
+        // A ring's spares have no keys.
+        let is_member = |node: &&Node| node.fixed.role != RING_NODE || !node.fixed.arcs.is_empty();
+        let count =
+            Some(nodes.iter().filter(is_member).count()).filter(|count| *count > 0).unwrap_or(nodes.len());
+        clauses.extend([text!("part.nodes", count), busy(nodes)]);
     }
+    let believers = nodes.iter().filter(|node| node.now.up && !node.now.believes_dead.is_empty()).count();
+    clauses.extend((believers > 0).then(|| text!("picture.believers", count = believers)));
     clauses.join(", ")
 }
 
@@ -151,21 +187,31 @@ fn of_node(node: &Node) -> String {
         && (!now.up || matches!(condition, Condition::CutOff | Condition::Waiting | Condition::Recovering));
     let mut clauses = Vec::from_iter(trouble(node).filter(|_| !says_more).map(String::from));
     clauses.extend((!now.state.is_empty()).then(|| now.state.clone()));
+    clauses.extend(now.lease.map(|(token, is_over)| text!("picture.lease", token, is_over)));
+    clauses.splice(0..0, now.skew().filter(|_| now.up).map(|skew| text!("picture.skew", skew)));
     if clauses.is_empty() && fixed.role == RING_NODE {
         let share: f32 = fixed.arcs.iter().map(|(_, length)| length).sum();
         clauses.push(text!("picture.owns", percent = (share * 100.0).round()));
-    } else if clauses.is_empty() && !fixed.machine_type.is_empty() {
+    }
+    if now.up && !fixed.machine_type.is_empty() && (clauses.is_empty() || now.load >= LOAD_NAMED_FROM) {
         clauses.push(busy(&[*node]));
     }
     node.with_range(clauses.join(", "))
 }
 
+fn load(nodes: &[Node]) -> f32 {
+    nodes.iter().map(|node| node.now.load).fold(0.0, f32::max)
+}
+
 fn busy(nodes: &[Node]) -> String {
-    faultline_session::conditions::busy(nodes.iter().map(|node| node.now.load).fold(0.0, f32::max))
+    faultline_session::conditions::busy(load(nodes))
 }
 
 /// As many clauses as the card has room for. Only the first one is ever broken or shortened.
-fn fitted(words: &str, card: &Card) -> Vec<String> {
+pub(crate) fn fitted(words: &str, card: &Card) -> Vec<String> {
+    if card.lines == 0 {
+        return Vec::new();
+    }
     let width = (card.rect.width - 2.0 * TEXT_INSET) / REGULAR;
     let fits = |line: &str| width_of(line, TEXT_SIZE) <= width;
     let mut clauses = words.split(", ");

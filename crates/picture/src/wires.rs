@@ -1,6 +1,6 @@
 //! Chooses the wires between cards. Where every node may call every other, only the wires to the nearest cards are drawn.
 
-use crate::Cards;
+use crate::{Cards, Label};
 use faultline_board::layout::Pair;
 use faultline_scenario::names::*;
 use faultline_session::frame::{ClusterLayout, NodeLayout};
@@ -18,6 +18,10 @@ pub enum WireUse {
     /// The two are copies of one shard. Either can be the primary.
     Replication,
     Gossip,
+    /// Somebody drew it. `is_later` says that no request waits for what goes this way.
+    Drawn {
+        is_later: bool,
+    },
 }
 
 #[derive(Clone, PartialEq, Debug)]
@@ -27,6 +31,7 @@ pub struct Wire {
     pub ends: (usize, usize),
     pub use_for: WireUse,
     pub path: Vec<Pair>,
+    pub label: Option<Label>,
 }
 
 pub(crate) fn wires(picture: &Cards, cluster: &ClusterLayout) -> Vec<Wire> {
@@ -68,7 +73,7 @@ pub(crate) fn wires(picture: &Cards, cluster: &ClusterLayout) -> Vec<Wire> {
     let mut wires: Vec<Wire> = Vec::new();
     for (ends, use_for) in calls.chain(chains) {
         if ends.0 != ends.1 && wires.iter().all(|wire| wire.ends != ends && wire.ends != (ends.1, ends.0)) {
-            wires.push(Wire { ends, use_for, path: picture.route(ends.0, ends.1) });
+            wires.push(Wire { ends, use_for, path: picture.route(ends.0, ends.1), label: None });
         }
     }
     wires

@@ -294,6 +294,8 @@ pub struct CostReport {
     pub usd_per_hour: f64,
     pub usd_per_month: f64,
     pub usd_per_million_operations: Option<f64>,
+    /// What faults and spikes added to the cost of this run. The other figures are those before the first fault.
+    pub usd_added_by_faults: f64,
     /// Role by role, by what is paid for; together as much as the cluster.
     pub split: Vec<RoleCost>,
 }
@@ -456,7 +458,7 @@ impl ClusterReport {
             script: ScriptReport::of(run),
             replication_lag_ms_max: summary.replication_lag_ms_max,
             ownership: ownership(run),
-            cost: cost(summary.cost, run.split(session.now())),
+            cost: cost(summary.cost, run.usd_added_by_faults(session.now()), run.split(session.now())),
             forecast: run.forecast(session.now()),
             effort: effort(session, run),
             bill: tables(session, run),
@@ -534,9 +536,9 @@ pub(super) fn latency(summary: LatencySummary) -> Latency {
     }
 }
 
-fn cost(cost: Cost, split: Vec<RoleCost>) -> CostReport {
+fn cost(cost: Cost, usd_added_by_faults: f64, split: Vec<RoleCost>) -> CostReport {
     let Cost { usd_per_hour, usd_per_month, usd_per_million_operations } = cost;
-    CostReport { usd_per_hour, usd_per_month, usd_per_million_operations, split }
+    CostReport { usd_per_hour, usd_per_month, usd_per_million_operations, usd_added_by_faults, split }
 }
 
 fn faults(session: &Session) -> Vec<FaultReport> {

@@ -63,6 +63,8 @@ pub struct ViewsReport {
     /// Taken, and held by neither the database, nor a worker, nor the log; overdue or not. Includes the dead letters that were
     /// taken. None if that is undecided.
     pub lost: Option<u64>,
+    /// Further views that may be lost: their sums have lost something, and also had duplicates or unacknowledged views.
+    pub maybe_lost: u64,
     /// Overdue and still held. None if that is undecided.
     pub waiting: Option<u64>,
     /// Counted and never asked for.
@@ -81,7 +83,11 @@ impl ServiceReport {
         let compared = run.compared_views()?;
         let summary = run.recorder().service.as_ref()?.summary();
         let counts = summary.counts;
-        let decided = run.view_outcome().filter(|outcome| !outcome.is_undecided);
+        let outcome = run.view_outcome();
+        let decided = outcome.filter(|outcome| !outcome.is_undecided);
+        // A node that is down can have rows that will not return with it.
+        let doomed =
+            decided.map_or(0, |outcome| outcome.lost.saturating_sub(compared.missing + compared.dead));
         let service = run.blueprint().counting()?;
         let worked = now.0 as f64 * service.nodes.workers.len() as f64
             - run.recorder().service.as_ref()?.off_time.until(now).0 as f64;
@@ -94,10 +100,11 @@ impl ServiceReport {
         Some(ServiceReport {
             views: ViewsReport {
                 taken: compared.taken,
-                counted: compared.counted,
-                missing: compared.missing,
+                counted: compared.counted.saturating_sub(doomed),
+                missing: compared.missing + doomed,
                 overdue: compared.overdue,
                 lost: decided.map(|outcome| outcome.lost),
+                maybe_lost: outcome.map_or(0, |outcome| outcome.maybe_lost),
                 waiting: decided.map(|outcome| outcome.waiting),
                 counted_twice: compared.excess,
                 overtaken: counts.views_overtaken,

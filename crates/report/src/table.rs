@@ -32,7 +32,7 @@ const PART: bool = true;
 /// The figures of every cluster, row by row. Causes follow in a list of their own. What no cluster has is left out.
 pub fn rows(report: &RunReport) -> Vec<Row> {
     type Figure = fn(&ClusterReport) -> String;
-    let figures: [(bool, &str, Figure); 96] = [
+    let figures: [(bool, &str, Figure); 98] = [
         (WHOLE, text!("report.figure.invoked"), |cluster| whole(cluster.operations.invoked)),
         (PART, text!("report.figure.ok"), |cluster| whole(cluster.operations.ok)),
         (PART, text!("report.figure.failed"), |cluster| whole(cluster.operations.failed)),
@@ -107,7 +107,13 @@ pub fn rows(report: &RunReport) -> Vec<Row> {
         }),
         (WHOLE, text!("report.figure.agree_after"), |cluster| milliseconds(cluster.convergence_ms_max)),
         (WHOLE, text!("report.figure.do_not_agree"), |cluster| some(cluster.replicas_behind)),
-        (WHOLE, text!("report.figure.lost_writes"), |cluster| whole(cluster.lost_acknowledged_writes)),
+        (WHOLE, text!("report.figure.lost_writes"), |cluster| {
+            let is_undecided = cluster.service.as_ref().is_some_and(|service| service.views.lost.is_none());
+            match cluster.lost_acknowledged_writes {
+                0 if is_undecided => text!("report.figure.undecided").to_string(),
+                lost => whole(lost),
+            }
+        }),
         (PART, text!("report.figure.lost_by_failover"), |cluster| lost(cluster, |lost| lost.failover)),
         (PART, text!("report.figure.lost_by_last_write"), |cluster| {
             lost(cluster, |lost| lost.last_write_wins)
@@ -191,6 +197,9 @@ pub fn rows(report: &RunReport) -> Vec<Row> {
             views(cluster, |views| views.waiting.filter(|_| views.overdue > 0))
         }),
         (PART, text!("report.figure.views_lost"), |cluster| views(cluster, |views| views.lost)),
+        (PART, text!("report.figure.views_maybe_lost"), |cluster| {
+            views(cluster, |views| any(views.maybe_lost))
+        }),
         (PART, text!("report.figure.views_counted_twice"), |cluster| {
             views(cluster, |views| Some(views.counted_twice))
         }),
@@ -230,6 +239,10 @@ pub fn rows(report: &RunReport) -> Vec<Row> {
         (PART, text!("report.figure.cost_per_million"), |cluster| {
             cluster.cost.usd_per_million_operations.map_or(NONE.to_string(), |usd| decimals(usd, 3))
         }),
+        (WHOLE, text!("report.figure.cost_of_faults"), |cluster| match cluster.cost.usd_added_by_faults {
+            usd if usd >= ADDED_COST_MIN => decimals(usd, 4),
+            _ => NONE.to_string(),
+        }),
     ];
     let rows = figures.into_iter();
     rows.map(|(is_part, label, figure)| Row {
@@ -242,6 +255,9 @@ pub fn rows(report: &RunReport) -> Vec<Row> {
 }
 
 const NONE: &str = "–";
+
+/// The least amount in USD that the row of added cost can show.
+const ADDED_COST_MIN: f64 = 0.0001;
 
 /// A count that most clusters do not have.
 fn some(count: u64) -> String {

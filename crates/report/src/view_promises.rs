@@ -7,6 +7,7 @@
 //! | on its way, and not overdue | kept | kept |
 
 use crate::coverage::Unjudged;
+use faultline_cluster::counted::ViewOutcome;
 use faultline_cluster::run::ClusterRun;
 use faultline_measure::written::whole;
 use faultline_texts::text;
@@ -16,16 +17,27 @@ pub(crate) type Exceptions = Result<(u64, String), &'static str>;
 
 /// Why the number of lost views is unknown, if it is.
 pub(crate) fn unjudged_views(run: &ClusterRun) -> Option<Unjudged> {
-    (run.blueprint().counts_writes() && run.view_outcome()?.is_undecided)
-        .then(|| Unjudged::because(text!("promise.unjudged.views")))
+    let outcome = run.blueprint().counts_writes().then(|| run.view_outcome())??;
+    outcome.is_undecided.then(|| Unjudged::because(why_undecided(outcome)))
+}
+
+fn why_undecided(outcome: ViewOutcome) -> &'static str {
+    if outcome.maybe_lost > 0 {
+        text!("promise.unjudged.short-sums")
+    } else {
+        text!("promise.unjudged.views")
+    }
 }
 
 pub(crate) fn lost_views(run: &ClusterRun) -> Exceptions {
     let outcome = run.view_outcome().unwrap_or_default();
     if outcome.is_undecided {
-        return Err(text!("promise.unjudged.views"));
+        return Err(why_undecided(outcome));
     }
-    let lost = text!("promise.found.lost", count = whole(outcome.lost));
+    let lost = match text!("promise.found.lost", count = whole(outcome.lost)) {
+        lost if outcome.maybe_lost == 0 => lost,
+        lost => text!("promise.found.lost-and-maybe", lost, count = whole(outcome.maybe_lost)),
+    };
     Ok(match outcome.waiting {
         0 => (outcome.lost, lost),
         waiting => (outcome.lost, text!("promise.found.lost-and-waiting", lost, count = whole(waiting))),
@@ -35,12 +47,14 @@ pub(crate) fn lost_views(run: &ClusterRun) -> Exceptions {
 pub(crate) fn miscounted_views(run: &ClusterRun) -> Exceptions {
     let outcome = run.view_outcome().unwrap_or_default();
     let compared = run.compared_views().unwrap_or_default();
-    // Overdue views and dead letters break the promise even if their holders are unknown.
-    let uncounted = (outcome.lost + outcome.waiting).max(compared.overdue + compared.dead);
+    // Overdue views break the promise even if their holders are unknown. A dead letter does so only if it is a lost view.
+    let uncounted = (outcome.lost + outcome.waiting).max(compared.overdue);
     let all = uncounted + outcome.counted_twice;
     let count = whole(all);
     let said = match (uncounted, outcome.counted_twice) {
-        (0, 0) if outcome.is_undecided => return Err(text!("promise.unjudged.views")),
+        (0, 0) if outcome.is_undecided => return Err(why_undecided(outcome)),
+        (0, 0) if outcome.may_repeat => return Err(text!("promise.unjudged.repeats")),
+        (0, 0) if run.has_short_sums() => return Err(text!("promise.unjudged.short-sums")),
         (0, 0) if compared.missing > 0 && !run.has_due_views() && !run.world().active_faults().is_empty() => {
             return Err(text!("promise.unjudged.none-due"));
         }

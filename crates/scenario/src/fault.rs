@@ -41,6 +41,9 @@ pub struct Selector {
     pub all: bool,
 }
 
+/// The description of a selector names at most so many zones, parts and nodes.
+const NAMED_MAX: usize = 3;
+
 impl Selector {
     pub fn all() -> Selector {
         Selector { all: true, ..Selector::default() }
@@ -69,6 +72,10 @@ impl Selector {
         parts.extend(self.roles.iter().map(|role| text!("said.fault.every", role)));
         parts.extend(self.parts.iter().cloned());
         parts.extend(self.nodes.iter().cloned());
+        if parts.len() > NAMED_MAX {
+            let others = parts.split_off(NAMED_MAX - 1).len();
+            parts.push(text!("said.fault.others", count = others));
+        }
         match parts.len() {
             0 => text!("said.fault.nothing").to_string(),
             1 => parts.remove(0),
@@ -537,15 +544,25 @@ impl FaultSpec {
         }
     }
 
+    /// Whether it names a zone or a region.
+    #[doc(hidden)]
+    pub fn names_places(&self) -> bool {
+        self.selectors().iter().any(|nodes| !nodes.zones.is_empty() || !nodes.regions.is_empty())
+    }
+
     /// Every set of nodes that it names.
     pub fn selectors(&self) -> Vec<&Selector> {
         selectors!(self, iter)
     }
 
+    #[doc(hidden)]
+    pub fn selectors_mut(&mut self) -> Vec<&mut Selector> {
+        selectors!(self, iter_mut)
+    }
+
     /// Leaves out all nodes that are not among these names and roles; false if nobody is left where somebody was.
     pub fn retain_nodes(&mut self, names: &[String], roles: &[&str]) -> bool {
-        let selectors: Vec<&mut Selector> = selectors!(self, iter_mut);
-        selectors.into_iter().all(|selector| {
+        self.selectors_mut().into_iter().all(|selector| {
             selector.nodes.retain(|node| names.contains(node));
             selector.roles.retain(|role| roles.contains(&role.as_str()));
             !selector.is_empty()

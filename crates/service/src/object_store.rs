@@ -193,6 +193,7 @@ impl ObjectStore {
             let bytes = if request.is_delete() { 0 } else { request.bytes };
             *row = Cell { content, bytes, count: 0 };
             ctx.report(Report::Stored { shard: 0, write: request.as_write(), version: content.version });
+            request.report_addition(true, ctx);
         }
         self.gets += u64::from(!request.is_write());
         let Cell { content, bytes, .. } = self.row(request.key);

@@ -14,9 +14,8 @@ pub(super) fn last_second(run: &ClusterRun) -> (Counts, SimDuration) {
     if run.buckets().is_empty() {
         return (run.recorder().counts, SimDuration(run.world().now().0));
     }
-    let wanted = (RATE_SPAN.0 / run.bucket().0).max(1) as usize;
     let (mut sum, mut span) = (Counts::default(), 0);
-    for bucket in run.buckets().iter().rev().take(wanted) {
+    for bucket in run.buckets().iter().rev().take(run.recent_buckets()) {
         span += run.bucket().0;
         sum.invoked += bucket.counts.invoked;
         sum.ok += bucket.counts.ok;

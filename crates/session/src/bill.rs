@@ -5,6 +5,7 @@
 use super::frame::{Bill, BillTable, CostBar, PriceLine};
 use super::run::Session;
 use faultline_cluster::run::ClusterRun;
+use faultline_engine::SimTime;
 use faultline_engine::fault::Reach;
 use faultline_measure::cost::{Cost, CostKinds, RoleCost};
 use faultline_measure::effort::{Effort, Incident};
@@ -166,11 +167,23 @@ pub fn effort(session: &Session, run: &ClusterRun) -> Effort {
 pub fn tables(session: &Session, run: &ClusterRun) -> Vec<BillTable> {
     let now = session.now();
     let hours_per_month = session.prices().hours_per_month;
+    let mut costs = cost_table(session, &run.split(now), run.summary(now).cost);
+    if let Some(usd) = added_by_faults(run, now) {
+        costs.note += &text!("bill.faults", usd = decimals(usd.abs(), 4), is_more = usd > 0.0);
+    }
     vec![
-        cost_table(session, &run.split(now), run.summary(now).cost),
+        costs,
         forecast_table(&run.forecast(now), &run.split(now), hours_per_month),
         effort_table(&effort(session, run)),
     ]
+}
+
+/// What faults and spikes have added to the cost of the run so far, unless that is within the noise of what is paid by use.
+pub(super) fn added_by_faults(run: &ClusterRun, now: SimTime) -> Option<f64> {
+    const NOISE: f64 = 0.1;
+    let (added, calm) =
+        (run.usd_added_by_faults(now), run.summary(now).cost.usd_per_hour * now.0 as f64 / 3.6e12);
+    (added.abs() > (NOISE * calm).max(0.000_05)).then_some(added)
 }
 
 fn cost_table(session: &Session, split: &[RoleCost], cost: Cost) -> BillTable {

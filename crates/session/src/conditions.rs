@@ -177,7 +177,12 @@ impl<'a> Conditions<'a> {
             _ => cause.is_some() || is_overloaded || is_all_away,
         };
         let key = run.blueprint().design.parts[part].key.clone();
-        PartFrame { key, condition, is_grave, is_cause: cause.is_some(), words, load, waiting }
+        let bar = match self.threads(part, load) {
+            _ if condition == Condition::Full => Some(1.0),
+            Some((share, about_threads)) if about_threads == words => Some(share),
+            _ => (words == busy(load)).then_some(load),
+        };
+        PartFrame { key, condition, is_grave, is_cause: cause.is_some(), words, load, bar, waiting }
     }
 
     fn of_users(&self, part: usize) -> (Condition, String) {
@@ -229,7 +234,7 @@ impl<'a> Conditions<'a> {
         if self.arriving(part) == 0.0 && !design.reached().contains(&part) {
             return (Condition::Calm, text!("part.unreached").to_string());
         }
-        let words = self.hits(part).or_else(|| self.work(part)).or_else(|| self.threads(part, load));
+        let words = self.hits(part).or_else(|| self.work(part)).or_else(|| Some(self.threads(part, load)?.1));
         (Condition::Calm, words.unwrap_or_else(|| busy(load)))
     }
 
@@ -272,10 +277,11 @@ impl<'a> Conditions<'a> {
     }
 
     /// Workers that wait for others run out of threads while their cores are idle; none where the cores are busier.
-    fn threads(&self, part: usize, load: f32) -> Option<String> {
+    fn threads(&self, part: usize, load: f32) -> Option<(f32, String)> {
         let workers = self.nodes_of(part).filter(|node| self.run.node(*node).gauges().events_done.is_some());
         let share = workers.map(|node| self.run.pool_share(node)).reduce(f32::max)?;
-        (share > load.max(0.05)).then(|| text!("part.threads", percent = (share * 20.0).round() * 5.0))
+        (share > load.max(0.05))
+            .then(|| (share, text!("part.threads", percent = (share * 20.0).round() * 5.0)))
     }
 
     /// How much of what it was asked a cache has answered since its start; none for other parts.

@@ -64,6 +64,9 @@ pub struct ClusterLayout {
     pub wire_scopes: Vec<String>,
     /// The regions that parts stand in, each with the places of its parts.
     pub regions: Vec<(String, Vec<u8>)>,
+    /// The most popular keys of its ring, each with its token in turns from the top.
+    #[serde(default)]
+    pub ring_keys: Vec<(String, f32)>,
 }
 
 /// One part of a design.
@@ -123,6 +126,9 @@ pub struct NodeLayout {
     /// Ring nodes: start angles of its tokens as fractions of the ring, with their lengths, at first; see
     /// [`ClusterFrame::arcs`].
     pub arcs: Vec<(f32, f32)>,
+    /// The same of the ranges that it takes over while it joins, or gives away while it leaves.
+    #[serde(default)]
+    pub moving_arcs: Vec<(f32, f32)>,
 }
 
 /// What a fixed link is for.
@@ -193,6 +199,9 @@ pub struct ClusterFrame {
     pub partitions: Vec<PartitionFrame>,
     /// The arcs of every node of a ring from now on ([`NodeLayout::arcs`]); nothing if the page knows them.
     pub arcs: Vec<Vec<(f32, f32)>>,
+    /// The same for [`NodeLayout::moving_arcs`].
+    #[serde(default)]
+    pub moving_arcs: Vec<Vec<(f32, f32)>>,
 }
 
 /// How a part or a node is doing. The picture has a look for each.
@@ -231,6 +240,9 @@ pub struct PartFrame {
     pub words: String,
     /// Utilisation of its busiest node, 0 to 1.
     pub load: f32,
+    /// How full the resource is that its words name, 0 to 1. None if they name none.
+    #[serde(default)]
+    pub bar: Option<f32>,
     /// Requests or events that have piled up for it; zero while they are merely on their way.
     pub waiting: u32,
 }
@@ -277,6 +289,12 @@ pub struct Figures {
     /// When the run is over: the root cause of most failures, and what to try against it.
     pub root_cause: Option<(String, String)>,
     pub throughput_per_second: f64,
+    /// What the users send, as their wires show it.
+    #[serde(default)]
+    pub sent_per_second: f32,
+    /// [`unanswered`](Self::unanswered) as the story counts it: until the end of the last bucket.
+    #[serde(default)]
+    pub unanswered_as_told: u64,
     pub goodput_per_second: f64,
     pub read_latency_ms_p50: f64,
     pub read_latency_ms_p99: f64,
@@ -312,6 +330,9 @@ pub struct Figures {
     pub views: Option<super::view_figures::ViewFigures>,
     pub usd_per_hour: f64,
     pub usd_per_month: f64,
+    /// What faults and spikes have added to the cost of this run, if that is worth a word. The other costs are those of the stated load.
+    #[serde(default)]
+    pub usd_added_by_faults: Option<f64>,
     /// Of it, what is paid whether or not anything is used.
     pub standing_usd_per_month: f64,
     pub usd_per_million_operations: Option<f64>,
@@ -387,6 +408,9 @@ pub struct NodeFrame {
     pub arc: Option<(f32, ArcKind)>,
     /// Ring nodes: whom it believes dead, the first 64.
     pub believes_dead: Vec<u16>,
+    /// Services: the fencing token of a lock that it has taken, and whether the lease is over.
+    #[serde(default)]
+    pub lease: Option<(u64, bool)>,
     /// Clients: the requests that have ended in about the last second, and those of them that failed.
     pub requests_ended: u32,
     pub requests_failed: u32,
@@ -470,6 +494,9 @@ pub struct FaultFrame {
     pub groups: Vec<Vec<u8>>,
     /// A cut that is open the other way.
     pub one_way: bool,
+    /// Whether it names a zone or a region.
+    #[serde(default)]
+    pub is_about_zones: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -601,6 +628,15 @@ pub struct Inspector {
     pub node: u16,
     /// Term and description, in reading order.
     pub facts: Vec<(String, String)>,
+}
+
+impl NodeFrame {
+    /// How far its clock is off, in words, if that is worth a word.
+    pub fn skew(&self) -> Option<String> {
+        let ms = self.clock_offset_ns as f64 / 1e6;
+        (ms.abs() >= 50.0)
+            .then(|| if ms.abs() < 1e3 { format!("{ms:+.0} ms") } else { format!("{:+.1} s", ms / 1e3) })
+    }
 }
 
 impl Figures {

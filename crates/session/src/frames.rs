@@ -10,7 +10,7 @@ use super::frame::{
     MESSAGES_SHOWN_MAX, MessageFrame, MessageUse, NodeFrame, PartitionFrame, SeriesPoint, ServiceFigures,
     StopFrame,
 };
-use super::layout::{all_arcs, labels};
+use super::layout::{all_arcs, labels, moving_arcs};
 use super::root_cause_words;
 use super::run::{Future, Session};
 use super::transaction_figures::TransactionFigures;
@@ -30,6 +30,7 @@ use faultline_event_log::message::{CLASS_FETCHED, CLASS_GROUP, CLASS_LOG_REPLICA
 use faultline_front::message::{CLASS_CHECK, CLASS_LOOKED_UP};
 use faultline_ring::message::{CLASS_GOSSIP, CLASS_READ_RESPONSE, CLASS_REPAIR, CLASS_WRITE_ACKNOWLEDGEMENT};
 use faultline_scenario::fault::FaultSpec;
+use faultline_scenario::kind::Kind;
 use faultline_service::message::CLASS_OBJECT_REPLY;
 use faultline_sql::message::{CLASS_CONTROL, CLASS_REPLICATION, CLASS_REPLY};
 use faultline_sql::query_proxy::QueryProxy;
@@ -70,6 +71,7 @@ pub fn cluster_frame(
         labels: run.map().filter(|_| is_new).map_or_else(Vec::new, |map| labels(run, map)),
         partitions: run.partitions().iter().map(partition_frame).collect(),
         arcs: run.ring().filter(|_| is_new).map_or_else(Vec::new, |ring| all_arcs(run, ring)),
+        moving_arcs: if is_new { moving_arcs(run) } else { Vec::new() },
     }
 }
 
@@ -145,6 +147,9 @@ fn figures(session: &Session, run: &ClusterRun) -> Figures {
         cut_short: if over { summary.unknown.saturating_sub(counts.unknown) } else { 0 },
         causes: if over { summary.causes } else { run.recorder().causes() },
         throughput_per_second: throughput,
+        sent_per_second: if over { throughput as f32 } else { sent_per_second(run) },
+        unanswered_as_told: run.buckets().iter().map(|bucket| bucket.counts.failures()).sum(),
+        usd_added_by_faults: super::bill::added_by_faults(run, now),
         goodput_per_second: goodput,
         read_latency_ms_p50: quantiles[0],
         read_latency_ms_p99: quantiles[1],
@@ -170,11 +175,23 @@ fn figures(session: &Session, run: &ClusterRun) -> Figures {
     };
     figures.answers.usd_per_month = figures.usd_per_month;
     figures.answers.lost = lost(&figures);
+    // The story tells of the first old read at once, and then counts by buckets.
+    let told: u64 = run.buckets().iter().map(|bucket| bucket.counts.stale_reads).sum();
+    if !over && told > 0 {
+        (figures.answers.stale_reads, figures.stale_reads) = (told, told);
+    }
     if over {
+        figures.unanswered_as_told = figures.unanswered();
         figures.answers.answered = share(answered(&figures), ended(&figures));
         figures.answers.p99_ms = slower(quantiles[1], quantiles[3]);
     }
     figures
+}
+
+fn sent_per_second(run: &ClusterRun) -> f32 {
+    let design = &run.blueprint().design;
+    let of_users = design.wires.iter().filter(|wire| design.kind_of(wire.from) == Kind::Users);
+    of_users.map(|wire| run.flow(wire.from, wire.to).requests).sum()
 }
 
 /// The answers before the first of the faults that act; without any, before the last one; at the end, before all.
@@ -228,6 +245,10 @@ fn node_frame(run: &ClusterRun, node: NodeId, conditions: &Conditions) -> NodeFr
     };
     let (requests_ended, requests_failed) = run.recent_requests(node);
     NodeFrame {
+        lease: described
+            .lease(world.now())
+            .filter(|_| !body.is_down())
+            .map(|lease| (lease.token, lease.is_over)),
         requests_ended,
         requests_failed,
         condition: conditions.node(node),
@@ -363,6 +384,7 @@ pub fn fault_frames(session: &Session) -> Vec<FaultFrame> {
             let nothing = || vec![FaultTouch::default(); clusters.len()];
             let directories = || clusters.iter().map(|run| &run.blueprint().directory);
             FaultFrame {
+                is_about_zones: fault.fault.names_places(),
                 number: fault.number,
                 name: fault.fault.name().to_string(),
                 label: fault.fault.describe(),

@@ -19,9 +19,16 @@ pub fn headlines(sentences: &[&Sentence], designs: u8) -> Vec<usize> {
     let stands_alone = |at: usize| sentences[at].line.text != text!("said.none_lost");
     let recovery = lifted
         .or_else(|| all().rfind(|at| *at > since && severity(*at) == Severity::Good && stands_alone(*at)));
+    let is_replaced = |at: usize| {
+        is_cause(sentences[at])
+            && all().any(|later| {
+                later > at && is_cause(sentences[later]) && covers(sentences[later], sentences[at])
+            })
+    };
     // Damage stays in sight when the next fault begins. Of failures, the latest sentence has the cause that holds now.
     let rank = |at: &usize| match (severity(*at), &sentences[*at].line.evidence) {
         (Severity::Violation, _) => (u8::from(*at < since), Reverse(0), *at),
+        (Severity::Warning, _) if *at >= since && is_cause(sentences[*at]) => (2, Reverse(usize::MAX), *at),
         _ if *at < since || !stands_alone(*at) => (6, Reverse(*at), 0),
         (Severity::Warning, Some(Evidence::Failures)) => (2, Reverse(*at), 0),
         (Severity::Warning, _) => (3, Reverse(0), *at),
@@ -36,7 +43,7 @@ pub fn headlines(sentences: &[&Sentence], designs: u8) -> Vec<usize> {
                 continue;
             }
             let is_own = |at: &usize| sentences[*at].clusters.contains(&design) || is_of_all(*at);
-            let candidates = all().filter(|at| is_own(at) && !chosen.contains(at));
+            let candidates = all().filter(|at| is_own(at) && !chosen.contains(at) && !is_replaced(*at));
             // The second sentence of a design says why, however much damage there is to tell.
             let pick = candidates.min_by_key(|at| {
                 (round == 1 && severity(*at) == Severity::Violation && *at >= since, rank(at))
@@ -52,4 +59,32 @@ pub fn headlines(sentences: &[&Sentence], designs: u8) -> Vec<usize> {
     chosen.truncate(HEADLINES_MAX);
     chosen.sort_unstable();
     chosen
+}
+
+/// The words of a sentence as a headline: its first statement. A cause that no longer holds says so.
+pub fn headline(sentences: &[&Sentence], at: usize) -> String {
+    let (own, text) = (sentences[at], sentences[at].line.text.as_str());
+    let end_of = |mark: &str| Some(text.find(mark)? + mark.trim_end().len());
+    let is_outside_bold = |end: &usize| text[..*end].matches("**").count().is_multiple_of(2);
+    let end = [". ", ".** ", "。", "。**"].into_iter().filter_map(end_of).filter(is_outside_bold).min();
+    let first = &text[..end.unwrap_or(text.len())];
+    let has_recovered = |later: &&Sentence| later.line.text.starts_with(recovered()) && covers(later, own);
+    match first.strip_prefix(&text!("said.root", cause = "")) {
+        Some(cause) if sentences[at + 1..].iter().any(has_recovered) => text!("said.root.past", cause),
+        _ => first.to_string(),
+    }
+}
+
+fn is_cause(sentence: &Sentence) -> bool {
+    sentence.line.text.starts_with(&text!("said.root", cause = ""))
+}
+
+/// How the sentence begins that ends an outage.
+fn recovered() -> &'static str {
+    text!("said.succeeding.again")
+}
+
+/// Whether one sentence is about every design that another is about.
+fn covers(one: &Sentence, other: &Sentence) -> bool {
+    other.clusters.iter().all(|cluster| one.clusters.contains(cluster))
 }

@@ -22,6 +22,8 @@ use faultline_texts::text;
 
 /// Nodes of the largest ring in which a line is drawn between every two that know each other, if all do.
 const ALL_LINKED_MAX: u16 = 12;
+/// The keys from which a picture of a ring chooses.
+const RING_KEYS_MAX: usize = 24;
 
 /// The layout of a session. Its parts and wires are those of the draft, if there is one.
 pub fn layout(session: &Session) -> Layout {
@@ -102,6 +104,7 @@ fn cluster_layout(session: &Session, run: &ClusterRun, design: &Design) -> Clust
         summary: summary(design),
         nodes: run.world().node_ids().map(|node| node_layout(session, run, node)).collect(),
         links: links(run.blueprint()),
+        ring_keys: ring_keys(run.blueprint()),
         parts: parts(run, design, &session.scenario().workload),
         wires: design.wires.iter().map(Wire::drawn).map(|(from, to)| (from as u8, to as u8)).collect(),
         wire_data: design
@@ -195,6 +198,7 @@ fn node_layout(session: &Session, run: &ClusterRun, node: NodeId) -> NodeLayout 
             .unwrap_or(0.0),
         ownership: ring.map_or(0.0, |(ring, own)| ring.share(own) as f32),
         arcs,
+        moving_arcs: Vec::new(),
     }
 }
 
@@ -210,6 +214,27 @@ pub fn all_arcs(run: &ClusterRun, ring: &TokenRing) -> Vec<Vec<(f32, f32)>> {
         _ => Vec::new(),
     };
     run.blueprint().directory.seats.iter().map(of).collect()
+}
+
+/// The arcs that the node which joins or leaves takes over or gives away, by node. Empty without a ring.
+pub(super) fn moving_arcs(run: &ClusterRun) -> Vec<Vec<(f32, f32)>> {
+    let Some(view) = run.ring_view() else { return Vec::new() };
+    let of = |seat: &Seat| match (seat.post, &view.change) {
+        (Post::RingNode(number), Some(change)) if number == u32::from(change.mover) + 1 => {
+            [arcs(&view.current, change.mover), arcs(&change.next, change.mover)].concat()
+        }
+        _ => Vec::new(),
+    };
+    run.blueprint().directory.seats.iter().map(of).collect()
+}
+
+fn ring_keys(blueprint: &Blueprint) -> Vec<(String, f32)> {
+    const WHOLE: f64 = 18_446_744_073_709_551_616.0;
+    let keys = &blueprint.traffic.keys;
+    let is_of_ring = |key: &u32| blueprint.ring_part.is_some_and(|ring| blueprint.records.stores(ring, *key));
+    let popular = (0..keys.drawn().min(RING_KEYS_MAX) as u32)
+        .filter(|key| blueprint.service.is_none() && is_of_ring(key));
+    popular.map(|key| (keys.name(key), ((keys.token(key) as u64 ^ 1 << 63) as f64 / WHOLE) as f32)).collect()
 }
 
 /// What every node is called in the picture while a shard map is in force.
@@ -286,8 +311,8 @@ fn parts(run: &ClusterRun, design: &Design, workload: &WorkloadSection) -> Vec<P
 /// What a cluster is, in a few words: of a drawn one, what its parts are.
 fn summary(design: &Design) -> String {
     if design.system() == "design" {
-        let names: Vec<&str> = design.parts.iter().map(Part::name).collect();
-        return names.join(", ");
+        let title = |part: &Part| part.content.kind().name_of(&part.key, part.name());
+        return Vec::from_iter(design.parts.iter().map(title)).join(", ");
     }
     let mut parts = Vec::new();
     match (design.ring(), design.sql()) {
@@ -331,7 +356,8 @@ fn summary(design: &Design) -> String {
                 Some(name) => format!("{letter} {}", name.in_words()),
                 None => format!("{letter} {count}"),
             };
-            parts.push(text!("layout.nodes", nodes = ring.nodes));
+            // The number changes while a ring with spares runs.
+            parts.extend((ring.spares == 0).then(|| text!("layout.nodes", nodes = ring.nodes)));
             parts.push(text!("layout.n", n = ring.n, per_region = ring.n_per_region));
             parts.push(level("R", ring.read_level, ring.r));
             parts.push(level("W", ring.write_level, ring.w));

@@ -261,7 +261,11 @@ impl Narrator {
                 (Severity::Warning, text!("said.root", cause = root_cause_words::describe(run, cause)))
             }
             Notable::Succeeding { errors, after } => {
-                (Severity::Good, text!("said.succeeding", errors = whole(*errors), after = duration(*after)))
+                let again = text!("said.succeeding.again");
+                (
+                    Severity::Good,
+                    text!("said.succeeding", again, errors = whole(*errors), after = duration(*after)),
+                )
             }
             Notable::Found { what, operation, finding, so_far } => {
                 let tally = self.tally(topic_of(*what));

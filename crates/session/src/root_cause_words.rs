@@ -28,6 +28,7 @@ pub fn describe(run: &ClusterRun, cause: &RootCause) -> String {
         Trouble::NoRoom => text!("said.root.no_room", node),
         Trouble::HotRow => text!("said.root.hot_row", node),
         Trouble::TableLock => text!("said.root.table_lock", node),
+        Trouble::Cold if body.restarted_at().is_none() => text!("said.root.cold_start", node),
         Trouble::Cold => text!("said.root.cold", node),
         Trouble::Restoring => text!("said.root.restoring", node),
         Trouble::Errors => text!("said.root.errors", node),
@@ -80,6 +81,9 @@ pub fn advice(run: &ClusterRun, cause: &RootCause) -> String {
         (Trouble::Restoring, ..) => text!("ending.next.restoring", node),
         (Trouble::Errors, ..) => text!("ending.next.errors", node),
         (_, Post::ThirdParty | Post::Queue, _) => text!("ending.next.decouple", node),
+        (Trouble::Cold, ..) if run.world().body(cause.node).restarted_at().is_none() => {
+            text!("ending.next.cold-start", node)
+        }
         (Trouble::Cold, ..) => text!("ending.next.cold", node),
         (Trouble::LeavesOut { .. }, ..) => text!("ending.next.leaves-out", node),
         (Trouble::HotRow, ..) => text!("ending.next.hot-row", node),

@@ -70,6 +70,12 @@ fn caption(node: &NodeLayout, all: &[&NodeLayout]) -> String {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Titles(BTreeMap<String, String>);
 
+impl FromIterator<(String, String)> for Titles {
+    fn from_iter<I: IntoIterator<Item = (String, String)>>(titles: I) -> Titles {
+        Titles(titles.into_iter().collect())
+    }
+}
+
 impl Titles {
     /// Of all clusters of a run. Where several have a node of one name, `preferred` decides, and else the first.
     pub fn of(layout: &Layout, preferred: Option<u8>) -> Titles {
@@ -99,13 +105,23 @@ impl Titles {
         Titles(titles)
     }
 
-    /// The same with the parts, by their keys. Those are ordinary words, so this is only for the labels of faults.
+    /// The same with the parts, by their keys, and with roles. Those are ordinary words, so this is only for the labels of faults.
     pub fn with_parts(layout: &Layout) -> Titles {
         let Titles(mut titles) = Titles::of(layout, None);
         let drawn = layout.clusters.iter().rev().filter(|cluster| cluster.kind == "design");
         titles.extend(
             drawn.flat_map(|cluster| &cluster.parts).map(|part| (part.key.clone(), part_title(part))),
         );
+        let roles = [
+            (names::MYSQL, text!("title.role.server")),
+            (names::RING_NODE, text!("title.role.ring-node")),
+            (names::QUERY_PROXY, text!("title.query-proxy")),
+            (names::SHARD_PROXY, text!("title.role.shard-proxy")),
+            (names::CONFIG, text!("title.config")),
+        ];
+        for (role, title) in roles {
+            titles.entry(role.to_string()).or_insert_with(|| title.to_string());
+        }
         Titles(titles)
     }
 

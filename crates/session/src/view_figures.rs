@@ -15,6 +15,9 @@ use serde::{Deserialize, Serialize};
 #[non_exhaustive]
 pub struct ViewFigures {
     pub lost: u64,
+    /// Further views that may be lost.
+    #[serde(default)]
+    pub maybe_lost: u64,
     /// The lost writes of the design's other rows, which are not added up.
     #[serde(default)]
     pub lost_rows: u64,
@@ -35,6 +38,7 @@ impl ViewFigures {
         let outcome = if is_over { run.view_outcome() } else { run.audited_views(run.world().now()) }?;
         Some(ViewFigures {
             lost: outcome.lost,
+            maybe_lost: outcome.maybe_lost,
             lost_rows: run.lost_acknowledged_writes(),
             waiting: outcome.waiting,
             counted_twice: outcome.counted_twice,
@@ -59,10 +63,13 @@ impl ViewFigures {
     pub(crate) fn sentences(&self) -> String {
         let sentences = [
             (self.lost > 0).then(|| text!("ending.lost-views", views = whole(self.lost))),
+            (self.maybe_lost > 0).then(|| {
+                text!("ending.views-maybe-lost", views = whole(self.maybe_lost), are_more = self.lost > 0)
+            }),
             (self.counted_twice > 0).then(|| text!("ending.views-twice", views = whole(self.counted_twice))),
             (self.waiting > 0)
                 .then(|| text!("ending.views-waiting", views = whole(self.waiting), why = self.waits_for)),
-            self.is_undecided.then(|| text!("ending.views-undecided").to_string()),
+            (self.is_undecided && self.maybe_lost == 0).then(|| text!("ending.views-undecided").to_string()),
         ];
         sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
     }
@@ -103,8 +110,10 @@ fn advice(run: &ClusterRun, outcome: ViewOutcome) -> Option<String> {
     let has_late_views = run.recorder().service.as_ref()?.counts.dead_letters_late > 0;
     let advice = match outcome.obstacle {
         _ if outcome.lost > 0 && has_late_views => text!("ending.next.late-views"),
-        _ if outcome.lost > 0 && delivery == Delivery::AtMostOnce => text!("ending.next.lost-views"),
-        _ if outcome.lost > 0 => text!("ending.next.lost-view-copies"),
+        _ if outcome.lost + outcome.maybe_lost > 0 && delivery == Delivery::AtMostOnce => {
+            text!("ending.next.lost-views")
+        }
+        _ if outcome.lost + outcome.maybe_lost > 0 => text!("ending.next.lost-view-copies"),
         _ if outcome.counted_twice > 0 && delivery == Delivery::AtLeastOnce => {
             text!("ending.next.views-repeated")
         }

@@ -8,8 +8,9 @@ mod inspection;
 pub use inspection::{Holding, Inspection, Keeping, Value, Version};
 
 use crate::operation::{KeyId, Operand, OperationKind, Request, Versioned};
-use faultline_engine::NodeId;
-use faultline_engine::custody::{Effect, Write};
+use crate::tally::Tally;
+use faultline_engine::custody::{Effect, Report, Write};
+use faultline_engine::{Context, NodeId, Process};
 
 /// Where a node's state is read from.
 pub enum Medium<'d, D> {
@@ -184,5 +185,13 @@ impl Request {
             _ => Effect::Set,
         };
         Write { key: self.key, id: self.value, effect }
+    }
+
+    /// Reports that a store takes it, if it is a worker's addition to a sum.
+    #[inline]
+    pub fn report_addition<P: Process>(&self, is_applied: bool, ctx: &mut Context<P>) {
+        if self.kind == OperationKind::Add {
+            ctx.report(Report::Added { key: self.key, count: Tally(self.value).count() as u32, is_applied });
+        }
     }
 }

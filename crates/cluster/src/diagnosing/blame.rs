@@ -88,7 +88,12 @@ impl Blame {
         // What piled up during a fault fills nodes for a moment afterwards.
         let has_fault =
             all.get(*latest).is_some_and(|blamed| is_recent(blamed) && !blamed.cause.trouble.is_of_load());
-        if let Some(cause) = cause.filter(|cause| !(has_fault && cause.trouble.is_of_load())) {
+        // A retry storm outlasts its fault, and is a cause of its own from the moment when that is over.
+        let is_aftermath = |cause: &RootCause| {
+            let is_storm = cause.trouble == Trouble::RetryStorm && view.world.active_faults().is_empty();
+            has_fault && cause.trouble.is_of_load() && !is_storm
+        };
+        if let Some(cause) = cause.filter(|cause| !is_aftermath(cause)) {
             // One cut parts many nodes, and is one cause.
             let is_same_cut = |blamed: &Blamed| {
                 let is_of_links = matches!(cause.trouble, Trouble::CutOff { .. } | Trouble::BadLink { .. });

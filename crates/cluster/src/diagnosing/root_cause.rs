@@ -7,9 +7,11 @@
 use crate::building::view::ClusterView;
 use crate::measuring::trouble::{RootCause, Trouble};
 use faultline_describe::status::{Belief, Need, Obstacle, Profile};
-use faultline_engine::{NodeId, SimDuration};
+use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_measure::load::FULL;
+use faultline_scenario::design::Content;
 use faultline_scenario::kind::Kind;
+use faultline_workload::generator::Source;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,6 +21,9 @@ const QUEUE_MIN: usize = 5;
 const CATCHING_UP: SimDuration = SimDuration::from_ms(3_000);
 /// Saturation of a store within this time after a cache's restart is attributed to the cache.
 const WARMING_UP: SimDuration = SimDuration::from_ms(60_000);
+
+/// A cache with this share of the rows that it can have is warm.
+const FILLED: f64 = 0.9;
 
 /// One search for the root cause, in the current state of a cluster.
 #[derive(Clone, Copy)]
@@ -134,7 +139,7 @@ impl Diagnosis<'_> {
         servers.contains(&peer) && has_majority(node) && !has_majority(peer)
     }
 
-    /// A recently restarted cache, if the saturated node is a store behind the same service.
+    /// A cache that has recently restarted, or is still filling since the run began, if the saturated node is a store behind the same service.
     fn cold_cache(&self, full: &RootCause) -> Option<(NodeId, Trouble)> {
         let design = &self.view.blueprint.design;
         let is_store = self.profile(full.node).is_database;
@@ -143,13 +148,43 @@ impl Diagnosis<'_> {
             let mut callers = design.callers_of(self.view.part_of(*node));
             self.profile(*node).is_cache
                 && !design.is_store(self.view.part_of(*node))
-                && restarted_at.is_some_and(|at| self.view.world.now().since(at) <= WARMING_UP)
+                && restarted_at.map_or_else(
+                    || self.is_still_filling(*node),
+                    |at| self.view.world.now().since(at) <= WARMING_UP,
+                )
                 && callers.any(|caller| {
                     design.callers_of(self.view.part_of(full.node)).any(|other| other == caller)
                 })
         };
         let is_of_reads = is_store && matches!(full.trouble, Trouble::Full | Trouble::NoRoom);
         self.view.world.node_ids().filter(|_| is_of_reads).find(is_cold).map(|cache| (cache, Trouble::Cold))
+    }
+
+    /// Whether a cache that has never restarted misses mostly because it began empty. It is not too small, nothing has
+    /// expired, and its misses are a large part of the store's work.
+    fn is_still_filling(&self, cache: NodeId) -> bool {
+        let (world, gauges) = (self.view.world, self.view.node(cache).gauges());
+        let Some(((hits, misses), rows)) = gauges.lookups.zip(gauges.cached_rows) else { return false };
+        let Content::Cache(section) = &self.view.blueprint.design.parts[self.view.part_of(cache)].content
+        else {
+            return false;
+        };
+        let room = (section.entries as usize)
+            .min(self.view.blueprint.traffic.keys.len() / section.nodes.max(1) as usize);
+        let has_expired =
+            section.ttl_ms > 0.0 && world.now().since(SimTime::ZERO).as_ms_f64() > section.ttl_ms;
+        world.now().since(SimTime::ZERO) <= WARMING_UP
+            && world.active_faults().is_empty()
+            && !has_expired
+            && (rows as f64) < FILLED * room as f64
+            && misses as f64 >= (hits + misses) as f64 * self.writes_per_read().max(0.05)
+    }
+
+    fn writes_per_read(&self) -> f64 {
+        match &self.view.blueprint.traffic.source {
+            Source::Generated(traffic) => (1.0 - traffic.reads) / traffic.reads.max(f64::MIN_POSITIVE),
+            Source::Recorded(_) => 1.0,
+        }
     }
 
     /// A load balancer that has ejected all its backends, including a healthy one. While a node behind the backends is

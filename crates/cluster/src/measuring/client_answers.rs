@@ -1,41 +1,40 @@
 //! How many requests of each client have ended and failed lately, so that the users of a zone can say what they get.
+//!
+//! The counts cover the same buckets as the design's share of answered requests, so the two figures agree.
 
-use faultline_engine::{NodeId, SimDuration, SimTime};
+use faultline_engine::NodeId;
+use std::collections::VecDeque;
 
-/// Counts are kept for the slot that is open and for two whole ones, which make a second.
-const SLOT: SimDuration = SimDuration::from_ms(500);
-const SLOTS: usize = 3;
+/// The requests that ended and those of them that failed, by node.
+type Tally = Vec<(u32, u32)>;
 
-#[derive(Clone, Copy, Default)]
-struct Slot {
-    number: u64,
-    ended: u32,
-    failed: u32,
-}
-
-/// By node.
 #[derive(Clone, Default)]
-pub(crate) struct ClientAnswers(Vec<[Slot; SLOTS]>);
+pub(crate) struct ClientAnswers {
+    open: Tally,
+    closed: VecDeque<Tally>,
+}
 
 impl ClientAnswers {
     #[inline]
-    pub fn record(&mut self, client: NodeId, has_failed: bool, now: SimTime) {
-        if self.0.len() <= client.index() {
-            self.0.resize(client.index() + 1, Default::default());
+    pub fn record(&mut self, client: NodeId, has_failed: bool) {
+        if self.open.len() <= client.index() {
+            self.open.resize(client.index() + 1, (0, 0));
         }
-        let number = now.0 / SLOT.0;
-        let slot = &mut self.0[client.index()][number as usize % SLOTS];
-        if slot.number != number {
-            *slot = Slot { number, ..Slot::default() };
-        }
-        slot.ended += 1;
-        slot.failed += u32::from(has_failed);
+        let (ended, failed) = &mut self.open[client.index()];
+        *ended += 1;
+        *failed += u32::from(has_failed);
     }
 
-    /// The requests that ended in the last two whole slots, and those of them that failed.
-    pub fn recent(&self, client: NodeId, now: SimTime) -> (u32, u32) {
-        let is_recent = |slot: &&Slot| (1..SLOTS as u64).contains(&(now.0 / SLOT.0 - slot.number));
-        let slots = self.0.get(client.index()).into_iter().flatten().filter(is_recent);
-        slots.fold((0, 0), |(ended, failed), slot| (ended + slot.ended, failed + slot.failed))
+    /// Closes the open bucket, and keeps the latest `kept` ones.
+    pub fn close_bucket(&mut self, kept: usize) {
+        self.closed.push_front(std::mem::take(&mut self.open));
+        self.closed.truncate(kept);
+    }
+
+    /// The counts of the closed buckets that are kept, or of the open one while none is closed.
+    pub fn recent(&self, client: NodeId) -> (u32, u32) {
+        let tallies = self.closed.iter().chain(self.closed.is_empty().then_some(&self.open));
+        let counts = tallies.filter_map(|tally| tally.get(client.index()));
+        counts.fold((0, 0), |sum, (ended, failed)| (sum.0 + ended, sum.1 + failed))
     }
 }

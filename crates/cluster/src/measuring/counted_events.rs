@@ -1,36 +1,162 @@
-//! Tells the recorder of the events that the audited aggregator has to add up, and of what its workers report.
+//! Tells the recorder and the [trail](faultline_ledger::views) of the events that the audited aggregator has to add up, and of what
+//! its workers and its store report.
 
+use super::view_counts::{counting_rows, store_of_sums};
 use super::watcher::Watcher;
-use faultline_check::views::ViewLedger;
+use crate::building::blueprint::Blueprint;
+use crate::building::view::ClusterView;
+use faultline_engine::custody::{Report, Summing};
 use faultline_engine::{NodeId, SimTime};
+use faultline_ledger::views::{Event, SumRows, ViewTrail};
 use faultline_service::message::ServiceEvent;
+use faultline_service::settings::Delivery;
+use faultline_service::tables::TableSizes;
 use faultline_workload::client_event::Completed;
-use faultline_workload::operation::{KeyId, OperationId};
+use faultline_workload::operation::{KeyId, OperationId, Outcome};
+use faultline_workload::tally::Tally;
+
+/// The views of the audited aggregator, and the rows of its store.
+#[derive(Clone)]
+pub(crate) struct Views {
+    pub trail: ViewTrail,
+    pub rows: SumRows,
+    sizes: TableSizes,
+    /// The workers' part, unless they belong to a counting service, and the part of the store.
+    workers: Option<usize>,
+    store: Option<usize>,
+    /// Whether something has happened by which the store can lose a row.
+    pub is_store_disturbed: bool,
+}
+
+impl Views {
+    pub fn new(blueprint: &Blueprint) -> Option<Views> {
+        let counting = blueprint.counting()?;
+        let sizes = counting.tables.sizes;
+        let replays = counting.processing.delivery != Delivery::AtMostOnce;
+        Some(Views {
+            trail: ViewTrail::new(sizes.videos, sizes.windows, counting.log.partitions, replays),
+            rows: SumRows::new(counting.tables.rows()),
+            sizes,
+            workers: blueprint.audited().map(|audited| audited.workers),
+            store: store_of_sums(blueprint),
+            is_store_disturbed: false,
+        })
+    }
+
+    pub fn event(&self, id: OperationId, key: KeyId, at: SimTime) -> Event {
+        Event { id: id.0, key, window: self.sizes.window_of(at) }
+    }
+
+    pub fn observe(&mut self, reports: &[(NodeId, Report)], view: ClusterView<'_>) {
+        for &(node, report) in reports {
+            let is_of = |part: usize| view.blueprint.part_of(node) == part;
+            match report {
+                Report::Summing(summing) if self.workers.is_none_or(is_of) => self.hear_worker(node, summing),
+                Report::Added { key, count, is_applied }
+                    if self.store.is_some_and(is_of) && self.rows.contains(key) =>
+                {
+                    self.hear_addition(node, (key, count), is_applied, view);
+                }
+                Report::Stopped { .. }
+                | Report::Leads { .. }
+                | Report::Placement { .. }
+                | Report::Discarded { .. } => {
+                    self.is_store_disturbed |= self.store.is_some_and(is_of) && view.now() > SimTime::ZERO;
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn hear_worker(&mut self, node: NodeId, summing: Summing) {
+        match summing {
+            Summing::Counted { id, key, window, partition, offset } => {
+                self.trail.count(node, (partition, offset), Event { id, key, window });
+            }
+            Summing::Checkpointed { partition, offset } => self.trail.checkpoint(node, partition, offset),
+            Summing::Resumed { partition, generation, offset } => {
+                self.trail.resume(node, partition, generation, offset);
+            }
+            Summing::Written { key, count, is_addition: true } => self.rows.acknowledge_addition(key, count),
+            Summing::Written { key, count, .. } => self.rows.acknowledge_total(key, count),
+            _ => {}
+        }
+    }
+
+    fn hear_addition(
+        &mut self,
+        node: NodeId,
+        (key, count): (KeyId, u32),
+        is_applied: bool,
+        view: ClusterView<'_>,
+    ) {
+        if !self.is_store_disturbed {
+            return self.rows.add(key, count, None);
+        }
+        let leaders = view.part(view.blueprint.part_of(node)).leaders();
+        if leaders.is_empty() || leaders.contains(&Some(node)) {
+            let stored = Tally(counting_rows(view)(key).0).count() as u32;
+            self.rows.add(key, count, Some(if is_applied { stored } else { stored + count }));
+        } else {
+            self.rows.add_astray(key);
+        }
+    }
+}
 
 impl Watcher {
-    /// The ledger of the events in the log or the queue of a node, if their sums are audited.
-    pub(super) fn events_at(&mut self, channel: NodeId) -> Option<&mut ViewLedger> {
-        let is_audited = self.blueprint.audited()?.source == self.blueprint.part_of(channel);
-        self.recorder.service.as_mut().filter(|_| is_audited).map(|service| &mut service.views)
+    /// A service or a worker publishes an event to the log or the queue of a node. It has an outcome once that is known.
+    pub(super) fn hear_of_event(
+        &mut self,
+        channel: NodeId,
+        (id, key, at): (OperationId, KeyId, SimTime),
+        outcome: Option<Outcome>,
+    ) {
+        let is_audited =
+            self.blueprint.audited().is_some_and(|audited| audited.source == self.blueprint.part_of(channel));
+        let (true, Some(views), Some(service)) = (is_audited, &mut self.views, &mut self.recorder.service)
+        else {
+            return;
+        };
+        let event = views.event(id, key, at);
+        let Some(outcome) = outcome else {
+            service.asked(key, at);
+            return views.trail.offer(event);
+        };
+        service.views.concluded(key, at, outcome);
+        if outcome.is_ok() {
+            views.trail.acknowledge(event);
+        }
     }
 
     /// A user sends an event.
     pub(super) fn user_offers(&mut self, id: OperationId, key: KeyId, now: SimTime) {
-        if let Some(service) =
-            self.recorder.service.as_mut().filter(|_| self.blueprint.records.is_audited(key))
+        if self.blueprint.records.is_audited(key)
+            && let (Some(views), Some(service)) = (&mut self.views, &mut self.recorder.service)
         {
-            self.open_events.insert(id);
+            views.trail.offer(views.event(id, key, now));
             service.asked(key, now);
         }
     }
 
     /// An operation on a key that has sums in place of a row has ended. It is all of its request, or a step of it.
     pub(super) fn counted_operation_ended(&mut self, done: &Completed, is_whole: bool, now: SimTime) {
-        if let Some(service) = self.recorder.service.as_mut().filter(|_| self.open_events.remove(&done.id)) {
+        if done.kind.is_write()
+            && let (Some(views), Some(service)) = (&self.views, &mut self.recorder.service)
+            && self.blueprint.records.is_audited(done.key)
+            && views.trail.was_offered(views.event(done.id, done.key, done.invoked))
+        {
             service.ended(done);
+            self.view_ended(done);
         }
         if is_whole {
             self.recorder.concluded(done, done.kind.is_write(), now);
+        }
+    }
+
+    /// A user's view has ended.
+    pub(super) fn view_ended(&mut self, done: &Completed) {
+        if let Some(views) = self.views.as_mut().filter(|_| done.outcome.is_ok() && !done.is_malformed) {
+            views.trail.acknowledge(views.event(done.id, done.key, done.invoked));
         }
     }
 

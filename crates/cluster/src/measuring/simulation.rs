@@ -45,8 +45,10 @@ impl Simulation {
         recorder: Recorder,
         plan: Option<Plan>,
     ) -> Simulation {
-        if plan.is_some() {
+        if plan.as_ref().is_some_and(Plan::has_destinations) {
             world.collect_reports();
+        } else if blueprint.counting().is_some() {
+            world.collect_cheap_reports();
         }
         let blueprint = Rc::new(blueprint);
         let watcher = Watcher::new(Rc::clone(&blueprint), recorder, plan.map(Writes::new));

@@ -54,7 +54,7 @@ pub(crate) fn summary(
         recovery_time_ms_max: (restores.count > 0).then(|| restores.time_max.as_ms_f64()),
         retries: retries(view),
         replication_lag_ms_max: lag_ms_max,
-        cost: view.blueprint.tariff.since_start(now, bill.paid_use(now), bill.backup_bytes(), counts.ok),
+        cost: bill.cost(now),
     }
 }
 

@@ -3,12 +3,13 @@
 //! The events are called views here, and their keys videos.
 
 use super::log_backlog::progress_of;
+use super::simulation::Simulation;
 use crate::building::blueprint::Blueprint;
 use crate::building::view::ClusterView;
-use faultline_check::views::Compared;
+use faultline_check::views::{Compared, Followed};
 use faultline_describe::status::ViewArchive;
 use faultline_engine::{NodeId, SimDuration, SimTime};
-use faultline_measure::recorder::Recorder;
+use faultline_ledger::views::Sum;
 use faultline_node::part::StoredRow;
 use faultline_service::settings::{ServiceSettings, Trigger};
 use faultline_service::view::DEVICES;
@@ -46,12 +47,17 @@ pub struct PartitionNow {
 pub struct ViewOutcome {
     /// Views that neither the database, nor a worker, nor the log holds. They need not be overdue.
     pub lost: u64,
+    /// Further views that may be lost. They were in sums that have lost something, and that also had duplicates or unacknowledged views.
+    pub maybe_lost: u64,
     /// Overdue views that are still held.
     pub waiting: u64,
     /// What those wait for. `None` if none wait.
     pub obstacle: Option<Obstacle>,
     pub counted_twice: u64,
-    /// Whether the holders could not be determined. `lost` and `waiting` are then zero, and mean nothing.
+    /// Whether workers have yet to add views to sums that seem to have them already, as after a crash.
+    pub may_repeat: bool,
+    /// Whether it is unknown if any view is lost: the holders could not be determined, or only `maybe_lost` is above zero.
+    /// `lost` and `waiting` are then zero, and mean nothing.
     pub is_undecided: bool,
 }
 
@@ -79,18 +85,41 @@ pub enum ViewFinding {
 }
 
 /// Compares the counts in the store with the views that were accepted. `None` without a counting service.
-pub(crate) fn compared_views(view: ClusterView<'_>, recorder: &Recorder) -> Option<Compared> {
-    let service = view.blueprint.counting()?;
-    let views = &recorder.service.as_ref()?.views;
-    let rows = counting_rows(view);
-    Some(views.compare(view.now(), due(view), views_in(view, service, |key| rows(key).0)))
+pub(crate) fn compared_views(simulation: &Simulation) -> Option<Compared> {
+    let (view, views) = (simulation.view(), &simulation.recorder().service.as_ref()?.views);
+    Some(views.compare_followed(view.now(), due(view), stored_views(simulation)?))
 }
 
 /// The acknowledged views that should be in the store by now and are not, including dead letters.
-pub(crate) fn overdue_or_dead(view: ClusterView<'_>, recorder: &Recorder) -> u64 {
-    let (Some(service), Some(recorded)) = (view.blueprint.counting(), &recorder.service) else { return 0 };
+pub(crate) fn overdue_or_dead(simulation: &Simulation) -> u64 {
+    let (Some(recorded), Some(stored)) = (&simulation.recorder().service, stored_views(simulation)) else {
+        return 0;
+    };
+    recorded.views.overdue_or_dead(due(simulation.view()), stored)
+}
+
+/// Whether the store lacks something of what workers have counted in a window that is due. It need not be an acknowledged view.
+pub(crate) fn has_short_sums(simulation: &Simulation) -> bool {
+    let (view, views) = (simulation.view(), &simulation.watcher.views);
+    let (Some(service), Some(views), Some(stored)) =
+        (view.blueprint.counting(), views, stored_views(simulation))
+    else {
+        return false;
+    };
+    views.trail.acknowledged_sums().any(|(video, window, sum)| {
+        service.tables.sizes.window_ends(window) <= due(view) && stored(video, window).0 < sum.total.into()
+    })
+}
+
+/// The stored count of a video in a window, and what the trail knows of its views.
+fn stored_views(simulation: &Simulation) -> Option<impl Fn(KeyId, u32) -> (u64, Followed)> {
+    let (view, trail) = (simulation.view(), &simulation.watcher.views.as_ref()?.trail);
     let rows = counting_rows(view);
-    recorded.views.shortfall(due(view), views_in(view, service, |key| rows(key).0)).1
+    let stored = views_in(view, view.blueprint.counting()?, move |key| rows(key).0);
+    Some(move |video, window| {
+        let Sum { uncounted, distinct, .. } = trail.sum(video, window);
+        (stored(video, window), Followed { uncounted, distinct })
+    })
 }
 
 /// An uncounted view is overdue if its window ended before this time.
@@ -132,11 +161,14 @@ fn archive(view: ClusterView<'_>) -> Option<&dyn ViewArchive> {
     view.node(view.blueprint.counting()?.nodes.object_store).archive()
 }
 
+/// The part whose sums are audited.
+pub(super) fn store_of_sums(blueprint: &Blueprint) -> Option<usize> {
+    blueprint.audited().map_or(blueprint.ring_part.or(blueprint.database), |audited| audited.store)
+}
+
 /// Reads the value and the size of a row in the service's store: at the primary, or merged over a ring's replicas.
 pub(super) fn counting_rows(view: ClusterView<'_>) -> impl Fn(KeyId) -> (u64, u32) + '_ {
-    let Blueprint { ring_part, database, .. } = view.blueprint;
-    let store = view.blueprint.audited().map_or(ring_part.or(*database), |audited| audited.store);
-    let rows = store.and_then(|part| view.part(part).rows());
+    let rows = store_of_sums(view.blueprint).and_then(|part| view.part(part).rows());
     move |key| {
         let StoredRow { cell, is_counter } = rows.as_ref().and_then(|row| row(key)).unwrap_or_default();
         let value = cell.content.value;

@@ -8,24 +8,24 @@
 //! So they are read in a copy of the run whose faults are lifted and whose traffic is stopped. The copy runs only until the cluster
 //! is healthy, usually for some milliseconds. It does not have to work off a backlog, or to wait for the next batch job.
 //!
-//! Simplified: views are compared by their number for each video and window, not one by one. A view that is counted twice, or counted
-//! without an acknowledgement, hides a lost view of the same video and window.
+//! The copy's [trail](faultline_ledger::views) says which views the workers hold, so that a duplicate cannot stand in for a lost view.
 
+use super::counted_events::Views;
 use super::log_backlog::progress_of;
 use super::simulation::Simulation;
 use super::view_counts::{counting_rows, views_in};
 use crate::building::blueprint::stands_by;
 use crate::building::view::ClusterView;
 use crate::role::Role;
-use faultline_check::views::ViewLedger;
 use faultline_engine::{FaultId, NodeId, SimDuration, SimTime};
 use faultline_event_log::broker::{Broker, BrokerRole};
+use faultline_ledger::views::Lost;
 use faultline_scenario::kind::Kind;
-use faultline_service::settings::ServiceSettings;
+use faultline_service::settings::{Delivery, ServiceSettings};
 use faultline_service::view::View;
 use faultline_service::worker::Worker;
 use faultline_service::worker::progress::{Progress, UnstoredRow};
-use faultline_workload::operation::KeyId;
+use faultline_workload::operation::{KeyId, Request};
 use faultline_workload::tally::Tally;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -39,21 +39,27 @@ const CONFIRM_UNHEALTHY: SimDuration = SimDuration::from_ms(60_000);
 /// After this time without a result the question is undecided.
 const SETTLING_MAX: SimDuration = SimDuration::from_ms(120_000);
 
+/// A number for each video and window.
+type BySum = BTreeMap<(KeyId, u32), u64>;
+
 /// Acknowledged views that nothing holds.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct LostViews {
     pub all: u64,
     /// Those of them that are overdue.
     pub overdue: u64,
+    /// Further ones that may be lost.
+    pub maybe: u64,
+    /// Whether workers have yet to add views to sums that seem to have them already.
+    pub may_repeat: bool,
 }
 
 /// Counts the lost views in a copy of a run, and returns the time for which the copy ran. The count is `None` if the holders stayed
 /// unknown. Views of windows that ended before `due` are overdue.
 pub(crate) fn lost_views(simulation: &Simulation, due: SimTime) -> (Option<LostViews>, SimDuration) {
-    let Some(acknowledged) = simulation.recorder().service.as_ref().map(|service| &service.views) else {
-        return (None, SimDuration::ZERO);
-    };
     let mut copy = simulation.clone();
+    let Some(views) = &mut copy.watcher.views else { return (None, SimDuration::ZERO) };
+    views.trail.close();
     copy.tap = None;
     copy.record_sends(false);
     let faults: Vec<FaultId> = copy.world().active_faults().iter().map(|fault| fault.id).collect();
@@ -69,16 +75,16 @@ pub(crate) fn lost_views(simulation: &Simulation, due: SimTime) -> (Option<LostV
     while elapsed < SETTLING_MAX {
         elapsed = elapsed + SimDuration(elapsed.0 / 2).clamp(STEP_MIN, STEP_MAX);
         copy.run_until(began + elapsed);
-        let Some(lost) = unheld_views(&copy, acknowledged, due) else { continue };
+        let Some(lost) = unheld_views(&copy, due) else { continue };
         let is_healthy = is_healthy(copy.view());
         // What the copy loses later, as to retention, is not lost yet in the run itself.
         let earlier = latest
             .map(|(found, _)| found)
-            .filter(|(found, was_healthy)| *was_healthy && found.all <= lost.all);
+            .filter(|(found, was_healthy)| *was_healthy && found.all + found.maybe <= lost.all + lost.maybe);
         let (lost, is_healthy) = earlier.unwrap_or((lost, is_healthy));
         let since = latest.filter(|(found, _)| *found == (lost, is_healthy)).map_or(elapsed, |(_, at)| at);
         latest = Some(((lost, is_healthy), since));
-        let confirmation = match (is_healthy, lost.all) {
+        let confirmation = match (is_healthy, lost.all + lost.maybe) {
             (true, 0) => SimDuration::ZERO,
             (true, _) => CONFIRM_HEALTHY,
             (false, _) => CONFIRM_UNHEALTHY,
@@ -91,7 +97,7 @@ pub(crate) fn lost_views(simulation: &Simulation, due: SimTime) -> (Option<LostV
 }
 
 /// The acknowledged views that nothing holds now. `None` if that depends on a holder whose state is unknown.
-fn unheld_views(simulation: &Simulation, acknowledged: &ViewLedger, due: SimTime) -> Option<LostViews> {
+fn unheld_views(simulation: &Simulation, due: SimTime) -> Option<LostViews> {
     let view = simulation.view();
     let service = view.blueprint.counting()?;
     let mut is_known = service.nodes.collectors.iter().all(|node| match view.world.process(*node) {
@@ -99,14 +105,24 @@ fn unheld_views(simulation: &Simulation, acknowledged: &ViewLedger, due: SimTime
         _ => true,
     }) && are_other_stages_empty(view);
     let mut in_workers: BTreeMap<KeyId, UnstoredRow> = BTreeMap::new();
-    let mut in_log: BTreeMap<(KeyId, u32), u64> = BTreeMap::new();
-    let mut hold = |event: View| {
-        let cell = (event.video, service.tables.sizes.window_of(event.at));
-        *in_log.entry(cell).or_default() += u64::from(!event.is_malformed);
+    let mut in_log = BySum::new();
+    let views = simulation.watcher.views.as_ref()?;
+    let mut trail = views.trail.clone();
+    let mut hold = |request: Request| {
+        let View { id, video, at, is_malformed, .. } = service.view_of(&request, 0);
+        if !is_malformed {
+            let event = views.event(id, video, at);
+            trail.expect(event);
+            *in_log.entry((video, event.window)).or_default() += 1;
+        }
     };
+    let mut to_replay = BySum::new();
     for partition in 0..service.log.partitions {
         let Some(Progress { next, rows, .. }) = progress_of_owner(view, service, partition) else {
             is_known = false;
+            for event in views.trail.unsaved(partition).filter(|_| brokers(view).next().is_some()) {
+                *to_replay.entry((event.key, event.window)).or_default() += 1;
+            }
             continue;
         };
         in_workers.extend(rows.into_iter().map(|row| (row.key, row)));
@@ -120,14 +136,44 @@ fn unheld_views(simulation: &Simulation, acknowledged: &ViewLedger, due: SimTime
             Some(row) if trusts_doubtful || !row.is_in_doubt => row.applied_to(Tally(stored(key).0)).0,
             _ => stored(key).0,
         };
+        let adds = service.processing.delivery != Delivery::EffectivelyOnce;
+        // An addition that is still to come does not bring back what the store has dropped.
+        let dropped = dropped_by_store(views, service, |key| if adds { stored(key).0 } else { value(key) });
         let counted = views_in(view, service, value);
-        let (all, overdue) = acknowledged.shortfall(due, |video, window| {
-            counted(video, window) + in_log.get(&(video, window)).copied().unwrap_or(0)
-        });
-        LostViews { all, overdue }
+        let mut lost = LostViews::default();
+        for (video, window, sum) in trail.acknowledged_sums() {
+            let of = |numbers: &BySum| numbers.get(&(video, window)).copied().unwrap_or(0);
+            let Lost { at_least, at_most } =
+                sum.lost(counted(video, window) + of(&in_log), of(&dropped), adds);
+            lost.may_repeat |= !trusts_doubtful
+                && service.processing.delivery == Delivery::AtLeastOnce
+                && counted(video, window) + of(&in_log) + of(&to_replay) > sum.distinct.into();
+            lost.all += at_least;
+            lost.maybe += at_most - at_least;
+            lost.overdue += if service.tables.sizes.window_ends(window) <= due { at_least } else { 0 };
+        }
+        lost
     };
     let at_most = unheld(false);
-    (at_most.all == 0 || is_known && unheld(true) == at_most).then_some(at_most)
+    let losses = LostViews { may_repeat: false, ..at_most };
+    (losses == LostViews::default() || is_known && unheld(true) == losses).then_some(at_most)
+}
+
+/// What the store has acknowledged and dropped, if its rows have these values.
+fn dropped_by_store(views: &Views, service: &ServiceSettings, value: impl Fn(KeyId) -> u64) -> BySum {
+    let (tables, mut dropped) = (&service.tables, BySum::new());
+    let count = |key: KeyId| match Tally(value(key)) {
+        tally if tally.is_archived() => u64::MAX,
+        tally => tally.count(),
+    };
+    for (key, count) in views.rows.dropped(count).filter(|_| views.is_store_disturbed) {
+        let sum = match tables.is_raw(key) {
+            true => tables.of_raw(key),
+            false => (tables.of_count(key).0, tables.of_count(key).1),
+        };
+        *dropped.entry(sum).or_default() += count;
+    }
+    dropped
 }
 
 /// Whether no events wait before the aggregator's own log or queue, and no sums behind it.
@@ -143,12 +189,12 @@ fn are_other_stages_empty(view: ClusterView<'_>) -> bool {
 }
 
 /// The messages in the aggregator's queue that no worker has counted.
-fn queued<'a>(view: ClusterView<'a>, service: &ServiceSettings) -> impl Iterator<Item = View> + 'a {
+fn queued<'a>(view: ClusterView<'a>, service: &ServiceSettings) -> impl Iterator<Item = Request> + 'a {
     let workers = service.nodes.workers.iter().filter_map(|node| view.world.process(*node).as_worker());
     let counted: BTreeSet<u64> = workers.flat_map(Worker::counted_messages).collect();
     let messages =
         view.world.process(service.log.brokers[0]).as_queue().into_iter().flat_map(|queue| queue.messages());
-    messages.filter(move |(number, _)| !counted.contains(number)).map(|(_, event)| View::of(event))
+    messages.filter(move |(number, _)| !counted.contains(number)).map(|(_, event)| *event)
 }
 
 /// `None` unless exactly one worker has the partition, and has loaded its checkpoint.
@@ -165,7 +211,7 @@ fn brokers(view: ClusterView<'_>) -> impl Iterator<Item = &Broker> {
 }
 
 /// The views of a partition from an offset on, as its leader has them. Without a leader, the most advanced replica counts.
-fn logged_from(view: ClusterView<'_>, partition: u16, offset: u64) -> impl Iterator<Item = View> {
+fn logged_from(view: ClusterView<'_>, partition: u16, offset: u64) -> impl Iterator<Item = Request> {
     let broker = brokers(view).max_by_key(|broker| {
         (broker.role(partition) == BrokerRole::Leader, broker.term(partition), broker.end_offset(partition))
     });
@@ -175,7 +221,7 @@ fn logged_from(view: ClusterView<'_>, partition: u16, offset: u64) -> impl Itera
     });
     entries.flat_map(move |entry| {
         let counted = offset.saturating_sub(entry.stored.base) as usize;
-        entry.stored.batch.events.iter().skip(counted).map(|event| View::of(&event))
+        entry.stored.batch.events.iter().skip(counted)
     })
 }
 

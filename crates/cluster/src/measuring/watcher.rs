@@ -1,6 +1,7 @@
 //! Routes the outputs of nodes: operations go to the recorder, and [`Notable`] events to a queue for the narrator.
 
 use super::client_answers::ClientAnswers;
+use super::counted_events::Views;
 use super::incidents::IncidentWatch;
 use super::trouble::RootCause;
 use super::user_figures::UserTally;
@@ -9,6 +10,7 @@ use crate::building::blueprint::Blueprint;
 use crate::message::Output;
 use faultline_check::dependencies;
 use faultline_check::violation::{Broken, Violation};
+use faultline_engine::custody::Report;
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_front::message::FrontEvent;
 use faultline_ledger::loss::{Loss, LossCause};
@@ -23,7 +25,7 @@ use faultline_service::message::ServiceEvent;
 use faultline_sql::event::SqlEvent;
 use faultline_workload::client_event::{ClientEvent, Completed};
 use faultline_workload::operation::{Cause, DERIVED, KeyId, Number, OperationId, OperationKind};
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::VecDeque;
 use std::rc::Rc;
 
 /// Things worth telling that wait to be told, at most; beyond, the oldest go untold.
@@ -206,8 +208,10 @@ pub(crate) struct Watcher {
     pub answers: ClientAnswers,
     /// None with a counting service, whose views have a checker of their own.
     pub writes: Option<Box<Writes>>,
-    /// The events of users that are under way, if their sums are audited.
-    pub(super) open_events: BTreeSet<OperationId>,
+    /// None unless workers add events up.
+    pub views: Option<Box<Views>>,
+    /// The reports of the event that is being observed.
+    pub(super) reports: Vec<(NodeId, Report)>,
     /// Reads that returned a value which workers had made. No client has written it, so no history explains it.
     pub derived_reads: u64,
     /// By kind of finding: when evidence of one was last kept, how many there are, and how many are told.
@@ -223,13 +227,14 @@ impl Watcher {
             users: if users > 1 { vec![UserTally::new(); users] } else { Vec::new() },
             answers: ClientAnswers::default(),
             failed_at: vec![None; blueprint.design.parts.len()],
+            views: Views::new(&blueprint).map(Box::new),
             blueprint,
             recorder,
             incidents: IncidentWatch::default(),
             convicted: Vec::new(),
             notable: VecDeque::new(),
             writes: writes.map(Box::new),
-            open_events: BTreeSet::new(),
+            reports: Vec::new(),
             derived_reads: 0,
             last_kept: [None; Findings::KINDS],
             found: [0; Findings::KINDS],
@@ -271,11 +276,11 @@ impl Watcher {
             }
             Output::Front(FrontEvent::Taken { key, content }) => self.recorder.taken(key, content),
             Output::Front(FrontEvent::Logged { key, .. }) if self.blueprint.records.is_counted(key) => {}
-            Output::Front(FrontEvent::Offered { channel, key, at }) => {
-                self.events_at(channel).into_iter().for_each(|events| events.asked(key, at));
+            Output::Front(FrontEvent::Offered { channel, id, key, at }) => {
+                self.hear_of_event(channel, (OperationId(id), key, at), None);
             }
-            Output::Front(FrontEvent::Published { channel, key, at, outcome }) => {
-                self.events_at(channel).into_iter().for_each(|events| events.concluded(key, at, outcome));
+            Output::Front(FrontEvent::Published { channel, id, key, at, outcome }) => {
+                self.hear_of_event(channel, (OperationId(id), key, at), Some(outcome));
             }
             Output::Client(ClientEvent::Offered { id, key }) => self.user_offers(id, key, now),
             Output::Front(FrontEvent::Logged { key, content }) => self.recorder.logged(key, content),
@@ -396,7 +401,7 @@ impl Watcher {
 
     #[inline]
     fn note_request(&mut self, now: SimTime, client: NodeId, done: &Completed) {
-        self.answers.record(client, done.outcome.is_failure(), now);
+        self.answers.record(client, done.outcome.is_failure());
         if !self.users.is_empty() && done.probe.is_none() {
             let part = self.part_of(client);
             self.users[part].record(done, now);
@@ -413,6 +418,9 @@ impl Watcher {
         let lost = (is_ok && done.kind.is_write()).then(|| self.acknowledge(&done, now)).flatten();
         if let Some(writes) = self.writes.as_mut().filter(|_| is_ok && !done.kind.is_write()) {
             writes.ledger.answer_read(done.id.0, now);
+        }
+        if self.blueprint.service.is_some() && done.kind.is_write() {
+            self.view_ended(&done);
         }
         let records = &self.blueprint.records;
         if records.is_counted(done.key) {

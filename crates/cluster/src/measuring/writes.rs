@@ -2,6 +2,7 @@
 
 use super::watcher::{Notable, Watcher};
 use crate::building::blueprint::Blueprint;
+use crate::building::view::ClusterView;
 use crate::message::Message;
 use crate::role::Role;
 use faultline_check::ledger::Lost;
@@ -40,7 +41,8 @@ pub(super) struct Promotion {
 #[derive(Clone)]
 pub(crate) struct Writes {
     pub ledger: WriteLedger,
-    reports: Vec<(NodeId, Report)>,
+    /// The ledger has nothing to follow.
+    is_idle: bool,
     pub(super) promotions: Vec<Promotion>,
     /// The shards, by part, that have lost writes since their last promotion.
     bereaved: Vec<(usize, Option<u16>)>,
@@ -57,8 +59,8 @@ impl Writes {
     pub fn new(plan: Plan) -> Writes {
         let copies = plan.copies.len();
         Writes {
+            is_idle: !plan.has_destinations(),
             ledger: WriteLedger::new(plan),
-            reports: Vec::new(),
             promotions: Vec::new(),
             bereaved: Vec::new(),
             told: Default::default(),
@@ -102,19 +104,23 @@ impl Watcher {
     /// Lets the ledger see what the latest event, fault or control has done.
     #[inline]
     pub(super) fn follow_writes(&mut self, world: &mut World<Role>, held_back: &[(NodeId, Message)]) {
-        if self.writes.as_ref().is_some_and(|writes| world.has_reports() || writes.ledger.is_due(world.now()))
+        if world.has_reports() || self.writes.as_ref().is_some_and(|writes| writes.ledger.is_due(world.now()))
         {
             self.observe_reports(world, held_back);
         }
     }
 
     fn observe_reports(&mut self, world: &mut World<Role>, held_back: &[(NodeId, Message)]) {
-        let Some(writes) = &mut self.writes else { return };
-        world.take_reports(&mut writes.reports);
-        writes.ledger.observe(&writes.reports, Observed { world, held_back });
+        self.reports.clear();
+        world.take_reports(&mut self.reports);
+        if let Some(views) = &mut self.views {
+            views.observe(&self.reports, ClusterView { world, blueprint: &self.blueprint });
+        }
+        let Some(writes) = self.writes.as_mut().filter(|writes| !writes.is_idle) else { return };
+        writes.ledger.observe(&self.reports, Observed { world, held_back });
         writes.record_ages();
         // Versions of different stores cannot be compared, so the reads of such rows are judged by when a source stored them.
-        for (node, report) in writes.reports.drain(..).filter(|_| self.blueprint.records.has_replicated()) {
+        for (node, report) in self.reports.drain(..).filter(|_| self.blueprint.records.has_replicated()) {
             if let Report::Stored { write: Write { key, id, .. }, .. } = report
                 && id & DERIVED == 0
                 && !self.blueprint.records.is_counted(key)
@@ -132,7 +138,7 @@ impl Watcher {
     /// Takes in an acknowledged write. Says so if it is lost already; the caller tells that.
     #[inline]
     pub(super) fn acknowledge(&mut self, done: &Completed, now: SimTime) -> Option<LostAtOnce> {
-        let writes = self.writes.as_mut()?;
+        let writes = self.writes.as_mut().filter(|writes| !writes.is_idle)?;
         let effect = match done.kind {
             OperationKind::Delete => Effect::Delete,
             kind if kind.counts() => Effect::Add,

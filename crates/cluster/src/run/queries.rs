@@ -137,6 +137,12 @@ impl ClusterRun {
         Some(self.view().part(self.blueprint().ring_part?).ring_view()?.ring())
     }
 
+    /// The newest membership that any node of the main ring knows, with the change that is under way.
+    #[doc(hidden)]
+    pub fn ring_view(&self) -> Option<&faultline_ring::view::View> {
+        self.view().part(self.blueprint().ring_part?).ring_view()
+    }
+
     /// An estimate of the memory that a clone does not share with the original: mostly the gossip state of ring nodes.
     pub fn unshared_bytes(&self) -> usize {
         self.view().nodes().map(|(_, node)| node.unshared_bytes()).sum()
@@ -263,7 +269,7 @@ impl ClusterRun {
 
     /// Compares the stored counts with the accepted views. `None` without a counting service.
     pub fn compared_views(&self) -> Option<Compared> {
-        view_counts::compared_views(self.view(), self.recorder())
+        view_counts::compared_views(&self.simulation)
     }
 
     /// What the database of the counting service stores.
@@ -337,6 +343,11 @@ impl ClusterRun {
         self.bill().split(now)
     }
 
+    /// What faults and spikes have added to the cost of the run so far, in USD. The other costs are those of the stated load.
+    pub fn usd_added_by_faults(&self, now: SimTime) -> f64 {
+        self.bill().added_by_faults(now)
+    }
+
     /// The processes of each role, and how many of them a vendor runs.
     pub fn parts(&self) -> Vec<Part> {
         self.bill().parts()
@@ -389,9 +400,14 @@ impl ClusterRun {
         Some([tally.whole_run(), tally.recent(self.world().now())])
     }
 
-    /// The requests of a client that have ended in about the last second, and those of them that failed.
+    /// The number of closed buckets that figures of the present cover: those of about a second.
+    pub fn recent_buckets(&self) -> usize {
+        (SimDuration::from_ms(1_000).0 / self.bucket().0).max(1) as usize
+    }
+
+    /// The requests of a client that have ended in the [recent buckets](Self::recent_buckets), and those of them that failed.
     pub fn recent_requests(&self, client: NodeId) -> (u32, u32) {
-        self.simulation.watcher.answers.recent(client, self.world().now())
+        self.simulation.watcher.answers.recent(client)
     }
 
     /// All causes of waiting and failure so far, in the order in which they were first seen.

@@ -69,16 +69,26 @@ impl ClusterRun {
             .is_some_and(|counting| counting.tables.sizes.window_ends(0) <= view_counts::due(self.view()))
     }
 
+    /// Whether a sum that is due lacks something which workers have counted.
+    #[doc(hidden)]
+    pub fn has_short_sums(&self) -> bool {
+        view_counts::has_short_sums(&self.simulation)
+    }
+
     /// Divides the uncounted views into lost and waiting ones, and returns the time for which a copy had to run.
     fn explain_views(&self, compared: Compared) -> (ViewOutcome, SimDuration) {
         let (lost, took) = lost_views(&self.simulation, view_counts::due(self.view()));
-        let overdue = view_counts::overdue_or_dead(self.view(), self.recorder());
+        let overdue = view_counts::overdue_or_dead(&self.simulation);
+        let (maybe_lost, may_repeat) = lost.map_or((0, false), |lost| (lost.maybe, lost.may_repeat));
+        let lost = lost.filter(|lost| lost.all > 0 || lost.maybe == 0);
         let waiting = lost.map_or(0, |lost| overdue.saturating_sub(lost.overdue));
         let outcome = ViewOutcome {
             lost: lost.map_or(0, |lost| lost.all),
+            maybe_lost,
             waiting,
             obstacle: (waiting > 0).then(|| self.diagnosis().obstacle_to_views()),
             counted_twice: compared.excess,
+            may_repeat,
             is_undecided: lost.is_none(),
         };
         (outcome, took)

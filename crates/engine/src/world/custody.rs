@@ -11,6 +11,12 @@ use crate::time::SimTime;
 impl<P: Process> World<P> {
     /// Collects the nodes' reports from now on.
     pub fn collect_reports(&mut self) {
+        (self.kernel.collects_reports, self.kernel.follows_writes) = (true, true);
+    }
+
+    /// The same for an observer that follows only sums. Roles leave out the reports that take work to make.
+    #[doc(hidden)]
+    pub fn collect_cheap_reports(&mut self) {
         self.kernel.collects_reports = true;
     }
 

@@ -7,8 +7,9 @@
 use super::Application;
 use super::program::SECOND_CALL;
 use crate::message::{FrontEvent, FrontHost};
+use faultline_describe::status::Lease;
 use faultline_engine::process::LOCAL_EPOCH_NS;
-use faultline_engine::{Context, SimDuration};
+use faultline_engine::{Context, SimDuration, SimTime};
 use faultline_workload::operation::{
     Cause, Number, Operand, OperationId, OperationKind, Outcome, Request, Response, Versioned,
 };
@@ -29,13 +30,14 @@ pub(super) struct Leases {
 }
 
 impl Leases {
-    /// The low bits of a version count the transactions of its shard.
     pub fn token_of(&self, lock: usize) -> u64 {
-        self.taken
-            .iter()
-            .find(|(own, _)| *own == lock)
-            .map_or(0, |(_, write)| u64::from(write.version as u32))
+        self.taken.iter().find(|(own, _)| *own == lock).map_or(0, |(_, write)| token(write))
     }
+}
+
+/// The low bits of a version count the transactions of its shard.
+fn token(write: &Versioned) -> u64 {
+    u64::from(write.version as u32)
 }
 
 fn wall_clock_ms<P: FrontHost>(ctx: &Context<P>) -> i64 {
@@ -43,6 +45,12 @@ fn wall_clock_ms<P: FrontHost>(ctx: &Context<P>) -> i64 {
 }
 
 impl Application {
+    pub(crate) fn first_lease(&self, now: SimTime) -> Option<Lease> {
+        let taken = self.executions.values().flat_map(|execution| &execution.leases.taken);
+        let (_, write) = taken.min_by_key(|(_, write)| write.number)?;
+        Some(Lease { token: token(write), is_over: now.0 as i64 / 1_000_000 > i64::from(write.number?) })
+    }
+
     pub(super) fn look_at_lock<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
         let execution = self.execution(id);
         let operation = execution.operation();

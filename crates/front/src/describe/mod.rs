@@ -17,6 +17,7 @@ use faultline_describe::Describe;
 use faultline_describe::activity::Activity;
 use faultline_describe::fact::{Count, Fact};
 use faultline_describe::faults::{Fault, Faults};
+use faultline_describe::status::Lease;
 use faultline_describe::status::{
     Belief, Gauges, Need, Obstacle, Pool, Profile, Time, Usage, Work, WorkKind,
 };
@@ -61,6 +62,10 @@ impl Describe for Balancer {
 }
 
 impl Describe for Application {
+    fn lease(&self, now: SimTime) -> Option<Lease> {
+        self.first_lease(now)
+    }
+
     fn activity(&self, _time: Time) -> Option<Activity> {
         match (self.queued(), self.waiting()) {
             _ if self.is_breaker_open() => Some(Activity::BreakerOpen),

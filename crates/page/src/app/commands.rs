@@ -1,6 +1,7 @@
 //! What people do: transport, faults, inspecting, sharing.
 
 use super::{App, Clip, Message, NodeAddress, Page, Popup};
+use crate::board::Boards;
 use crate::clipboard;
 use crate::dialog::Anchor;
 use crate::playground::Question;
@@ -102,6 +103,11 @@ impl App {
         self.popup = None;
         self.is_drawing = false;
         self.forget_refusal();
+        // A drawing does not show zones, so the lanes take its place, unless somebody is at work on it.
+        let is_at_work = self.shows_palette || self.boards.sought.is_some() || self.running.has_draft();
+        if fault.names_places() && !is_at_work && !self.is_interviewed && self.challenge.is_none() {
+            self.boards = Boards::one(None, None);
+        }
         self.tell(ToWorker::Act(Command::Begin { fault, for_ms }));
         show_pictures();
         true

@@ -1,7 +1,7 @@
 //! The page of a run: four questions, the pictures, the rail beside them, and time.
 
 use super::{App, Message};
-use crate::board::BoardEditors;
+use crate::board::{BoardEditors, Boards};
 use crate::challenge::ChallengePanel;
 use crate::faults::{FaultList, Palette};
 use crate::icon::icon;
@@ -24,7 +24,7 @@ impl App {
             <>
                 { draw(Questions {
                     layout: run.layout.clone(), hues: run.hues.clone(), figures: run.clusters.iter().map(|cluster| cluster.figures.clone()).collect(),
-                    before_change: self.before_change.0.clone(), chosen, is_open, shown: self.shown, is_outdated: self.running.has_draft() && !self.running.rest_runs, send: self.send.clone(),
+                    before_change: self.before_change.0.clone(), is_over: run.moment.is_finished, chosen, is_open, shown: self.shown, is_outdated: self.running.has_draft() && !self.running.rest_runs, send: self.send.clone(),
                 }) }
                 { self.stage(run) }
                 if self.is_presented {
@@ -69,7 +69,8 @@ impl App {
                 // In a list of their own: one more cluster must not make the boards' editor anew.
                 <div class="pictures">{ for (0..run.clusters.len()).map(|index| self.cluster(run, index)) }</div>
                 { draw(Tools {
-                    shows_palette: self.shows_palette, shows_settings: self.boards.sought.is_some(), changed: self.changed, offers_by_hand: run.clusters.len() < 4,
+                    shows_palette: self.shows_palette, shows_settings: self.boards.sought.is_some(), changed: self.changed, drawing: Some(Boards::open(&run.layout, self.shown, None)).filter(|boards| shows_lanes && boards.are_beside),
+                    shown: self.shown, offers_by_hand: run.clusters.len() < 4,
                     is_own: matches!(Route::current(), Route::Build | Route::Link(_)), can_undo: self.history.can_undo, can_redo: self.history.can_redo, send: self.send.clone(),
                 }) }
                 if self.is_drawing {

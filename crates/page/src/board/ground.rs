@@ -5,8 +5,9 @@ use super::hand::Held;
 use super::state::Editor;
 use crate::instance;
 use crate::keys::is_within;
-use crate::picture::{Plan, point_in};
+use crate::picture::point_in;
 use faultline_board::layout::Pair;
+use faultline_picture::Cards;
 use faultline_session::frame::Layout;
 use gloo::events::EventListener;
 use wasm_bindgen::JsCast;
@@ -29,7 +30,7 @@ pub struct Ground {
     pub words: Element,
     /// Of the picture, in its own pixels.
     pub size: Pair,
-    pub plan: Plan,
+    pub plan: Cards,
     _on_press: [EventListener; 2],
 }
 
@@ -61,7 +62,7 @@ impl Ground {
             layer,
             words,
             size: (0.0, 0.0),
-            plan: Plan::default(),
+            plan: Cards::default(),
             _on_press: on_press,
         })
     }
@@ -93,7 +94,7 @@ impl Editor {
                 .clusters
                 .get(usize::from(ground.cluster))
                 .filter(|_| ground.size.0.min(ground.size.1) > 0.0);
-            ground.plan = cluster.map(|cluster| Plan::new(cluster, ground.size)).unwrap_or_default();
+            ground.plan = cluster.map(|cluster| Cards::of_board(cluster, ground.size)).unwrap_or_default();
         }
     }
 

@@ -7,15 +7,16 @@ use super::in_place::{InPlace, Typing};
 use super::selection::Selected;
 use super::state::Editor;
 use super::{BoardEditor, Order};
-use crate::picture::{TITLE, Wire, describe, is_open};
+use crate::picture::Curve;
 use faultline_board::layout::{Pair, Placed};
 use faultline_board::{Drawing, NAME_CHARS_MAX};
+use faultline_picture::{CARD_HEIGHT, Label, Wire, describe_part};
 use faultline_session::frame::{ClusterLayout, PartLayout};
 use faultline_texts::text;
 use yew::prelude::*;
 
 /// The box that stands for a part of the palette while it is dragged.
-const NEW: Pair = (144.0, 72.0);
+const NEW: Pair = (124.0, 59.0);
 
 pub fn grip_id(cluster: u8, key: &str) -> String {
     format!("part-{cluster}-{key}")
@@ -47,10 +48,10 @@ impl<'l> Layer<'l> {
 
     pub fn view(&self) -> Html {
         let Some(cluster) = self.editor.cluster(self.props) else { return Html::default() };
-        let plan = &self.ground.plan;
+        let (plan, boxes) = (&self.ground.plan, self.ground.plan.boxes());
         // Whatever comes and goes stands apart from the grips, and they keep their order, though the run has parts in another
         // one than the drawing: an element that is made anew or moved loses the focus, and the pointer that holds it.
-        let mut parts: Vec<_> = cluster.parts.iter().zip(&plan.boxes).collect();
+        let mut parts: Vec<_> = cluster.parts.iter().zip(&boxes).collect();
         parts.sort_by(|(one, _), (other, _)| one.key.cmp(&other.key));
         let ((width, height), notes) = (self.ground.size, self.drawing.notes());
         let field = self.typing().and_then(|typing| match typing {
@@ -65,7 +66,7 @@ impl<'l> Layer<'l> {
             <div class={classes!("board-layer", is_marked.then_some("touched"))}>
                 if width > 0.0 && height > 0.0 {
                     <svg width={width.to_string()} height={height.to_string()} role="group" aria-label={text!("board.parts")}>
-                        <g aria-hidden="true">{ for cluster.wires.iter().zip(&plan.wires).map(|(ends, wire)| self.wire(cluster, *ends, wire)) }</g>
+                        <g aria-hidden="true">{ for (0..cluster.wires.len()).zip(&plan.wires).map(|(number, wire)| self.wire(cluster, number, wire)) }</g>
                         <g>{ for parts.iter().map(|(part, place)| self.grip(part, place)) }</g>
                         <g>{ for notes.iter().enumerate().map(|note| self.note(note)) }</g>
                         <g class="board-hand">{ for self.hand().map(|hand| self.held(hand, &parts)) }</g>
@@ -104,14 +105,19 @@ impl<'l> Layer<'l> {
     }
 
     /// A wire can be pressed. The keyboard reaches it in the panel of the part that calls.
-    fn wire(&self, cluster: &ClusterLayout, (from, to): (u8, u8), wire: &Wire) -> Html {
+    fn wire(&self, cluster: &ClusterLayout, number: usize, wire: &Wire) -> Html {
+        let (from, to) = cluster.wires[number];
         let key = |part: u8| cluster.parts[usize::from(part)].key.clone();
         let selected = Selected::Wire(key(from), key(to));
         let class = classes!(
             "board-wire-hold",
             (self.is_touched && self.editor.selected == selected).then_some("selected")
         );
-        html! { <path {class} d={wire.curve.path()} onclick={self.act.reform(move |_| Act::Select(selected.clone()))} /> }
+        html! {
+            <path {class} d={Curve::through(wire.path.iter().copied()).path()} onclick={self.act.reform(move |_| Act::Select(selected.clone()))}>
+                <title>{ Vec::from_iter(Label::words(cluster, number)).join(", ") }</title>
+            </path>
+        }
     }
 
     /// A part can be pressed, dragged, and changed by keys.
@@ -139,14 +145,14 @@ impl<'l> Layer<'l> {
         let onkeydown = self.hears(part, |key, event| Act::Key(Some(Held::Part(key)), event));
         let has_count = part.kind == "users" || self.drawing.count(&part.key).is_some();
         // Within an open part, its nodes can be pressed: it is held by its title.
-        let height = if is_open(part) { TITLE } else { place.size.1 };
+        let height = if part.is_open && !part.nodes.is_empty() { CARD_HEIGHT } else { place.size.1 };
         html! {
             <g key={part.key.clone()} class={classes!("grip", is_selected.then_some("selected"), is_blamed.then_some("blamed"))}
                 transform={format!("translate({:.1},{:.1})", place.at.0, place.at.1)}>
                 { outline("outline", Placed { at: (0.0, 0.0), size: (place.size.0 + 8.0, place.size.1 + 8.0) }) }
                 <rect id={grip_id(self.props.cluster, &part.key)} class="hold" x={(-half_width).to_string()} y={(-half_height).to_string()}
-                    width={place.size.0.to_string()} height={height.to_string()} rx="12"
-                    tabindex="0" role="button" aria-pressed={is_selected.to_string()} aria-label={describe(part, &self.props.parts)}
+                    width={place.size.0.to_string()} height={height.to_string()} rx="8"
+                    tabindex="0" role="button" aria-pressed={is_selected.to_string()} aria-label={describe_part(part, &self.props.parts)}
                     {onclick} {ondblclick} {oncontextmenu} {onpointerdown} {onkeydown} />
                 if has_count {
                     { self.sign(part, "M-3.5 0H3.5", -1, (-half_width + 16.0, half_height + 4.0)) }
@@ -236,6 +242,6 @@ impl<'l> Layer<'l> {
 
 fn outline(class: &'static str, Placed { at, size }: Placed) -> Html {
     html! {
-        <rect {class} x={(at.0 - size.0 / 2.0).to_string()} y={(at.1 - size.1 / 2.0).to_string()} width={size.0.to_string()} height={size.1.to_string()} rx="14" />
+        <rect {class} x={(at.0 - size.0 / 2.0).to_string()} y={(at.1 - size.1 / 2.0).to_string()} width={size.0.to_string()} height={size.1.to_string()} rx="11" />
     }
 }

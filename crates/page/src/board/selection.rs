@@ -89,7 +89,7 @@ impl Editor {
         let Some((cluster, ground)) = self.cluster(props).zip(self.ground(props.cluster)) else {
             return Vec::new();
         };
-        cluster.parts.iter().map(|part| part.key.clone()).zip(ground.plan.boxes.iter().copied()).collect()
+        cluster.parts.iter().map(|part| part.key.clone()).zip(ground.plan.boxes()).collect()
     }
 
     /// Selects the parts that an area touches, or all, beside those that are selected. The keys then act on them.

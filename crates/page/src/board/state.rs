@@ -253,7 +253,7 @@ impl Editor {
         });
         if let Some(added) = added {
             if let Some(why) = added.unwired {
-                self.said = Some(Said::refusal(props.cluster, &added.key, why));
+                self.refuse(props.cluster, &added.key, why);
                 self.before = None;
             }
             self.selected = Selected::part(added.key);
@@ -292,7 +292,7 @@ impl Editor {
                 self.apply(props, draft, what.to_string());
                 self.before.iter_mut().for_each(|before| before.expect(factor));
             }
-            Err(why) => self.said = Some(Said::refusal(props.cluster, "", why)),
+            Err(why) => self.refuse(props.cluster, "", why),
         }
     }
 
@@ -327,7 +327,7 @@ impl Editor {
     ) {
         let mut drawing = self.drawing(props);
         match change(&mut drawing) {
-            Err(why) => self.said = Some(Said::refusal(props.cluster, at, why)),
+            Err(why) => self.refuse(props.cluster, at, why),
             Ok(what) => {
                 let mut draft = (*self.design.draft).clone();
                 let place = format!("/clusters/{}/design", props.cluster);
@@ -350,6 +350,12 @@ impl Editor {
                 }
             }
         }
+    }
+
+    /// Says why a change was not made. What an earlier change did is no longer reported, because it would replace these words.
+    fn refuse(&mut self, cluster: u8, at: &str, why: String) {
+        (self.before, self.said_ends) = (None, None);
+        self.said = Some(Said::refusal(cluster, at, why));
     }
 
     /// Puts another scenario in the place of the one that is drawn.

@@ -14,6 +14,7 @@ use faultline_search::{Break, Finding};
 use faultline_session::question::Sight;
 use faultline_session::titles::Titles;
 use faultline_texts::text;
+use std::cmp::Reverse;
 use yew::prelude::*;
 
 pub fn progress(hunt: &Hunt) -> Html {
@@ -132,10 +133,10 @@ fn remedies(hunt: &Hunt, act: &Callback<Act>, send: &Callback<Message>) -> Html 
         let Some((weighed, unchanged)) = weighed.as_ref().zip(all[0].1.as_ref()) else {
             return html! { <li>{ icon("open") }<div><b>{ label.clone() }</b><p class="hint">{ text!("break.waits") }</p></div></li> };
         };
-        let mark = match (weighed.holds, weighed.holds_further) {
-            (true, true) => "ok",
-            (true, false) => "warning",
-            (false, _) => "bad",
+        let (mark, outcome) = match (weighed.holds, weighed.holds_further) {
+            (true, true) => ("ok", text!("break.holds")),
+            (true, false) => ("warning", text!("break.holds-here")),
+            (false, _) => ("bad", text!("break.breaks")),
         };
         let figures = weighed
             .figures(unchanged)
@@ -143,12 +144,11 @@ fn remedies(hunt: &Hunt, act: &Callback<Act>, send: &Callback<Message>) -> Html 
         html! {
             <li data-mark={mark}>
                 { icon(mark) }
-                <div>
-                    <b>{ label.clone() }</b>
+                <details>
+                    <summary><b>{ label.clone() }</b>{ " " }<span>{ outcome }</span></summary>
                     <p>{ hunt.titles.put_into(&weighed.verdict) }</p>
                     <dl>{ for figures }</dl>
-                    if number > 0 { <p class="hint sets">{ text!("break.sets") }{ " " }<code>{ weighed.change.clone() }</code></p> }
-                </div>
+                </details>
                 <div class="ways">
                     if number > 0 {
                         <button aria-label={text!("break.use-named", label)} onclick={act.reform(move |_| Act::Use(number))}>{ text!("break.use") }</button>
@@ -167,7 +167,12 @@ fn remedies(hunt: &Hunt, act: &Callback<Act>, send: &Callback<Message>) -> Html 
     let mut in_vain = Vec::new();
     if all.iter().all(|(_, weighed)| weighed.is_some()) {
         ranked.sort_by_key(|(number, (_, weighed))| {
-            (*number > 0, weighed.as_ref().map(|weighed| (!weighed.holds_further, !weighed.holds)))
+            // Of those that hold, the one that answers most is the best, and then the cheapest.
+            let rank = |weighed: &Weighed| {
+                let answered = weighed.answered_percent.unwrap_or(0.0).round() as u8;
+                (!weighed.holds_further, !weighed.holds, Reverse(answered), weighed.usd_per_month as u64)
+            };
+            (*number == 0, weighed.as_ref().map(rank))
         });
         let helps = |(number, (_, weighed)): &(usize, &(String, Option<Weighed>))| {
             *number == 0 || weighed.as_ref().is_some_and(|weighed| weighed.holds)

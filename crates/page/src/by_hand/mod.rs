@@ -5,8 +5,10 @@
 
 mod anomalies;
 mod logs;
+mod node_marks;
 mod panel;
 mod picture;
+mod room;
 mod tools;
 mod view;
 
@@ -20,7 +22,7 @@ use crate::view::View;
 use crate::worker_link::WorkerLink;
 use crate::{gallery, instance, route};
 use faultline_by_hand::edit;
-use faultline_by_hand::geometry::Geometry;
+use faultline_by_hand::fitting::Fitted;
 use faultline_by_hand::playback::{Place, Playback};
 use faultline_learn::figure::Figure;
 use faultline_learn::task::Attempt;
@@ -38,8 +40,6 @@ use std::rc::Rc;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
-/// Below this width, in px, requests go from top to bottom.
-const NARROW: i32 = 560;
 /// Presses that can be undone.
 const UNDO_MAX: usize = 200;
 
@@ -134,7 +134,8 @@ struct Open {
     places: Vec<Place>,
     place: Place,
     /// By design.
-    geometries: Vec<Geometry>,
+    fitted: Vec<Fitted>,
+    arrangement: room::Arrangement,
     /// By client.
     verbs: Vec<Vec<Verb>>,
     /// Whether each write is one event, and has no value to type.
@@ -147,7 +148,8 @@ struct ByHand {
     element: NodeRef,
     next_button: NodeRef,
     _watches: (Option<Sight>, Option<SizeWatch>),
-    is_narrow: bool,
+    /// The width of the whole, and the height of the window, for which the pictures were laid out.
+    size: (i32, i32),
     is_reading: bool,
     /// Whether the keyboard goes to *Next* when it is drawn: the button that was pressed may be gone.
     moves_focus: bool,
@@ -179,7 +181,7 @@ impl Component for ByHand {
             element: NodeRef::default(),
             next_button: NodeRef::default(),
             _watches: (None, None),
-            is_narrow: false,
+            size: (0, 0),
             is_reading: false,
             moves_focus: false,
             worker: None,
@@ -449,16 +451,27 @@ impl ByHand {
             scenario.as_deref().map(edit::verbs_by_client).unwrap_or_default(),
         );
         let counts_events = scenario.as_deref().is_some_and(edit::has_only_sums);
-        self.open =
-            Some(Open { counts_events, scenario, playback, places, place, geometries: Vec::new(), verbs });
+        self.open = Some(Open {
+            counts_events,
+            scenario,
+            playback,
+            places,
+            place,
+            fitted: Vec::new(),
+            arrangement: room::Arrangement::Beside,
+            verbs,
+        });
         self.is_reported = false;
         self.lay_out();
     }
 
     fn fit(&mut self) -> bool {
-        let is_narrow = self.element.cast::<Element>().is_some_and(|element| element.client_width() < NARROW);
-        let has_changed = std::mem::replace(&mut self.is_narrow, is_narrow) != is_narrow;
+        let Some(element) = self.element.cast::<Element>() else { return false };
+        // A phone's window changes its height while the page scrolls, so only a new width counts.
+        let has_changed = element.client_width() != self.size.0;
         if has_changed {
+            let height = web_sys::window().and_then(|window| window.inner_height().ok()?.as_f64());
+            self.size = (element.client_width(), height.unwrap_or(720.0) as i32);
             self.lay_out();
         }
         has_changed
@@ -466,9 +479,7 @@ impl ByHand {
 
     fn lay_out(&mut self) {
         if let Some(open) = &mut self.open {
-            let designs = open.playback.designs.iter();
-            open.geometries =
-                designs.map(|design| Geometry::of(&design.nodes, &design.links, self.is_narrow)).collect();
+            (open.arrangement, open.fitted) = room::arrange(&open.playback.designs, self.size);
         }
     }
 

@@ -5,7 +5,7 @@ use super::{Act, ByHand, Open, steps_of};
 use crate::figure::Switches;
 use crate::view::draw;
 use faultline_by_hand::edit::{self, FAULTS};
-use faultline_by_hand::playback::{Exchange, Message, MessageState, Played, Tone};
+use faultline_by_hand::playback::{Exchange, Message, MessageState, Played, Target, Tone};
 use faultline_learn::figure::Figure;
 use faultline_scenario::script::{Action, Label, Lifted, Request, Script, Verb};
 use faultline_texts::text;
@@ -269,16 +269,21 @@ impl ByHand {
             .iter()
             .flat_map(|design| design.targets.iter().map(move |target| (target, design)))
             .collect();
-        // The nodes of the picture come first. A node that two designs have is hit in both.
+        // The nodes of the picture come first. A name or a title that several designs have is listed once, and is hit in all.
         targets.sort_by_key(|(target, design)| design.nodes.iter().all(|node| node.name != target.name));
-        let mut names: Vec<String> = Vec::new();
+        let all = targets.clone();
+        let is_alike = |one: &Target, other: &Target| one.name == other.name || one.title == other.title;
+        let aimed = all.iter().map(|(target, _)| *target).find(|target| target.name == self.target);
         targets.retain(|(target, _)| {
-            !names.contains(&target.name) && {
-                names.push(target.name.clone());
-                true
-            }
+            all.iter()
+                .find(|(first, _)| is_alike(first, target))
+                .is_some_and(|(first, _)| std::ptr::eq(*first, *target))
         });
-        let chosen = names.iter().position(|name| *name == self.target).unwrap_or(0);
+        let names = Vec::from_iter(targets.iter().map(|(target, _)| target.name.clone()));
+        let chosen = targets
+            .iter()
+            .position(|(target, _)| aimed.is_some_and(|aimed| is_alike(aimed, target)))
+            .unwrap_or(0);
         let kinds: Vec<&str> = FAULTS
             .into_iter()
             .filter(|kind| figure.is_none_or(|figure| figure.faults.iter().any(|offered| offered == kind)))
@@ -291,8 +296,12 @@ impl ByHand {
                 "partition" => text!("hand.cut"),
                 _ => text!("hand.skew"),
             };
-            let fault =
-                targets.get(chosen).and_then(|(target, design)| edit::fault(kind, target, &design.targets));
+            let alike = all
+                .iter()
+                .filter(|(other, _)| targets.get(chosen).is_some_and(|(target, _)| is_alike(target, other)));
+            let fault = alike
+                .filter_map(|(target, design)| edit::fault(kind, target, &design.targets))
+                .reduce(edit::joined);
             self.button(words, fault.map(|fault| Action::Do { fault: Box::new(fault), for_ms: None }))
         };
         let actions = figure.iter().flat_map(|figure| &figure.actions).map(|action| {

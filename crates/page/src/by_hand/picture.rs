@@ -1,34 +1,34 @@
 //! One scene of one design: nodes with the values that they hold, and values on the lines between them.
 
-use faultline_by_hand::geometry::{Curve, Geometry, HEAD, PERSON, Point, ROW, Rect};
-use faultline_by_hand::playback::{Chip, Message, MessageState, Node, Played, Row, Scene, Shown};
+use super::node_marks::{chip, person, server};
+use faultline_by_hand::fitting::{Fitted, chip_width, text_width};
+use faultline_by_hand::geometry::{Curve, Point, Rect};
+use faultline_by_hand::playback::{Message, MessageState, Node, Played, Scene, Shown, Wait};
 use faultline_texts::text;
 use yew::prelude::*;
 
 /// Messages on one line that are drawn. The panel lists all.
 const MESSAGES_MAX: usize = 3;
-/// How much larger than its natural size a picture is drawn at most.
-const ZOOM_MAX: f64 = 1.2;
-/// The width of a digit on a chip.
-const DIGIT: f64 = 9.0;
+/// How far an arrow of the wait-for graph bends aside.
+const WAIT_BEND: f64 = 26.0;
 
 /// The class that gives a client's colour, or that of values which no client of the script wrote.
 pub fn hue(hue: Option<u8>) -> &'static str {
     hue.map_or("initial", |hue| ["client-1", "client-2", "client-3", "client-4"][usize::from(hue) % 4])
 }
 
-fn px(number: f64) -> String {
+pub(super) fn px(number: f64) -> String {
     format!("{number:.1}")
 }
 
-fn at((x, y): Point) -> String {
+pub(super) fn at((x, y): Point) -> String {
     format!("translate({x:.1} {y:.1})")
 }
 
 /// `aim` hears the name of a node that is pressed.
 pub fn picture(
     design: &Played,
-    geometry: &Geometry,
+    Fitted { geometry, shows_values, .. }: &Fitted,
     scene: usize,
     aim: Option<&Callback<String>>,
     target: &str,
@@ -47,14 +47,15 @@ pub fn picture(
             shown.acts.then_some("acts"),
             (node.name == target).then_some("aimed")
         );
-        html! { <g {class} data-node={node.name.clone()} transform={at((rect.left(), rect.top()))} {onclick}>{ server(node, shown, rect) }</g> }
+        html! { <g {class} data-node={node.name.clone()} transform={at((rect.left(), rect.top()))} {onclick}>{ server(design, node, shown, rect, *shows_values) }</g> }
     };
     let links = || design.links.iter().zip(&geometry.links).enumerate();
     html! {
-        <svg role="img" aria-label={in_words(design, scene)} width={px(bounds.width * ZOOM_MAX)} height={px(bounds.height * ZOOM_MAX)}
+        <svg role="img" aria-label={in_words(design, scene)} width={px(bounds.width)} height={px(bounds.height)}
             viewBox={format!("{:.1} {:.1} {:.1} {:.1}", bounds.left(), bounds.top(), bounds.width, bounds.height)}>
             <g>{ for links().map(|(index, (_, curve))| line(curve, scene.cuts.contains(&index))) }</g>
             <g>{ for design.nodes.iter().enumerate().map(node) }</g>
+            <g>{ for scene.waits.iter().map(|own| wait(own, &geometry.nodes)) }</g>
             <g>{ for links().flat_map(|(_, (link, curve))| messages(scene, *link, curve)) }</g>
         </svg>
     }
@@ -63,7 +64,8 @@ pub fn picture(
 /// What the picture shows, for those who hear the page.
 fn in_words(design: &Played, scene: &Scene) -> String {
     let node = |(node, shown): (&Node, &Shown)| {
-        let rows = shown.rows.iter().flat_map(|row| [&row.key, &row.chip.text, &row.note]);
+        let locks = shown.rows.iter().filter(|row| row.lock.is_some()).map(|row| &row.note);
+        let rows = shown.values().flat_map(|row| [&row.key, &row.chip.text, &row.note]).chain(locks);
         let words: Vec<&str> = [&shown.state]
             .into_iter()
             .chain(rows)
@@ -89,74 +91,34 @@ fn line(curve: &Curve, is_cut: bool) -> Html {
     }
 }
 
-/// A text that is pressed together where it would be wider than its room.
-fn words(class: &'static str, text: &str, (x, y): Point, room: f64, letter: f64) -> Html {
-    let length = (text.chars().count() as f64 * letter > room).then(|| px(room));
-    html! { <text {class} x={px(x)} y={px(y)} textLength={length} lengthAdjust="spacingAndGlyphs">{ text.to_string() }</text> }
-}
-
-fn chip_width(chip: &Chip) -> f64 {
-    (chip.text.chars().count() as f64 * DIGIT + 16.0).clamp(38.0, 72.0)
-}
-
-fn chip(chip: &Chip, centre: Point, is_outline: bool) -> Html {
-    let width = chip_width(chip);
+/// An arrow from a client to the one whose lock it waits for. Two opposite ones bend to different sides.
+fn wait(Wait { waiter, holder, key, is_deadlock, .. }: &Wait, nodes: &[Rect]) -> Html {
+    let (one, other) = (nodes[*waiter], nodes[*holder]);
+    let is_down = (other.centre.1 - one.centre.1).abs() > (other.centre.0 - one.centre.0).abs();
+    let way = if is_down { other.centre.1 - one.centre.1 } else { other.centre.0 - one.centre.0 }.signum();
+    let end = |rect: Rect, ahead: f64| match is_down {
+        true => (rect.centre.0 - way * 12.0, rect.centre.1 + ahead * rect.height / 2.0),
+        false => (rect.centre.0 + ahead * 26.0, rect.top() + 24.0 + way * 6.0),
+    };
+    let (from, to) = (end(one, way), end(other, -way));
+    let aside = if is_down { (-way * WAIT_BEND, 0.0) } else { (0.0, way * WAIT_BEND) };
+    let curve =
+        Curve { from, control: ((from.0 + to.0) / 2.0 + aside.0, (from.1 + to.1) / 2.0 + aside.1), to };
     html! {
-        <g class={classes!("hand-chip", hue(chip.hue), (chip.is_outline || is_outline).then_some("outline"))} transform={at(centre)}>
-            <rect x={px(-width / 2.0)} y="-13" width={px(width)} height="26" rx="7" />
-            { words("", &chip.text, (0.0, 5.0), width - 8.0, DIGIT) }
+        <g class={classes!("hand-wait", hue(Some(*waiter as u8)), is_deadlock.then_some("deadlock"))}>
+            <path class="way" d={path(&curve)} />
+            { head(&curve) }
+            <text class="label" transform={at(curve.at(0.5))} y="4">{ key.clone() }</text>
         </g>
     }
 }
 
-/// A value with its key and its note, from `left` on.
-fn row(row: &Row, (left, y): Point, width: f64) -> Html {
-    if row.chip.text.is_empty() {
-        return words("note", &row.note, (left, y), width, 6.1);
-    }
-    let (chip_width, has_note) = (chip_width(&row.chip), !row.note.is_empty());
-    let (x, room) = (left + chip_width + 7.0, width - chip_width - 7.0);
-    html! {
-        <g class="hand-row">
-            { chip(&row.chip, (left + chip_width / 2.0, y), false) }
-            { words("key", &row.key, (x, y + if has_note { -2.0 } else { 4.0 }), room, 6.6) }
-            if has_note { { words("note", &row.note, (x, y + 11.5), room, 6.1) } }
-        </g>
-    }
+fn degrees(from: Point, to: Point) -> f64 {
+    js_sys::Math::atan2(to.1 - from.1, to.0 - from.0).to_degrees()
 }
 
-fn server(node: &Node, shown: &Shown, rect: Rect) -> Html {
-    // What tells it from the other nodes of its part stands first.
-    let (part, title) = node.title.split_once(", ").unwrap_or(("", &node.title));
-    let second =
-        [part, &shown.state].into_iter().filter(|words| !words.is_empty()).collect::<Vec<_>>().join(" · ");
-    let (middle, room) = (rect.width / 2.0, rect.width - 12.0);
-    let rows = (0..)
-        .zip(&shown.rows)
-        .map(|(index, own)| row(own, (10.0, HEAD + ROW * (f64::from(index) + 0.5) - 2.0), rect.width - 16.0));
-    html! {
-        <>
-            <rect class="box" width={px(rect.width)} height={px(rect.height)} rx="12" />
-            { words("title", title, (middle, if second.is_empty() { 26.0 } else { 19.0 }), room, 8.2) }
-            { words("state", &second, (middle, 33.0), room, 6.1) }
-            { for rows }
-        </>
-    }
-}
-
-fn person(node: &Node, shown: &Shown, rect: Rect) -> Html {
-    let y = PERSON + ROW / 2.0;
-    html! {
-        <g class={classes!("hand-person", hue(node.hue))} data-node={node.name.clone()} transform={at((rect.centre.0, rect.top()))}>
-            <circle cy="12" r="10" />
-            <path d="M-18 44q0 -20 18 -20t18 20z" />
-            { words("title", &node.title, (0.0, 60.0), rect.width, 8.2) }
-            { for shown.rows.iter().map(|own| match own.chip.text.as_str() {
-                "" => words("answer", &own.note, (0.0, y + 2.0), rect.width, 7.2),
-                _ => row(own, (-42.0, y), rect.width - 16.0),
-            }) }
-        </g>
-    }
+fn head(curve: &Curve) -> Html {
+    html! { <path class="head" transform={format!("{} rotate({:.1})", at(curve.to), degrees(curve.control, curve.to))} d="M0 0L-10 -5V5Z" /> }
 }
 
 fn messages(scene: &Scene, (one, other): (usize, usize), curve: &Curve) -> Vec<Html> {
@@ -179,7 +141,6 @@ fn message(message: &Message, curve: Curve, offset: Point, index: u32) -> Html {
         MessageState::Cut => ("stopped", text!("hand.is-cut")),
         MessageState::Lost => ("stopped", text!("hand.is-lost")),
     };
-    let degrees = |from: Point, to: Point| js_sys::Math::atan2(to.1 - from.1, to.0 - from.0).to_degrees();
     let (middle, heading) = (curve.at(0.5), degrees(curve.from, curve.to));
     let is_stopped = message.state != MessageState::Travels;
     // Several that are stopped on one line would cover each other with the same word.
@@ -188,18 +149,18 @@ fn message(message: &Message, curve: Curve, offset: Point, index: u32) -> Html {
     } else {
         !message.chips.is_empty()
     };
-    let width: f64 = message.chips.iter().take(2).map(|own| chip_width(own) + 2.0).sum();
+    let width: f64 = message.chips.iter().take(2).map(|own| chip_width(&own.text) + 2.0).sum();
     let mut left = -width / 2.0;
     let chips = message.chips.iter().take(2).map(|own| {
-        left += chip_width(own) + 2.0;
-        chip(own, (left - chip_width(own) / 2.0 - 1.0, 0.0), is_stopped)
+        left += chip_width(&own.text) + 2.0;
+        chip(own, (left - chip_width(&own.text) / 2.0 - 1.0, 0.0), is_stopped)
     });
     let chips: Html = chips.collect();
-    let pill = message.label.chars().count() as f64 * 6.8 + 14.0;
+    let pill = text_width(&message.label) + 14.0;
     html! {
         <g key={format!("{} {} {} {index}", message.from, message.to, message.label)} class={classes!("hand-message", state, hue(message.hue))}>
             <path class="way" d={path(&curve)} />
-            <path class="head" transform={format!("{} rotate({:.1})", at(curve.to), degrees(curve.control, curve.to))} d="M0 0L-10 -5V5Z" />
+            { head(&curve) }
             // The style sheet moves it along the x axis, which is turned to its way here.
             <g transform={format!("{} rotate({heading:.1})", at((middle.0 + offset.0, middle.1 + offset.1)))}><g class="moves"><g transform={format!("rotate({:.1})", -heading)}>
                 if message.chips.is_empty() {
@@ -207,7 +168,7 @@ fn message(message: &Message, curve: Curve, offset: Point, index: u32) -> Html {
                     <text class="on-pill" y="4">{ message.label.clone() }</text>
                 }
                 { chips }
-                if has_label { <text class="label" y="-18">{ label.to_string() }</text> }
+                if has_label { <text class="label" y="-16">{ label.to_string() }</text> }
             </g></g></g>
         </g>
     }

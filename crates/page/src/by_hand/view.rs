@@ -2,11 +2,14 @@
 
 use super::logs::logs;
 use super::picture::{hue, picture};
+use super::room::Arrangement;
 use super::{Act, ByHand, Open, Source, steps_of};
+use crate::design_tabs::DesignTabs;
 use crate::icon::icon;
 use faultline_by_hand::playback::{Place, Played};
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_scenario::script::{Action, Step};
+use faultline_session::titles::Titles;
 use faultline_texts::text;
 use yew::prelude::*;
 
@@ -24,7 +27,7 @@ impl ByHand {
                 <figure class={classes!("hand", has_panel.then_some("with-panel"))} aria-busy={self.asked.is_some().to_string()}
                     onkeydown={open.filter(|_| waits_for.is_none()).map(|open| self.keys(open))}>
                     if let Some(open) = open {
-                        { self.pictures(open, has_panel) }
+                        { self.pictures(open, has_panel, is_still) }
                         if let Some(what) = waits_for { { self.story(open) }<p class="hand-foot" role="status"><b>{ what }</b></p> }
                         else if is_still { { self.story(open) } }
                         else { { self.foot(open) } }
@@ -48,7 +51,7 @@ impl ByHand {
         }
     }
 
-    fn pictures(&self, open: &Open, can_aim: bool) -> Html {
+    fn pictures(&self, open: &Open, can_aim: bool, is_still: bool) -> Html {
         let designs = &open.playback.designs;
         let aim = can_aim.then(|| self.send.reform(Act::Aim));
         let expire = can_aim.then(|| {
@@ -61,12 +64,25 @@ impl ByHand {
             html! {
                 <div class="hand-design">
                     if designs.len() > 1 { <p class="name">{ design.name.clone() }</p> }
-                    { picture(design, &open.geometries[index], design.scene_at(open.place), aim.as_ref(), &self.target) }
+                    <div class="hand-scroll" tabindex={(!open.fitted[index].fits).then_some("0")}>
+                        { picture(design, &open.fitted[index], design.scene_at(open.place), aim.as_ref(), &self.target) }
+                    </div>
                     { logs(&design.scenes[design.scene_at(open.place)].groups, expire.as_ref()) }
                 </div>
             }
         };
-        html! { <div class="hand-pictures">{ for designs.iter().enumerate().map(one) }</div> }
+        // Paper has no tabs.
+        let arrangement = if is_still && open.arrangement == Arrangement::Tabs {
+            Arrangement::Above
+        } else {
+            open.arrangement
+        };
+        html! {
+            <div class={classes!("hand-pictures", arrangement.class())}>
+                if arrangement == Arrangement::Tabs { <DesignTabs names={Vec::from_iter(designs.iter().map(|design| design.name.clone()))} /> }
+                <div class="hand-designs">{ for designs.iter().enumerate().map(one) }</div>
+            </div>
+        }
     }
 
     /// The arrow keys go back and forth, unless a field has them.
@@ -136,11 +152,22 @@ impl ByHand {
     /// The steps as a list, where nobody can go through them. Before the first step it has no captions, which would give a prediction away.
     fn story(&self, open: &Open) -> Html {
         let steps = open.scenario.as_deref().map_or(&[][..], steps_of);
+        let targets = open.playback.designs.iter().rev().flat_map(|design| &design.targets);
+        let clients = open
+            .playback
+            .designs
+            .iter()
+            .flat_map(|design| &design.nodes)
+            .filter(|node| node.hue.is_some() && node.name.parse::<u32>().is_err());
+        let names = targets
+            .map(|target| (&target.name, &target.title))
+            .chain(clients.map(|client| (&client.name, &client.title)));
+        let titles = Titles::from_iter(names.map(|(name, title)| (name.clone(), title.clone())));
         let line = |(index, step): (usize, &Step)| {
             let words = if index < open.place.steps_sent && !step.say.is_empty() {
                 captioned(&step.say, open.playback.designs.first()?)
             } else if step.action != Action::Nothing {
-                Html::from(step.action.describe())
+                Html::from(titles.put_into(&step.action.describe()))
             } else {
                 return None;
             };

@@ -178,7 +178,13 @@ fn sides(
             move |_: Event| zone.clone()
         });
         let checked = draft.zones.contains(zone);
-        html! { <label class="chip-choice"><input type="checkbox" {checked} {onchange} /><span>{ text!("faults.zone", zone) }</span></label> }
+        html! {
+            <label class={classes!("zone-lane", checked.then_some("is-cut"))}>
+                <input type="checkbox" {checked} {onchange} aria-label={text!("faults.zone", zone)} />
+                <b>{ text!("picture.zone", zone) }</b>
+                <span>{ target::in_zone(&props.layout, zone) }</span>
+            </label>
+        }
     };
     let titles = faultline_session::titles::Titles::of(&props.layout, None);
     let node = |name: &String| {
@@ -206,7 +212,7 @@ fn sides(
                 if draft.is_by_node {
                     <div class="node-sides">{ for target::by_clusters(&props.layout).into_iter().map(cluster) }</div>
                 } else {
-                    <div class="chips">{ for props.layout.zones.iter().map(zone) }</div>
+                    <div class="zone-lanes">{ for props.layout.zones.iter().map(zone) }</div>
                 }
             </fieldset>
         </>

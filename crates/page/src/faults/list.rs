@@ -59,8 +59,11 @@ impl FaultList {
         let is_told = |fault: &&FaultFrame| {
             !fault.active && rank(fault).0 == 1 && (fault.groups.is_empty() || !self.opens_ledger)
         };
+        // The timeline has those that are to come. Here they would take room from the story of one that has begun.
+        let has_begun = self.faults.iter().any(|fault| rank(&fault).0 < 2);
+        let is_listed = |fault: &&FaultFrame| !(is_told(fault) || has_begun && rank(fault).0 == 2);
         let faults: Vec<&FaultFrame> =
-            order.iter().map(|at| &self.faults[*at as usize]).filter(|fault| !is_told(fault)).collect();
+            order.iter().map(|at| &self.faults[*at as usize]).filter(is_listed).collect();
         let line = |fault: &&FaultFrame| {
             let is_to_come = rank(fault).0 == 2;
             let words = if is_to_come {
@@ -125,12 +128,9 @@ fn touched(fault: &FaultFrame, names: &[String]) -> Html {
         let touched = describe(touch);
         if fault.active { text!("faults.since", touched) } else { text!("faults.meanwhile", touched) }
     };
-    if let [touch] = &fault.touched[..] {
-        return html! { <>{ told(touch) }</> };
-    }
     let of_cluster = |(touch, name): (&FaultTouch, &String)| {
-        html! { <p><strong>{ name.clone() }</strong>{ " " }{ told(touch) }</p> }
+        html! { <p>if names.len() > 1 { <strong>{ name.clone() }</strong>{ " " } }{ told(touch) }</p> }
     };
-    // These figures would push the story out of sight.
+    // These figures would push the story out of sight, and cover another span than those above the picture.
     html! { <details><summary>{ text!("faults.figures") }</summary>{ for fault.touched.iter().zip(names).map(of_cluster) }</details> }
 }

@@ -4,7 +4,7 @@ use super::kind::Kind;
 use crate::view::View;
 use faultline_scenario::fault::Selector;
 use faultline_session::frame::{ClusterLayout, Layout, NodeLayout};
-use faultline_session::titles::Titles;
+use faultline_session::titles::{Titles, part_title};
 use faultline_texts::text;
 use yew::prelude::*;
 
@@ -154,6 +154,26 @@ fn chiefs(layout: &Layout) -> Option<Vec<String>> {
         }
     }
     Some(names)
+}
+
+/// What stands in a zone: the title of each node that is alone of its part there, and otherwise the part with their number.
+pub fn in_zone(layout: &Layout, zone: &str) -> String {
+    let index = layout.zones.iter().position(|other| other == zone);
+    let mut all: Vec<String> = Vec::new();
+    for (cluster, part) in
+        layout.clusters.iter().flat_map(|cluster| cluster.parts.iter().map(move |part| (cluster, part)))
+    {
+        let nodes = part.nodes.iter().map(|node| &cluster.nodes[usize::from(*node)]);
+        let words =
+            match Vec::from_iter(nodes.filter(|node| Some(usize::from(node.zone)) == index)).as_slice() {
+                [] => continue,
+                [first, ..] if first.role == "client" => part_title(part),
+                [only] => only.title.clone(),
+                several => format!("{} ({})", part_title(part), text!("part.nodes", count = several.len())),
+            };
+        all.extend((!all.contains(&words)).then_some(words));
+    }
+    all.join(" · ")
 }
 
 pub fn of_zone(zone: &str) -> Target {

@@ -3,6 +3,7 @@
 use super::{FigureMessage, Props, WithTraffic};
 use crate::app::Message;
 use crate::design::{Change, Design, SettingRows};
+use crate::design_tabs::DesignTabs;
 use crate::faults::Kind;
 use crate::icon::icon;
 use crate::learn::measured;
@@ -69,6 +70,9 @@ impl WithTraffic {
         let has_clusters = self.shows(props, Part::Picture) || self.shows(props, Part::Figures);
         html! {
             <>
+                if self.shows(props, Part::Picture) && props.on_still.is_none() {
+                    <DesignTabs names={Vec::from_iter(shown.iter().map(|index| run.layout.clusters[*index].name.clone()))} />
+                }
                 if has_clusters {
                     <div class="live-clusters">{ for shown.iter().map(|index| self.cluster(props, run, *index)) }</div>
                 }

@@ -6,7 +6,7 @@ use super::open::{Live, Open};
 use super::prediction::prediction;
 use super::sheet::{LessonSheet, Sheet};
 use super::state::{Entry, Explained, Learn, Message, Place, Reading, TITLE};
-use super::task::task;
+use super::task::{task, task_in_sight};
 use super::words::{line, part};
 use crate::dialog::Dialog;
 use crate::figure::LiveFigure;
@@ -135,6 +135,7 @@ impl Learn {
         let attempt = open.progress.attempts.shown(&live.id).cloned();
         html! {
             <div id={element_id(&live.id)} tabindex="-1">
+                { for task_in_sight(open, &live.id, &self.send) }
                 <LiveFigure figure={live.figure.clone()} {waits_for} on_report={live.hears.clone()} reports_on_the_way={true}
                     {attempt} on_attempt={live.hears_attempt.clone()}>
                     <p class="assumes"><b>{ assumes }</b>{ " " }{ line(&written.assumes, &self.send) }</p>

@@ -9,6 +9,7 @@ use crate::figure::LiveFigure;
 use crate::icon::icon;
 use crate::later::later;
 use crate::number;
+use faultline_learn::lesson::Block;
 use faultline_learn::notation::Notation;
 use faultline_learn::task::Task;
 use faultline_learn::text::{Inline, change_claims};
@@ -44,6 +45,33 @@ pub fn task(open: &Open, task: &Task, is_apart: bool, send: &Callback<Message>) 
             </div>
         </section>
     }
+}
+
+/// The task that follows a figure, and how far it is, in a strip that stays in sight while the reader works in that figure.
+pub fn task_in_sight(open: &Open, figure: &str, send: &Callback<Message>) -> Option<Html> {
+    let task = open.lesson.blocks.windows(2).find_map(|pair| match pair {
+        [Block::Figure(written), Block::Task(task)] if written.id == figure && task.figure == figure => {
+            Some(task)
+        }
+        _ => None,
+    })?;
+    let (live, is_reached) =
+        (open.live(figure).filter(|_| !open.waits(figure))?, open.progress.reached(task).is_some());
+    let conditions =
+        live.run.as_ref().and_then(|run| Expression::parse(&task.reached).ok()?.conditions(&run.report).ok());
+    let state = match conditions {
+        _ if is_reached => text!("learn.task-done").to_string(),
+        Some(all) => {
+            text!("learn.task-state", met = all.iter().filter(|one| one.holds).count(), all = all.len())
+        }
+        None => String::new(),
+    };
+    // The task itself follows, with its conditions, and is read out there.
+    Some(html! {
+        <p class={classes!("task-in-sight", is_reached.then_some("won"))} aria-hidden="true" inert=true>
+            { icon(if is_reached { "ok" } else { "task" }) }<span>{ line(&task.goal, send) }{ " " }<b>{ state }</b></span>
+        </p>
+    })
 }
 
 /// How far the search against the reader's design is, or what it found.

@@ -49,14 +49,13 @@ impl Flows {
             let life_ns = message.arrives_ns.saturating_sub(message.sent_ns).max(1_000) as f64;
             let nodes = (message.from, message.to);
             let flow = self.links.entry(pair(marks.0, marks.1), || Flow { nodes, per_second: 0.0 });
-            // A promoted replica has taken the mark of another node.
             flow.nodes = nodes;
             flow.per_second += share * scale * 1e9 / life_ns;
         }
         self.links.retain(|flow| flow.per_second > 0.5);
     }
 
-    pub fn draw(&self, canvas: &CanvasRenderingContext2d, ways: &mut Ways, colour: Rgb, fade: f64) {
+    pub fn draw(&self, canvas: &CanvasRenderingContext2d, ways: &Ways, colour: Rgb, fade: f64) {
         let flows: Vec<Flow> = self.links.iter().map(|(_, flow)| *flow).collect();
         let order = places_by(flows.len(), |at| !key_of(flows[at].per_second));
         let bands: Vec<Flow> = order.iter().take(BANDS_MAX).map(|at| flows[*at as usize]).collect();
@@ -65,7 +64,7 @@ impl Flows {
         for band in &bands {
             let strength = (band.per_second / most).sqrt();
             canvas.begin_path();
-            for way in ways.beside_wires(band.nodes.0, band.nodes.1) {
+            if let Some(way) = ways.band(band.nodes.0, band.nodes.1) {
                 // What a cut stops gets no farther than the cut.
                 let end = ways
                     .cuts

@@ -12,10 +12,11 @@ mod flow;
 mod stage;
 mod stops;
 
-use crate::picture::{Cut, Scene};
+use crate::picture::Cut;
 use crate::shared::Shared;
 use crate::theme::{self, Colours};
 use clock::Clock;
+use faultline_picture::Cards;
 use faultline_session::frame::Frame;
 use stage::Stage;
 use std::cell::RefCell;
@@ -83,9 +84,9 @@ impl FastLayer {
     }
 
     /// A cluster's nodes stand there now.
-    pub fn set_scene(&self, cluster: u8, scene: Shared<Scene>, cuts: Rc<Vec<Cut>>) {
+    pub fn set_picture(&self, cluster: u8, picture: Shared<Cards>, cuts: Rc<Vec<Cut>>) {
         let mut inner = self.0.borrow_mut();
-        inner.stage(cluster).set_scene(scene, cuts);
+        inner.stage(cluster).set_picture(picture, cuts);
         inner.schedule();
     }
 

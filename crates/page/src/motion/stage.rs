@@ -3,11 +3,12 @@
 use super::dots::Dots;
 use super::flow::Flows;
 use super::stops::Stops;
-use crate::picture::{Curve, Cut, Scene};
+use crate::picture::{Curve, Cut};
 use crate::shared::Shared;
 use crate::theme::{Colours, Rgb};
 use faultline_engine::order::ascending;
 use faultline_engine::table::{Table, pair};
+use faultline_picture::Cards;
 use faultline_session::frame::{ClusterFrame, MessageFrame};
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
@@ -44,10 +45,10 @@ pub struct Stage {
     is_stale: bool,
 }
 
-/// The curves that messages travel on, found once per scene.
+/// The curves that messages travel on, found once per layout.
 #[derive(Default)]
 pub struct Ways {
-    scene: Option<Shared<Scene>>,
+    picture: Option<Shared<Cards>>,
     pub cuts: Rc<Vec<Cut>>,
     found: Table<Option<Curve>>,
 }
@@ -55,20 +56,23 @@ pub struct Ways {
 impl Ways {
     /// From one node to another, a little to the right of the line between them.
     pub fn find(&mut self, from: u16, to: u16) -> Option<Curve> {
-        let scene = self.scene.as_ref()?;
-        self.found.entry(pair(from, to), || Some(scene.way(from, to)?.beside(2.5))).clone()
+        let picture = self.picture.as_ref()?;
+        self.found.entry(pair(from, to), || Some(Curve::through(picture.way(from, to)?).beside(2.5))).clone()
     }
 
-    /// The stretches of that way on which the slow layer draws no wire.
-    pub fn beside_wires(&mut self, from: u16, to: u16) -> Vec<Curve> {
-        let stretches = self.scene.as_ref().and_then(|scene| scene.banded(from, to));
-        stretches.unwrap_or_else(|| self.find(from, to).into_iter().collect())
+    /// The curve of the band between two nodes, if they get one.
+    pub fn band(&self, from: u16, to: u16) -> Option<Curve> {
+        self.picture.as_ref()?.band(from, to).map(Curve::through)
     }
 
-    /// The marks that two nodes belong to.
+    /// The cards that two nodes belong to. All nodes of a ring count as one.
     pub fn marks(&self, from: u16, to: u16) -> Option<(u16, u16)> {
-        let scene = self.scene.as_ref()?;
-        Some((scene.mark_of(from)?, scene.mark_of(to)?))
+        let picture = self.picture.as_ref()?;
+        let card = |node: u16| {
+            let card = picture.card_of(node)?;
+            Some(if picture.cards[card].colour.is_some() { u16::MAX } else { card as u16 })
+        };
+        Some((card(from)?, card(to)?))
     }
 }
 
@@ -83,8 +87,8 @@ impl Stage {
         self.is_stale = true;
     }
 
-    pub fn set_scene(&mut self, scene: Shared<Scene>, cuts: Rc<Vec<Cut>>) {
-        self.ways = Ways { scene: Some(scene), cuts, found: Table::default() };
+    pub fn set_picture(&mut self, picture: Shared<Cards>, cuts: Rc<Vec<Cut>>) {
+        self.ways = Ways { picture: Some(picture), cuts, found: Table::default() };
         self.is_stale = true;
     }
 
@@ -137,7 +141,7 @@ impl Stage {
         canvas.clear_rect(0.0, 0.0, self.width, self.height);
         let colour = colours.clusters[usize::from(self.hue) % 4];
         if self.bands > 0.0 {
-            self.flows.draw(&canvas, &mut self.ways, colour, self.bands);
+            self.flows.draw(&canvas, &self.ways, colour, self.bands);
         }
         let shown = if !self.bands_wanted {
             usize::MAX

@@ -1,105 +1,230 @@
-//! A named card: an icon or a crown, a title, its state, and a bar for its load.
+//! A named card: an icon or a crown, a title, its state, and a bar for the resource that the state names.
 
-use super::node_mark::{CROWN, LOAD_STEPS, NodeView, arc};
-use super::signs::sign_of;
+use super::curve::sine_and_cosine;
+use super::node_words::describe;
+use super::signs::{CROWN, PADLOCK, sign_of};
 use crate::run::ClusterNow;
-use faultline_picture::{Card, CardState, LINE_HEIGHT, TEXT_INSET, TITLE_BASELINE, TITLE_INSET, Tone};
+use crate::view::View;
+use faultline_picture::{
+    Card, CardState, Form, LINE_HEIGHT, TEXT_INSET, TITLE_BASELINE, TITLE_INSET, Tone, describe_part,
+};
 use faultline_scenario::kind::Kind;
-use faultline_session::frame::ClusterLayout;
+use faultline_session::frame::{ArcKind, ClusterLayout, NodeFrame};
+use std::f32::consts::TAU;
+use web_sys::{KeyboardEvent, MouseEvent};
 use yew::prelude::*;
 
 const CORNER: f32 = 8.0;
 const BAR_HEIGHT: f32 = 3.0;
 /// The middle of the icon, from the card's upper left corner.
 const ICON: (f32, f32) = (15.0, 13.5);
+/// A timer's arc grows in steps, so that a card is drawn anew only when it looks different.
+const ARC_STEPS: f32 = 24.0;
+/// From one dot of a queue to the next.
+const DOTS_APART: f32 = 6.0;
+/// The number of colours that the style sheet has for the nodes of a ring.
+const COLOURS: usize = 8;
+
+/// What makes the card of a node a button.
+#[derive(PartialEq)]
+pub struct Opening {
+    pub id: AttrValue,
+    /// The one card of its picture that the tab key reaches. Arrow keys go on from there.
+    pub is_tab_stop: bool,
+    pub on_open: Callback<()>,
+    pub on_key: Callback<KeyboardEvent>,
+}
 
 #[derive(PartialEq)]
 pub struct CardMark {
     card: Card,
     state: CardState,
-    /// The lag of each partition that its brokers lead, from 0 to 1. These bars replace that of the load.
+    description: String,
+    is_down: bool,
+    /// How far a health check, a suspicion or the time to a checkpoint has run.
+    timer: Option<(f32, ArcKind)>,
+    /// The lag of each partition that its brokers lead, from 0 to 1.
     partitions: Vec<f32>,
+    pub is_selected: bool,
+    /// The node that is inspected believes it dead.
+    pub is_doubted: bool,
+    pub opening: Option<Opening>,
+}
+
+pub fn colour_class(colour: usize) -> String {
+    format!("owner-{}", colour % COLOURS)
 }
 
 impl CardMark {
-    pub fn new(card: &Card, cluster: &ClusterLayout, now: &ClusterNow, cut_off: &[u16]) -> CardMark {
+    pub fn new(
+        card: &Card,
+        cluster: &ClusterLayout,
+        zones: &[String],
+        now: &ClusterNow,
+        cut_off: &[u16],
+    ) -> CardMark {
+        let part = card.part.filter(|_| matches!(card.form, Form::Part | Form::OpenPart));
+        let state = match part {
+            Some(_) => CardState::of_part(card, cluster, &now.parts, &now.nodes),
+            None => CardState::of(card, cluster, &now.nodes, cut_off),
+        };
+        let frames = || card.nodes.iter().filter_map(|node| now.nodes.get(usize::from(*node)));
+        let only: Option<&NodeFrame> = frames().next().filter(|_| card.nodes.len() == 1 && part.is_none());
+        let timer = only
+            .and_then(|node| node.arc)
+            .map(|(share, kind)| ((share.min(1.0) * ARC_STEPS).round() / ARC_STEPS, kind));
+        let lags = now.partitions.iter().filter_map(|partition| partition.lag_at(&card.nodes));
         CardMark {
-            state: CardState::of(card, cluster, &now.nodes, cut_off),
-            partitions: now.partitions.iter().filter_map(|partition| partition.lag_at(&card.nodes)).collect(),
+            description: match part {
+                Some(part) => describe_part(&cluster.parts[part], &now.parts),
+                None => describe(card, &state, cluster, &now.nodes, zones),
+            },
+            is_down: frames().next().is_some() && frames().all(|node| !node.up),
+            timer: timer.filter(|(share, _)| *share > 0.0),
+            partitions: lags.filter(|_| card.form == Form::Nodes).collect(),
             card: card.clone(),
+            state,
+            is_selected: false,
+            is_doubted: false,
+            opening: None,
         }
     }
 
-    pub fn class(&self) -> &'static str {
-        match self.state.tone {
-            Tone::Calm => "named",
-            Tone::Watch => "named tone-watch",
-            Tone::Bad => "named tone-bad",
-        }
-    }
-
-    /// A card of several nodes is described by its own words, and not by those of its first node.
-    pub fn describe(&self, view: &mut NodeView) {
-        if self.card.icon == Kind::Users && !self.state.words.is_empty() {
-            view.description = format!("{}, {}", view.description, self.state.words);
-        } else if self.card.icon != Kind::Users && self.card.nodes.len() > 1 {
-            view.description = format!("{}, {}", self.card.title, self.state.words);
-            view.arc_steps = None;
-        }
-    }
-
-    /// The origin is the card's middle.
-    pub fn draw(&self, view: &NodeView) -> Html {
+    fn class(&self) -> Classes {
         let CardMark { card, state, .. } = self;
-        let (width, height) = (card.rect.width, card.rect.height);
-        let shape = |class: &'static str, (x, y): (f32, f32), grown: f32| {
-            html! {
-                <rect {class} x={(x - grown).to_string()} y={(y - grown).to_string()} rx={(CORNER + grown).to_string()}
-                    width={(width + 2.0 * grown).to_string()} height={(height + 2.0 * grown).to_string()} />
-            }
+        let form = match card.form {
+            Form::Nodes => "node",
+            Form::Part => "part",
+            Form::OpenPart => "part open",
+            Form::Disc { .. } => "node disc",
         };
-        let line = |(number, line): (usize, &String)| {
-            let y = TITLE_BASELINE + 1.0 + LINE_HEIGHT * (number + 1) as f32;
-            html! { <text class="card-state" x={TEXT_INSET.to_string()} y={y.to_string()}>{ line.clone() }</text> }
+        let tone = match state.tone {
+            Tone::Calm => None,
+            Tone::Watch => Some("tone-watch"),
+            Tone::Bad => Some("tone-bad"),
         };
+        classes!(
+            "named",
+            form,
+            tone,
+            sign_of(state.condition).map(|sign| sign.class),
+            card.colour.map(colour_class),
+            self.is_down.then_some("dead"),
+            state.is_cause.then_some("cause"),
+            state.has_crown.then_some("primary"),
+            self.is_selected.then_some("selected"),
+        )
+    }
+
+    fn shape(&self, class: &'static str, shift: f32, grown: f32) -> Html {
+        let rect = self.card.rect;
+        let corner = if matches!(self.card.form, Form::Disc { .. }) { rect.width / 2.0 } else { CORNER };
         html! {
-            <g transform={format!("translate({:.1},{:.1})", -width / 2.0, -height / 2.0)}>
-                if card.nodes.len() > 1 && card.icon != Kind::Users { { shape("behind", (3.0, -3.0), 0.0) } }
-                { shape("body", (0.0, 0.0), 0.0) }{ shape("tint", (0.0, 0.0), 0.0) }
-                { shape("rim", (0.0, 0.0), 0.0) }{ shape("halo", (0.0, 0.0), 3.0) }
+            <rect {class} x={(shift - grown).to_string()} y={(-shift - grown).to_string()} rx={(corner + grown).to_string()}
+                width={(rect.width + 2.0 * grown).to_string()} height={(rect.height + 2.0 * grown).to_string()} />
+        }
+    }
+
+    fn card(&self) -> Html {
+        let CardMark { card, state, .. } = self;
+        let text = |class: &'static str, x: f32, y: f32, words: &String| {
+            html! { <text {class} x={x.to_string()} y={y.to_string()}>{ words.clone() }</text> }
+        };
+        let baseline = |line: usize| TITLE_BASELINE + LINE_HEIGHT * line as f32;
+        html! {
+            <>
                 <g transform={format!("translate({},{})", ICON.0, ICON.1)}>
                     if state.has_crown {
                         <path class="crown" d={CROWN} />
+                    } else if state.has_lock {
+                        <path class="padlock" d={PADLOCK} />
                     } else {
                         <path class="part-icon" transform="scale(0.62)translate(-15,-12)" d={card.icon.spec().icon} />
                     }
-                    { arc(view, 3.5) }
-                    if view.is_doubted { <path class="doubt" d="M-9 -9L9 9M-9 9L9 -9" /> }
+                    { self.timer(9.0) }
                 </g>
-                <text class="card-title" x={TITLE_INSET.to_string()} y={TITLE_BASELINE.to_string()}>{ card.title.clone() }</text>
-                { for state.lines.iter().enumerate().map(line) }
-                { self.bars(view) }
-                { for sign_of(state.condition).map(|sign| sign.badge((width - 1.0, 1.0), 0.9)) }
+                { for card.title.iter().enumerate().map(|(line, words)| text("card-title", TITLE_INSET, baseline(line), words)) }
+                { for (card.title.len()..).zip(&state.lines).map(|(line, words)| text("card-state", TEXT_INSET, baseline(line) + 1.0, words)) }
+                { self.foot() }
+                { for sign_of(state.condition).map(|sign| sign.badge((card.rect.width - 1.0, 1.0), 1.0)) }
+            </>
+        }
+    }
+
+    fn disc(&self) -> Html {
+        let radius = self.card.rect.width / 2.0;
+        html! {
+            <g transform={format!("translate({radius:.1},{radius:.1})")}>
+                { self.timer(radius + 2.5) }
+                { for self.card.title.iter().map(|number| html! { <text class="card-title" y="4.2">{ number.clone() }</text> }) }
+                { for sign_of(self.state.condition).map(|sign| sign.badge((radius * 0.9, -radius * 0.9), (radius / 16.0).max(0.5))) }
             </g>
         }
     }
 
-    fn bars(&self, view: &NodeView) -> Html {
-        let load = [f32::from(view.load_steps) / LOAD_STEPS];
-        let shares = match self.partitions.as_slice() {
-            [] if view.load_steps > 0 && view.is_up => &load,
-            partitions => partitions,
-        };
-        let step = (self.card.rect.width - 2.0 * TEXT_INSET + 2.0) / shares.len().max(1) as f32;
-        let y = self.card.rect.height - BAR_HEIGHT - 2.5;
+    /// A full circle means that the node counts as dead, or that a worker makes its checkpoint.
+    fn timer(&self, radius: f32) -> Html {
+        let arc = self.timer.map(|(share, kind)| {
+            let (sine, cosine) = sine_and_cosine(share.min(0.999) * TAU);
+            let (is_long, x, y) = (u8::from(share > 0.5), radius * sine, -radius * cosine);
+            let is_far = share > 0.6 && kind != ArcKind::Checkpoint;
+            let class = classes!("arc", (kind == ArcKind::HealthCheck).then_some("health"), is_far.then_some("far"));
+            html! { <path {class} d={format!("M0 {:.1}A{radius} {radius} 0 {is_long} 1 {x:.1} {y:.1}", -radius)} /> }
+        });
+        html! { <>{ arc }if self.is_doubted { <path class="doubt" d="M-9 -9L9 9M-9 9L9 -9" /> }</> }
+    }
+
+    /// What has piled up for it, with one more dot for each half as many again; or else its bars.
+    fn foot(&self) -> Html {
+        let head = self.card.head();
+        let (room, y) = (head.width - 2.0 * TEXT_INSET + 2.0, head.height - BAR_HEIGHT - 2.5);
+        if self.state.waiting > 0 {
+            let dots =
+                (libm::logf(self.state.waiting as f32) / libm::logf(1.5)).min(room / DOTS_APART) as u16;
+            let dot = |dot: u16| {
+                let x = TEXT_INSET + 2.0 + DOTS_APART * f32::from(dot);
+                html! { <circle cx={x.to_string()} cy={(y + 1.0).to_string()} r="2.2" /> }
+            };
+            return html! { <g class="queue">{ for (0..dots).map(dot) }</g> };
+        }
+        let shares = if self.partitions.is_empty() { self.state.bar.as_slice() } else { &self.partitions };
+        let step = room / shares.len().max(1) as f32;
         let bar = |class: &'static str, number: usize, share: f32| {
             let (x, width) = (TEXT_INSET + step * number as f32, (step - 2.0).max(0.5) * share);
             html! { <rect {class} x={x.to_string()} y={y.to_string()} width={width.to_string()} height={BAR_HEIGHT.to_string()} rx="1.5" /> }
         };
-        shares
+        let bars = shares
             .iter()
             .enumerate()
-            .flat_map(|(number, share)| [bar("room", number, 1.0), bar("load", number, *share)])
-            .collect()
+            .flat_map(|(number, share)| [bar("room", number, 1.0), bar("load", number, *share)]);
+        html! { <g class={(!self.partitions.is_empty()).then_some("partitions")}>{ for bars }</g> }
+    }
+}
+
+impl View for CardMark {
+    fn view(&self) -> Html {
+        let (card, is_twin) = (&self.card, self.card.form == Form::Disc { is_twin: true });
+        let onclick = self.opening.as_ref().map(|opening| {
+            opening.on_open.reform(|event: MouseEvent| {
+                event.stop_propagation();
+                event.prevent_default();
+            })
+        });
+        // Its node's own card is the button.
+        let button = self.opening.as_ref().filter(|_| !is_twin);
+        let is_stacked = card.nodes.len() > 1 && card.icon != Kind::Users && card.form != Form::OpenPart;
+        html! {
+            <g id={self.opening.as_ref().map(|opening| opening.id.clone())} class={self.class()}
+                role={if button.is_some() { "button" } else { "img" }} aria-hidden={is_twin.then_some("true")}
+                tabindex={button.map(|button| if button.is_tab_stop { "0" } else { "-1" })} aria-haspopup={button.map(|_| "dialog")}
+                transform={format!("translate({:.1},{:.1})", card.rect.x, card.rect.y)}
+                onclick={onclick.clone()} oncontextmenu={onclick} onkeydown={button.map(|button| button.on_key.clone())}>
+                <title>{ self.description.clone() }</title>
+                if is_stacked { { self.shape("behind", 3.0, 0.0) } }
+                { self.shape("body", 0.0, 0.0) }{ self.shape("tint", 0.0, 0.0) }{ self.shape("rim", 0.0, 0.0) }
+                if self.opening.is_some() { { self.shape("halo", 0.0, 3.0) } }
+                { if matches!(card.form, Form::Disc { .. }) { self.disc() } else { self.card() } }
+            </g>
+        }
     }
 }

@@ -50,9 +50,6 @@ impl Point {
     }
 }
 
-/// Straight pieces of a bent curve.
-const PIECES: u8 = 12;
-
 /// A line through some points, close enough to each other to look smooth.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Curve(Rc<[Pair]>);
@@ -60,25 +57,6 @@ pub struct Curve(Rc<[Pair]>);
 impl Curve {
     pub fn through(points: impl IntoIterator<Item = Pair>) -> Curve {
         Curve(points.into_iter().collect())
-    }
-
-    /// From one thing to another, bent to the left by `bend` pixels in its middle. What each says of a point is how far it is to
-    /// its rim that way.
-    pub fn between(
-        (a, a_rim): (Point, &dyn Fn(Point) -> f32),
-        (b, b_rim): (Point, &dyn Fn(Point) -> f32),
-        bend: f32,
-    ) -> Curve {
-        let forward = a.towards(b);
-        // The curve's middle lies halfway between the straight line and its control point.
-        let control = a.between(b, 0.5).plus(forward.y * bend * 2.0, -forward.x * bend * 2.0);
-        let (leave, enter) = (a.towards(control), b.towards(control));
-        let (a_radius, b_radius) = (a_rim(control), b_rim(control));
-        let from = a.plus(leave.x * a_radius, leave.y * a_radius);
-        let to = b.plus(enter.x * b_radius, enter.y * b_radius);
-        let pieces = if bend == 0.0 { 1 } else { PIECES };
-        let point = |share: f32| from.between(control, share).between(control.between(to, share), share);
-        Curve::through((0..=pieces).map(|piece| point(f32::from(piece) / f32::from(pieces)).into()))
     }
 
     pub fn points(&self) -> &[Pair] {

@@ -13,6 +13,11 @@ pub struct Sign {
     path: &'static str,
 }
 
+/// The `d` of SVG paths about the origin: the crown of a primary, and a padlock.
+pub const CROWN: &str = "M-7.5 5V-4.5L-3.5 -0.5L0 -6L3.5 -0.5L7.5 -4.5V5Z";
+pub const PADLOCK: &str =
+    "M-5 -1H5V6H-5ZM-3 -1V-3.5A3 3 0 0 1 3 -3.5V-1H2.4V-3.5A2.4 2.4 0 0 0 -2.4 -3.5V-1Z";
+
 pub const TROUBLES: [Condition; 8] = [
     Condition::Failing,
     Condition::Full,

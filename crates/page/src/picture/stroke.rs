@@ -1,7 +1,7 @@
 //! A line that somebody draws across a picture, and what it parts.
 
 use super::curve::Point;
-use super::scene::Scene;
+use faultline_picture::Cards;
 use std::fmt::Write;
 
 /// Shorter lines are slips of the hand.
@@ -46,7 +46,7 @@ impl Stroke {
     ///
     /// A line is prolonged beyond the picture at both ends, unless these meet:
     /// then it is a loop round what it cuts off.
-    pub fn sides(&self, scene: &Scene) -> Option<[Vec<u16>; 2]> {
+    pub fn sides(&self, picture: &Cards, nodes: u16) -> Option<[Vec<u16>; 2]> {
         let (first, last) = (*self.0.first()?, *self.0.last()?);
         if self.length() < LENGTH_MIN {
             return None;
@@ -55,7 +55,7 @@ impl Stroke {
         if first.distance(last) < LOOP_GAP_MAX && self.length() > 3.0 * LOOP_GAP_MAX {
             line.push(first);
         } else {
-            let reach = scene.width + scene.height;
+            let reach = picture.size.0 + picture.size.1;
             let near = |from: usize, to: usize| self.0[from].towards(self.0[to]);
             let end = self.0.len() - 1;
             let outset = end.min(6);
@@ -64,11 +64,12 @@ impl Stroke {
             line.push(last.plus(after.x * reach, after.y * reach));
         }
         // Seen from far outside: an odd number of crossings leads to the other side.
-        let outside = Point::new(-7.3, -scene.height * 3.0);
+        let outside = Point::new(-7.3, -picture.size.1 * 3.0);
         let mut sides = [Vec::new(), Vec::new()];
-        for mark in &scene.marks {
-            let crossings = line.windows(2).filter(|pair| cross(outside, mark.at, pair[0], pair[1])).count();
-            sides[crossings % 2].extend(&mark.nodes);
+        for (node, card) in (0..nodes).filter_map(|node| Some((node, &picture.cards[picture.card_of(node)?])))
+        {
+            let at = card.rect.centre().into();
+            sides[line.windows(2).filter(|pair| cross(outside, at, pair[0], pair[1])).count() % 2].push(node);
         }
         if sides.iter().any(Vec::is_empty) { None } else { Some(sides) }
     }

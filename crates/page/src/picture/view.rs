@@ -1,16 +1,10 @@
 //! The slow layer of one cluster's picture, and the canvas of the fast one.
 
-use super::card_mark::CardMark;
-use super::curve::Point;
+use super::card_mark::{CardMark, Opening};
+use super::curve::{Curve, Point};
 use super::cut::Cut;
-use super::cut_mark::cut_mark;
-use super::lane_marks::LaneMarks;
-use super::node_mark::{NodeMark, NodeView};
-use super::part_mark::PartMark;
-use super::partition_strip::partition_strip;
-use super::region_marks::region_marks;
-use super::ring_track::ring_track;
-use super::scene::{Arrangement, Mark, Scene, Shape};
+use super::lane_marks::{cut_mark, lane_mark};
+use super::ring_mark::ring_mark;
 use super::stroke::Stroke;
 use super::viewport::point_in;
 use super::wire_marks::WireMarks;
@@ -21,7 +15,8 @@ use crate::run::ClusterNow;
 use crate::shared::Shared;
 use crate::size_watch::SizeWatch;
 use crate::view::{draw, draw_keyed};
-use faultline_session::frame::{ClusterLayout, Layout, LinkUse};
+use faultline_picture::{Card, Cards, Form};
+use faultline_session::frame::{ClusterLayout, Layout};
 use faultline_texts::text;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
@@ -34,7 +29,6 @@ pub struct CutView {
     /// The group of each node.
     pub groups: Vec<u8>,
     pub one_way: bool,
-    pub label: String,
 }
 
 #[derive(Properties, PartialEq)]
@@ -56,8 +50,9 @@ pub struct Props {
     pub opens_nodes: bool,
     #[prop_or(true)]
     pub draws_cuts: bool,
+    /// Whether it is shown as its board, whatever system it is.
     #[prop_or_default]
-    pub arrangement: Arrangement,
+    pub is_edited: bool,
     pub fast: FastLayer,
     pub send: Callback<Message>,
 }
@@ -80,7 +75,7 @@ pub struct Picture {
     canvas: NodeRef,
     /// In CSS pixels, as the browser reported it last: while a page is being changed, elements have other sizes for a moment.
     size: (i32, i32),
-    scene: Option<Shared<Scene>>,
+    cards: Option<Shared<Cards>>,
     cuts: Rc<Vec<Cut>>,
     stroke: Option<Stroke>,
     /// The mark that the tab key reaches.
@@ -98,7 +93,7 @@ impl Component for Picture {
             frame: NodeRef::default(),
             canvas: NodeRef::default(),
             size: (0, 0),
-            scene: None,
+            cards: None,
             cuts: Rc::default(),
             stroke: None,
             tab_stop: 0,
@@ -126,7 +121,7 @@ impl Component for Picture {
 
     fn changed(&mut self, context: &Context<Self>, old: &Props) -> bool {
         let props = context.props();
-        if props.layout != old.layout || props.arrangement != old.arrangement {
+        if props.layout != old.layout || props.is_edited != old.is_edited {
             self.place(context);
         } else if props.now.cuts != old.now.cuts {
             self.cut(props);
@@ -164,8 +159,8 @@ impl Component for Picture {
                 })}
                 onpointerup={link.callback(PictureMessage::Up)}
                 onpointercancel={link.callback(|_| PictureMessage::LetGo)}>
-                if let (Some(scene), Some(cluster)) = (&self.scene, self.cluster(props)) {
-                    { self.slow_layer(context, scene, cluster) }
+                if let (Some(cards), Some(cluster)) = (&self.cards, self.cluster(props)) {
+                    { self.slow_layer(context, cards, cluster) }
                 }
                 <canvas ref={self.canvas.clone()} aria-hidden="true"></canvas>
             </div>
@@ -187,87 +182,76 @@ impl Picture {
     /// Places everything anew, for the size that the picture has.
     fn place(&mut self, context: &Context<Self>) -> bool {
         let props = context.props();
-        let Some(canvas) = self.canvas.cast::<HtmlCanvasElement>().filter(|_| self.cluster(props).is_some())
+        let (Some(canvas), Some(cluster)) = (self.canvas.cast::<HtmlCanvasElement>(), self.cluster(props))
         else {
             return false;
         };
         let (width, height) = self.size;
         if width < 40 || height < 40 {
+            self.cards = None;
             return false;
         }
-        let scene =
-            Scene::new(&props.layout, props.cluster.into(), props.arrangement, (width as f32, height as f32));
-        if !scene.marks.get(usize::from(self.tab_stop)).is_some_and(is_node) {
-            self.tab_stop = scene.marks.iter().position(is_node).unwrap_or(0) as u16;
+        let picture = Cards::of(&props.layout, cluster, props.is_edited, (width as f32, height as f32));
+        if !picture.cards.get(usize::from(self.tab_stop)).is_some_and(is_button) {
+            self.tab_stop = picture.cards.iter().position(is_button).unwrap_or(0) as u16;
         }
-        self.scene = Some(Shared::new(scene));
+        self.cards = Some(Shared::new(picture));
         props.fast.set_canvas(props.cluster, canvas, width, height);
         self.cut(props);
         true
     }
 
     fn cut(&mut self, props: &Props) {
-        let Some(scene) = &self.scene else { return };
-        let cuts = props.now.cuts.iter().filter_map(|cut| Cut::new(scene, &cut.groups, cut.one_way));
-        self.cuts = Rc::new(cuts.collect());
-        props.fast.set_scene(props.cluster, scene.clone(), self.cuts.clone());
+        let Some(picture) = &self.cards else { return };
+        self.cuts =
+            Rc::new(props.now.cuts.iter().map(|cut| Cut::new(picture, &cut.groups, cut.one_way)).collect());
+        props.fast.set_picture(props.cluster, picture.clone(), self.cuts.clone());
     }
 
-    fn slow_layer(&self, context: &Context<Self>, scene: &Shared<Scene>, cluster: &ClusterLayout) -> Html {
-        let props = context.props();
-        let link = context.link();
-        let heading = |heading: &super::scene::Heading| {
-            html! { <text class="heading" x={heading.at.x.to_string()} y={heading.at.y.to_string()}>{ heading.text }</text> }
+    fn slow_layer(&self, context: &Context<Self>, picture: &Shared<Cards>, cluster: &ClusterLayout) -> Html {
+        let (props, link) = (context.props(), context.link());
+        let cut_off: Vec<u16> = self.cuts.iter().flat_map(|cut| cut.marks.cut_off.clone()).collect();
+        let card = |(index, card): (u16, &Card)| {
+            let mut mark = CardMark::new(card, cluster, &props.layout.zones, &props.now, &cut_off);
+            if matches!(card.form, Form::Nodes | Form::Disc { .. }) {
+                mark.is_selected = props.selected.is_some_and(|node| card.nodes.contains(&node));
+                mark.is_doubted = card.nodes.iter().any(|node| props.doubted.contains(node));
+                mark.opening = props.opens_nodes.then(|| Opening {
+                    id: mark_id(self.number, index).into(),
+                    is_tab_stop: index == self.tab_stop,
+                    on_open: link.callback(move |()| PictureMessage::Open { mark: index }),
+                    on_key: link.callback(move |event| PictureMessage::Key { mark: index, event }),
+                });
+            }
+            draw_keyed(index, mark)
         };
-        let cut_off: Vec<u16> =
-            self.cuts.iter().flat_map(|cut| &cut.marks).flat_map(|marks| marks.cut_off.clone()).collect();
-        let node = |(index, mark): (usize, &super::scene::Mark)| {
-            let index = index as u16;
-            let zone = props.layout.zones.get(usize::from(mark.zone)).map_or("", String::as_str);
-            let mut view = NodeView::new(mark, &cluster.nodes, &props.now.nodes, zone);
-            view.is_selected = props.selected.is_some_and(|node| mark.nodes.contains(&node));
-            view.is_doubted = mark.nodes.iter().any(|node| props.doubted.contains(node));
-            let card = scene.cards.as_ref().map(|picture| {
-                let card = &picture.cards[usize::from(index)];
-                CardMark::new(card, cluster, &props.now, &cut_off)
-            });
-            card.iter().for_each(|card| card.describe(&mut view));
-            let node = NodeMark {
-                card,
-                id: mark_id(self.number, index).into(),
-                mark: mark.clone(),
-                zone: short_zone(zone).into(),
-                view,
-                is_tab_stop: index == self.tab_stop,
-                opens: props.opens_nodes,
-                on_open: link.callback(move |()| PictureMessage::Open { mark: index }),
-                on_key: link.callback(move |event| PictureMessage::Key { mark: index, event }),
-            };
-            // By its node: one that is promoted is seen to move.
-            draw_keyed(mark.nodes.first().copied().unwrap_or(index), node)
+        let cards = |are_frames: bool| {
+            (0..)
+                .zip(&picture.cards)
+                .filter(move |(_, card)| (card.form == Form::OpenPart) == are_frames)
+                .map(&card)
         };
+        let belief = |path: Vec<(f32, f32)>| Curve::through(path).path();
         let label = if props.opens_nodes {
             text!("picture.title-keys", cluster = cluster.name)
         } else {
             text!("picture.title", cluster = cluster.name)
         };
+        let is_board = picture.cards.first().is_some_and(|card| card.part.is_some());
         html! {
-            <svg role="group" aria-label={label} width={scene.width.to_string()} height={scene.height.to_string()}>
-                { draw(LaneMarks { scene: scene.clone(), cuts: self.cuts.clone() }) }
-                { for scene.headings.iter().map(heading) }
-                if scene.cards.is_none() { { region_marks(cluster, &scene.plan.boxes) } }
+            <svg role="group" aria-label={label} width={picture.size.0.to_string()} height={picture.size.1.to_string()}>
+                <g>{ for picture.lanes.iter().map(|lane| lane_mark(lane, "lane")) }</g>
+                <g>{ for picture.regions.iter().map(|region| lane_mark(region, "region")) }</g>
+                <g>{ for cards(true) }</g>
+                <g>{ for picture.rings.iter().map(|ring| ring_mark(ring, props.selected)) }</g>
                 { draw(WireMarks {
-                    layout: props.layout.clone(), cluster: props.cluster, scene: scene.clone(), wires: props.now.wires.clone(), parts: props.now.parts.clone(),
+                    layout: props.layout.clone(), cluster: props.cluster, picture: picture.clone(), cuts: self.cuts.clone(),
+                    wires: if is_board { props.now.wires.clone() } else { Rc::default() },
                 }) }
-                <g>{ for cluster.parts.iter().zip(&scene.plan.boxes).map(|(part, place)| {
-                    draw_keyed(part.key.clone(), PartMark::new(cluster, part, *place, &props.now.parts))
-                }) }</g>
-                { ring_track(scene, cluster, props.selected) }
-                <g class="links">{ for scene.lines.iter().map(|line| html! { <path class={link_class(line.use_for)} d={line.curve.path()} /> }) }</g>
-                { for self.cuts.iter().zip(props.now.cuts.iter()).map(|(cut, view)| cut_mark(cut, &view.label, scene.width)) }
-                <g>{ for scene.marks.iter().enumerate().filter(|(_, mark)| is_node(mark)).map(node) }</g>
-                if scene.cards.is_none() { { partition_strip(scene, cluster, &props.now.partitions) } }
-                { numbers(scene, &props.now.numbers) }
+                <path class="beliefs" d={picture.beliefs(&props.now.nodes).into_iter().map(belief).collect::<String>()} />
+                <g>{ for self.cuts.iter().map(|cut| cut_mark(&cut.marks, picture.size.0)) }</g>
+                <g>{ for cards(false) }</g>
+                { numbers(picture, &props.now.numbers) }
                 if let Some(stroke) = &self.stroke { <path class="stroke" d={stroke.path()} /> }
             </svg>
         }
@@ -305,12 +289,12 @@ impl Picture {
 
     fn end_stroke(&mut self, props: &Props, event: &PointerEvent) -> bool {
         self.extend_stroke(event);
-        let (Some(stroke), Some(scene), Some(cluster)) =
-            (self.stroke.take(), &self.scene, self.cluster(props))
+        let (Some(stroke), Some(picture), Some(cluster)) =
+            (self.stroke.take(), &self.cards, self.cluster(props))
         else {
             return false;
         };
-        if let Some(sides) = stroke.sides(scene) {
+        if let Some(sides) = stroke.sides(picture, cluster.nodes.len() as u16) {
             props.send.emit(Message::CutBetween(faultline_picture::drawn_sides(
                 &props.layout,
                 cluster,
@@ -325,9 +309,12 @@ impl Picture {
     }
 
     fn open(&mut self, props: &Props, mark: u16) {
-        self.tab_stop = mark;
+        if self.cards.as_ref().and_then(|picture| picture.cards.get(usize::from(mark))).is_some_and(is_button)
+        {
+            self.tab_stop = mark;
+        }
         let Some(nodes) =
-            self.scene.as_ref().and_then(|scene| Some(scene.marks.get(usize::from(mark))?.nodes.clone()))
+            self.cards.as_ref().and_then(|picture| Some(picture.cards.get(usize::from(mark))?.nodes.clone()))
         else {
             return;
         };
@@ -353,7 +340,7 @@ impl Picture {
         };
         event.prevent_default();
         event.stop_propagation();
-        let Some(next) = self.scene.as_ref().and_then(|scene| neighbour(scene, mark, way)) else {
+        let Some(next) = self.cards.as_ref().and_then(|picture| neighbour(picture, mark, way)) else {
             return false;
         };
         self.tab_stop = next;
@@ -364,32 +351,32 @@ impl Picture {
     }
 }
 
-fn is_node(mark: &Mark) -> bool {
-    !matches!(mark.shape, Shape::Part { .. })
+fn is_button(card: &Card) -> bool {
+    matches!(card.form, Form::Nodes | Form::Disc { is_twin: false })
 }
 
-/// The numbers of sentences, each at the upper left of the mark that it is about. Those of a part stand in a row.
-/// Beside a node there is room for the last one only.
-fn numbers(scene: &Scene, numbers: &[(u16, u16)]) -> Html {
-    const RADIUS: f32 = 10.0;
+/// The numbers of sentences, each at the upper left corner of the card that it is about. Those of a part stand in a row, and
+/// the card of a node has room for the last one only.
+fn numbers(picture: &Cards, numbers: &[(u16, u16)]) -> Html {
+    const RADIUS: f32 = 9.0;
+    let card_of = |node: u16| {
+        picture
+            .cards
+            .iter()
+            .rposition(|card| card.nodes.contains(&node) && !matches!(card.form, Form::Disc { .. }))
+    };
     let number = |(place, (node, number)): (usize, &(u16, u16))| {
-        let own = scene.mark_of(*node)?;
-        let before =
-            numbers[..place].iter().filter(|(other, _)| scene.mark_of(*other) == Some(own)).count() as f32;
-        let mark = scene.marks.get(usize::from(own))?;
-        let at = match mark.shape {
-            Shape::Part { half_width } => {
-                mark.at.plus(2.0 - half_width + before * (2.0 * RADIUS + 1.0), -mark.radius)
-            }
-            _ if numbers[place + 1..].iter().any(|(other, _)| scene.mark_of(*other) == Some(own)) => {
-                return None;
-            }
-            _ if scene.cards.is_some() => mark.at.plus(-mark.half_width(), 3.0 - mark.radius),
-            _ => mark.at.plus(-mark.half_width() - RADIUS + 1.0, mark.radius * 0.5),
+        let own = card_of(*node)?;
+        let others =
+            |numbers: &[(u16, u16)]| numbers.iter().filter(|(other, _)| card_of(*other) == Some(own)).count();
+        let Card { rect, form, .. } = picture.cards[own];
+        let (x, y) = match form {
+            Form::Part => (rect.x + (2.0 * RADIUS + 1.0) * others(&numbers[..place]) as f32, rect.y - 2.0),
+            _ if others(&numbers[place + 1..]) > 0 => return None,
+            _ => (rect.x - 1.0, rect.y + 3.0),
         };
-        let x = at.x.max(RADIUS);
         Some(html! {
-            <g class="number" transform={format!("translate({x:.1} {:.1})", at.y.max(RADIUS))}>
+            <g class="number" transform={format!("translate({:.1} {:.1})", x.max(RADIUS), y.max(RADIUS))}>
                 <circle r={RADIUS.to_string()} /><text y="4">{ number }</text>
             </g>
         })
@@ -398,16 +385,16 @@ fn numbers(scene: &Scene, numbers: &[(u16, u16)]) -> Html {
 }
 
 /// The nearest mark in a direction; what lies off to the side counts as farther.
-fn neighbour(scene: &Scene, from: u16, (dx, dy): (f32, f32)) -> Option<u16> {
-    let start = scene.marks.get(usize::from(from))?.at;
+fn neighbour(picture: &Cards, from: u16, (dx, dy): (f32, f32)) -> Option<u16> {
+    let start = Point::from(picture.cards.get(usize::from(from))?.rect.centre());
     let effort = |at: Point| {
         let (x, y) = (at.x - start.x, at.y - start.y);
         let ahead = x * dx + y * dy;
         let aside = (x * dy - y * dx).abs();
         (ahead > 1.0 && ahead > aside * 0.3).then_some(ahead + aside * 2.0)
     };
-    let nodes = scene.marks.iter().enumerate().filter(|(_, mark)| is_node(mark));
-    let efforts = nodes.filter_map(|(index, mark)| Some((index, effort(mark.at)?)));
+    let nodes = picture.cards.iter().enumerate().filter(|(_, card)| is_button(card));
+    let efforts = nodes.filter_map(|(index, card)| Some((index, effort(card.rect.centre().into())?)));
     efforts.min_by(|one, other| one.1.total_cmp(&other.1)).map(|(index, _)| index as u16)
 }
 
@@ -417,21 +404,4 @@ fn mark_id(picture: u32, mark: u16) -> String {
 
 fn element(picture: u32, mark: u16) -> Option<Element> {
     web_sys::window()?.document()?.get_element_by_id(&mark_id(picture, mark))
-}
-
-/// Two letters of a zone's name fit beside a node: `e1` for `east-1`.
-fn short_zone(zone: &str) -> String {
-    match zone.split_once('-') {
-        Some((name, number)) => name.chars().take(1).chain(number.chars().take(1)).collect(),
-        None => zone.chars().take(2).collect(),
-    }
-}
-
-fn link_class(use_for: LinkUse) -> &'static str {
-    match use_for {
-        LinkUse::Query => "link query",
-        LinkUse::Replication => "link replication",
-        LinkUse::HealthCheck => "link health-check",
-        LinkUse::Gossip => "link gossip",
-    }
 }

@@ -1,13 +1,13 @@
-//! The window through which a picture is seen: it fits the whole picture in, and lets people pan and zoom.
+//! The window through which a picture is seen. People can pan and zoom.
 //!
-//! The picture and what lies above it are drawn on a sheet, in pixels of their own. The sheet is as large as the window, or as large
-//! as the parts need, and one CSS transform scales and moves it.
+//! The picture and what lies above it are drawn on a sheet, which is as large as the window or as large as the cards need. It opens
+//! at its natural size, so that text can be read. Where the page scrolls anyway, the window grows with the sheet (`--needed` in the
+//! style sheet). Elsewhere the sheet pans, and *Fit* switches between all of it and its natural size.
 
-use super::board_scene::room;
-use super::scene::Arrangement;
 use crate::shared::Shared;
 use crate::size_watch::SizeWatch;
 use faultline_board::layout::Pair;
+use faultline_picture::Cards;
 use faultline_session::frame::Layout;
 use gloo::events::{EventListener, EventListenerOptions};
 use wasm_bindgen::JsCast;
@@ -16,8 +16,8 @@ use web_sys::{
 };
 use yew::prelude::*;
 
-/// The least and the most zoom, where 1 shows the whole sheet.
-const ZOOM: Pair = (0.5, 5.0);
+/// The least and the most zoom, where 1 is the natural size.
+const ZOOM: Pair = (0.2, 5.0);
 /// By how much one key zooms, and by how many pixels it pans.
 const KEY_ZOOM: f32 = 1.25;
 const KEY_PAN: f32 = 60.0;
@@ -32,8 +32,8 @@ pub struct Props {
     pub layout: Shared<Layout>,
     pub cluster: u8,
     #[prop_or_default]
-    pub arrangement: Arrangement,
-    /// Whenever this changes, the whole sheet is shown again. Without it the picture stands still, as in a text.
+    pub is_edited: bool,
+    /// How often *Fit* was pressed. Without it the picture stands still, as in a text.
     #[prop_or_default]
     pub fits: Option<u32>,
     /// Whether a drag with the first button pans. Otherwise it selects or cuts.
@@ -51,6 +51,7 @@ pub struct Viewport {
     window: NodeRef,
     sheet: NodeRef,
     size: Pair,
+    sheet_size: Pair,
     zoom: f32,
     /// From the window's upper left corner to the sheet's, in the window's pixels.
     pan: Pair,
@@ -80,6 +81,7 @@ impl Component for Viewport {
             window,
             sheet,
             size: (0.0, 0.0),
+            sheet_size: (0.0, 0.0),
             zoom: 1.0,
             pan: (0.0, 0.0),
             pointers: Vec::new(),
@@ -91,22 +93,23 @@ impl Component for Viewport {
     fn update(&mut self, context: &Context<Self>, act: Act) -> bool {
         let Some(window) = self.window.cast::<Element>() else { return false };
         match act {
-            Act::Resized => self.size = (window.client_width() as f32, window.client_height() as f32),
+            Act::Resized => self.measure(context.props()).unwrap_or_default(),
             Act::Heard(event) if self.hear(context.props(), &window, &event).is_some() => {}
             Act::Heard(_) => return false,
         }
-        self.transform(context.props());
+        self.transform();
         false
     }
 
     fn changed(&mut self, context: &Context<Self>, old: &Props) -> bool {
         let props = context.props();
+        if props.layout != old.layout || props.is_edited != old.is_edited {
+            self.measure(props);
+        }
         if props.fits != old.fits {
-            (self.zoom, self.pan) = (1.0, (0.0, 0.0));
+            self.fit();
         }
-        if props.fits != old.fits || props.layout != old.layout || props.arrangement != old.arrangement {
-            self.transform(props);
-        }
+        self.transform();
         true
     }
 
@@ -163,7 +166,8 @@ impl Viewport {
         } else {
             // A page that is higher than its window has to be scrolled, wherever the pointer is.
             let page = window.owner_document()?.document_element()?;
-            if self.zoom <= 1.0 && page.scroll_height() > page.client_height() {
+            let is_all_seen = self.sheet_size.1 * self.zoom <= self.size.1 + 1.0;
+            if is_all_seen && page.scroll_height() > page.client_height() {
                 return None;
             }
             self.pan = (self.pan.0 - across, self.pan.1 - down);
@@ -228,27 +232,51 @@ impl Viewport {
         self.pan = (x - (x - self.pan.0) * factor, y - (y - self.pan.1) * factor);
     }
 
-    /// Sizes, scales and moves the sheet. The middle of the window always shows some of it.
-    fn transform(&mut self, props: &Props) {
-        let (Some(sheet), (width, height)) = (self.sheet.cast::<HtmlElement>(), self.size) else { return };
-        if width < 1.0 || height < 1.0 {
-            return;
+    /// Shows all of the sheet, unless it does already: then it goes back to the natural size.
+    fn fit(&mut self) {
+        let whole = (self.size.0 / self.sheet_size.0).min(self.size.1 / self.sheet_size.1).min(1.0);
+        self.zoom = if self.zoom == whole { 1.0 } else { whole };
+        self.pan = ((self.size.0 - self.sheet_size.0 * self.zoom).max(0.0) / 2.0, 0.0);
+    }
+
+    /// Finds the size of the sheet, and offers the window that height.
+    fn measure(&mut self, props: &Props) -> Option<()> {
+        let window = self.window.cast::<HtmlElement>()?;
+        let cluster = props.layout.clusters.get(usize::from(props.cluster))?;
+        let size_now = || (window.client_width() as f32, window.client_height() as f32);
+        window.style().remove_property("--needed").ok()?;
+        let own = Some(size_now()).filter(|(width, height)| width.min(*height) >= 1.0)?;
+        self.sheet_size = Cards::of(&props.layout, cluster, props.is_edited, own).size;
+        if self.sheet_size.1 > own.1 {
+            window.style().set_property("--needed", &format!("{:.0}px", self.sheet_size.1)).ok()?;
         }
-        let cluster = props
-            .layout
-            .clusters
-            .get(usize::from(props.cluster))
-            .filter(|cluster| props.arrangement.has_boxes(&props.layout, cluster));
-        let needed = cluster.map_or((0.0, 0.0), |cluster| room(cluster, self.size));
-        let larger = (needed.0 / width).max(needed.1 / height).max(1.0);
-        let within = |pan: f32, length: f32| pan.clamp(length * (0.5 - self.zoom), length * 0.5);
-        self.pan = (within(self.pan.0, width), within(self.pan.1, height));
-        let transform =
-            format!("translate({:.1}px,{:.1}px) scale({:.4})", self.pan.0, self.pan.1, self.zoom / larger);
-        let pixels = |length: f32| format!("{:.0}px", length * larger);
-        for (name, value) in [("width", pixels(width)), ("height", pixels(height)), ("transform", transform)]
-        {
+        self.size = size_now();
+        Some(())
+    }
+
+    /// Sizes, scales and moves the sheet. The middle of the window always shows some of it.
+    fn transform(&mut self) {
+        let (Some(sheet), true) = (self.sheet.cast::<HtmlElement>(), self.size.0 >= 1.0) else { return };
+        let within = |pan: f32, window: f32, sheet: f32| {
+            pan.clamp((window * 0.5 - sheet * self.zoom).min(0.0), window * 0.5)
+        };
+        self.pan = (
+            within(self.pan.0, self.size.0, self.sheet_size.0),
+            within(self.pan.1, self.size.1, self.sheet_size.1),
+        );
+        let transform = format!("translate({:.1}px,{:.1}px) scale({:.4})", self.pan.0, self.pan.1, self.zoom);
+        let pixels = |length: f32| format!("{length:.0}px");
+        for (name, value) in [
+            ("width", pixels(self.sheet_size.0)),
+            ("height", pixels(self.sheet_size.1)),
+            ("transform", transform),
+        ] {
             let _ = sheet.style().set_property(name, &value);
         }
+        let has_more = self.pan.1 + self.sheet_size.1 * self.zoom > self.size.1 + 1.0;
+        let _ = self
+            .window
+            .cast::<Element>()
+            .map(|window| window.toggle_attribute_with_force("data-more", has_more));
     }
 }

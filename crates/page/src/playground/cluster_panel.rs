@@ -5,11 +5,11 @@ use crate::board::Boards;
 use crate::dialog;
 use crate::icon::icon;
 use crate::motion::FastLayer;
-use crate::picture::{Arrangement, Picture, Viewport};
+use crate::picture::{Picture, Viewport};
 use crate::run::ClusterNow;
 use crate::shared::Shared;
 use crate::view::View;
-use faultline_picture::has_cards;
+use faultline_picture::shows_nodes;
 use faultline_session::frame::Layout;
 use faultline_texts::text;
 use std::rc::Rc;
@@ -43,7 +43,6 @@ impl View for ClusterPanel {
         let is_open = self.boards.has(cluster);
         // Another one is changed: this one leaves it the stage.
         let has_stepped_back = self.boards.open.is_some() && !is_open;
-        let arrangement = if is_open { Arrangement::Board } else { Arrangement::Usual };
         let class = classes!(
             "cluster",
             format!("k{}", self.hue),
@@ -67,16 +66,18 @@ impl View for ClusterPanel {
             <section {class} aria-label={layout.name.clone()} {oncontextmenu}>
                 <div class="cluster-head">
                     <h2>{ layout.name.clone() }</h2>
-                    <p class={classes!((is_open || layout.kind == "design").then_some("hidden"))} title={layout.summary.clone()}>{ layout.summary.clone() }</p>
+                    <p class={classes!((is_open || layout.kind == "design").then_some("hidden"))} title={layout.summary.clone()}>
+                        { for layout.summary.split(", ").enumerate().map(|(index, clause)| html! { <span>{ if index > 0 { ", " } else { "" } }{ clause.to_string() }</span> }) }
+                    </p>
                     { self.ways(is_open, has_stepped_back) }
                     <button class="plain to-design" aria-haspopup="dialog" aria-label={text!("cluster.menu", design = layout.name)}
                         title={text!("cluster.menu", design = layout.name)} onclick={menu}>{ icon("more") }</button>
                 </div>
                 if !has_stepped_back {
                     <div class="board" id={format!("picture-{cluster}")}>
-                        <Viewport layout={self.layout.clone()} {cluster} {arrangement} fits={self.fits} is_dragged={!is_open && !self.is_drawing}>
+                        <Viewport layout={self.layout.clone()} {cluster} is_edited={is_open} fits={self.fits} is_dragged={!is_open && !self.is_drawing}>
                             <Picture {cluster} layout={self.layout.clone()} now={self.now.clone()} selected={self.selected} doubted={self.doubted.clone()}
-                                is_drawing={self.is_drawing} draws_cuts={self.is_drawing} {arrangement} fast={self.fast.clone()} send={self.send.clone()} />
+                                is_drawing={self.is_drawing} draws_cuts={self.is_drawing} is_edited={is_open} fast={self.fast.clone()} send={self.send.clone()} />
                             if is_open { <div id={format!("board-{cluster}")} class="board-ground"></div> }
                         </Viewport>
                         if is_open { <div id={format!("board-words-{cluster}")} class="board-words"></div> }
@@ -102,7 +103,7 @@ impl ClusterPanel {
                 if is_open && !self.boards.are_beside && (clusters.len() > 1 || clusters[0].kind != "design") {
                     <button onclick={show(all)}>{ if clusters.len() > 1 { text!("cluster.side-by-side") } else { text!("cluster.all-nodes") } }</button>
                 }
-                if is_open && self.boards.are_beside && has_cards(&self.layout, &clusters[usize::from(self.cluster)]) {
+                if is_open && self.boards.are_beside && shows_nodes(&self.layout, &clusters[usize::from(self.cluster)]) {
                     <button onclick={show(Boards::one(None, None))}>{ text!("cluster.show-zones") }</button>
                 }
                 if has_stepped_back {

@@ -61,12 +61,7 @@ pub fn marks(
     let marks = [
         mark(shows_bands, text!("cluster.mark-band"), text!("cluster.about-band"), ""),
         mark(!shows_bands, text!("cluster.mark-messages"), text!("cluster.about-messages"), ""),
-        mark(
-            layout.kind != "design" || layout.parts.iter().any(|part| part.is_open),
-            text!("cluster.mark-fill"),
-            text!("cluster.about-fill"),
-            "utilisation",
-        ),
+        mark(true, text!("cluster.mark-fill"), text!("cluster.about-fill"), "utilisation"),
         mark(
             now.nodes.iter().any(|node| node.primary),
             text!("cluster.mark-crown"),
@@ -75,10 +70,10 @@ pub fn marks(
         ),
         mark(has("ring-node"), text!("cluster.mark-gossip"), text!("cluster.about-gossip"), "gossip"),
         mark(
-            has("config") && layout.kind == "design",
-            text!("cluster.mark-checks"),
-            text!("cluster.about-checks"),
-            "failure detector",
+            !layout.ring_keys.is_empty() && layout.kind != "design",
+            text!("cluster.mark-ranges"),
+            text!("cluster.about-ranges"),
+            "consistent hashing",
         ),
         mark(
             has_arc(ArcKind::HealthCheck),

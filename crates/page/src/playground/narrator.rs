@@ -3,7 +3,7 @@
 use crate::app::Message;
 use crate::number;
 use faultline_session::frame::{Evidence, Line, Severity};
-use faultline_session::headlines::headlines;
+use faultline_session::headlines::{headline, headlines};
 use faultline_session::question::Sight;
 use faultline_session::story::{Sentence, read_once};
 use faultline_texts::text;
@@ -56,14 +56,20 @@ pub fn Story(props: &Props) -> Html {
     };
     let is_open = use_state(|| false);
     let sentences = read_once(props.story.iter());
-    let short =
-        headlines(&Vec::from_iter(sentences.iter().map(|(sentence, _)| sentence)), props.names.len() as u8);
+    let all = Vec::from_iter(sentences.iter().map(|(sentence, _)| sentence));
+    let short = headlines(&all, props.names.len() as u8);
     // Only headlines have numbers, and the picture has the same ones.
-    let item = |(at, sentence)| match short.iter().position(|headline| *headline == at) {
-        _ if props.is_whole => Some(show(sentence, Some(at + 1), props)),
-        None if !*is_open => None,
-        number => Some(show(sentence, number.map(|number| number + 1), props)),
+    let item = |(at, sentence): (usize, &(Sentence, usize))| {
+        let (number, whole) = (short.iter().position(|headline| *headline == at), &sentence.0.line.text);
+        match number.map(|number| number + 1) {
+            _ if props.is_whole => Some(show(sentence, whole, Some(at + 1), props)),
+            number if *is_open => Some(show(sentence, whole, number, props)),
+            None => None,
+            number => Some(show(sentence, &headline(&all, at), number, props)),
+        }
     };
+    let has_more =
+        short.len() < all.len() || short.iter().any(|at| headline(&all, *at) != all[*at].line.text);
     let toggle = {
         let is_open = is_open.clone();
         move |_| is_open.set(!*is_open)
@@ -75,9 +81,9 @@ pub fn Story(props: &Props) -> Html {
             <ol class="story" ref={list} tabindex="0" aria-label={text!("story.transcript")} {onscroll}>
                 { for sentences.iter().enumerate().filter_map(item) }
             </ol>
-            if short.len() < sentences.len() && !props.is_whole {
+            if has_more && !props.is_whole {
                 <button class="plain all-events" aria-expanded={is_open.to_string()} onclick={toggle}>
-                    { text!("story.all", count = sentences.len()) }
+                    { if short.len() < all.len() { text!("story.all", count = all.len()) } else { text!("story.details").to_string() } }
                 </button>
             }
         </>
@@ -85,7 +91,7 @@ pub fn Story(props: &Props) -> Html {
 }
 
 /// The picture has its number at the node that it is about.
-fn show((sentence, others): &(Sentence, usize), number: Option<usize>, props: &Props) -> Html {
+fn show((sentence, others): &(Sentence, usize), text: &str, number: Option<usize>, props: &Props) -> Html {
     let line = sentence.line;
     let (class, words) = match line.severity {
         Severity::Plain => ("", ""),
@@ -113,7 +119,7 @@ fn show((sentence, others): &(Sentence, usize), number: Option<usize>, props: &P
             <p>
                 if !words.is_empty() { <span class="hidden">{ words }</span> }
                 if is_of_some { { for sentence.clusters.iter().filter_map(name) } }
-                { marked(&line.text) }
+                { marked(text) }
                 if *others > 0 { { " " }{ text!("story.alike", count = *others) } }
                 { " " }<time>{ text!("story.at", time = number::seconds(line.at_ns)) }</time>
                 { why }

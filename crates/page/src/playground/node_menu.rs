@@ -82,7 +82,8 @@ impl View for NodeMenu {
         let feels = |fault: &str| first.faults.iter().any(|name| name == fault);
         let has_crashed =
             self.faults.iter().filter(acts_on).any(|fault| ["crash", "kill"].contains(&fault.name.as_str()));
-        let for_ms = self.for_ms;
+        let has_it = |cluster: &&ClusterLayout| cluster.nodes.iter().any(|node| names.contains(&node.name));
+        let (for_ms, is_shared) = (self.for_ms, self.layout.clusters.iter().filter(has_it).count() > 1);
         let inspect = {
             let address = address.clone();
             self.send.reform(move |_| Message::Inspect(Some(address.clone())))
@@ -91,6 +92,7 @@ impl View for NodeMenu {
             <Dialog {title} class="menu" anchor={self.anchor} on_close={close}>
                 { for part.map(|part| self.edits(part)) }
                 { self.which(cluster) }
+                if is_shared { <p class="hint">{ text!("node.every-design") }</p> }
                 { list(html! { <>
                     <button onclick={inspect}>{ icon("inspect") }<span>{ text!("node.inspect") }</span></button>
                     { for self.faults.iter().filter(acts_on).map(lift) }

@@ -6,6 +6,7 @@ use crate::icon::icon;
 use crate::number;
 use crate::shared::Shared;
 use crate::view::{View, draw};
+use faultline_measure::written::decimals;
 use faultline_session::answers::percent;
 use faultline_session::conditions::rounded;
 use faultline_session::frame::{Answers, Checked, Figures, Layout};
@@ -41,6 +42,16 @@ impl Question {
             Question::Cost => text!("question.cost"),
         }
     }
+
+    /// What its answers cover.
+    fn span(self, is_over: bool) -> &'static str {
+        match self {
+            Question::Cost => text!("question.span.calm"),
+            _ if is_over => text!("question.span.run"),
+            Question::Right => text!("question.span.so-far"),
+            Question::Answers | Question::Fast => text!("question.span.now"),
+        }
+    }
 }
 
 /// A plain answer.
@@ -68,7 +79,7 @@ fn reply(question: Question, figures: &Figures, before: Option<Answers>) -> Repl
     match question {
         Question::Answers => Reply {
             value: now.answered.map_or("–".to_string(), percent),
-            note: match figures.unanswered() {
+            note: match figures.unanswered_as_told {
                 0 if figures.rejected > 0 => {
                     text!("question.rejected", count = number::count(figures.rejected))
                 }
@@ -183,6 +194,7 @@ pub struct Questions {
     pub shown: u8,
     /// Whether the drawing on the board cannot run, so that the answers are those of an earlier one.
     pub is_outdated: bool,
+    pub is_over: bool,
     pub send: Callback<Message>,
 }
 
@@ -197,7 +209,7 @@ impl View for Questions {
                     if self.is_outdated {
                         <p class="note" title={text!("question.outdated")}>{ text!("question.outdated") }</p>
                     } else if let [figures] = &self.figures[..] {
-                        <p class="note">{ text!("question.load", rate = rounded(figures.throughput_per_second as f32)) }</p>
+                        <p class="note">{ text!("question.load", rate = rounded(figures.sent_per_second)) }</p>
                     }
                 </div>
                 { for Question::ALL.map(|question| self.question(question)) }
@@ -226,6 +238,9 @@ impl Questions {
                     { " " }
                     <span class="note">
                         <span>{ note }</span>
+                        if let Some(usd) = figures.usd_added_by_faults.filter(|usd| question == Question::Cost && *usd > 0.0) {
+                            <span class="added">{ text!("question.cost-added", usd = decimals(usd, if usd < 0.01 { 4 } else { 2 })) }</span>
+                        }
                         if let Some(was) = was { <span class="was">{ text!("question.was", was) }</span> }
                     </span>
                     { " " }
@@ -236,7 +251,7 @@ impl Questions {
         html! {
             <button class={classes!("asks", is_chosen.then_some("chosen"))} title={text!("question.span")} aria-expanded={(is_chosen && self.is_open).to_string()}
                 onclick={self.send.reform(move |_| Message::Ask(question))}>
-                <span class="note">{ question.words() }{ " " }</span>
+                <span class="note"><span>{ question.words() }</span>{ " " }<i>{ question.span(self.is_over) }</i>{ " " }</span>
                 { for self.designs().zip(&self.figures).map(one) }
             </button>
         }

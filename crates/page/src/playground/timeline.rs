@@ -4,8 +4,11 @@ use crate::app::Message;
 use crate::icon::icon;
 use crate::number;
 use crate::run::Moment;
+use crate::size_watch::SizeWatch;
 use crate::view::{View, draw};
 use faultline_engine::order::ascending;
+use faultline_picture::TEXT_SIZE;
+use faultline_picture::lettering::{shortened, width_of};
 use faultline_session::frame::{BranchFrame, FaultFrame, FaultTouch, Line, MarkFrame, Severity};
 use faultline_session::protocol::ToWorker;
 use faultline_session::question::Sight;
@@ -15,8 +18,8 @@ use std::rc::Rc;
 use web_sys::{Element, HtmlElement, KeyboardEvent, PointerEvent};
 use yew::prelude::*;
 
-/// Letters that the bar is about as long as.
-const LETTERS_IN_BAR: u64 = 95;
+/// The height of a band with its name, and of the band alone.
+const BAND_HEIGHTS: (usize, usize) = (18, 5);
 /// Rows of fault bands; more share the last.
 const BAND_ROWS: usize = 3;
 /// Marks closer than this share of the bar are one.
@@ -63,6 +66,14 @@ pub fn Timeline(props: &Props) -> Html {
             }
         });
     }
+    // The names of faults are placed by the width of the bar, also while no frames come.
+    let redraw = use_force_update();
+    use_effect_with(bar.clone(), move |bar| {
+        let watch = bar
+            .cast::<Element>()
+            .and_then(|bar| SizeWatch::of(&bar, Callback::from(move |()| redraw.force_update())));
+        move || drop(watch)
+    });
     let seek = {
         let (send, end_ns, frontier_ns) = (props.send.clone(), props.end_ns, props.moment.frontier_ns);
         Callback::from(move |share: f64| {
@@ -139,7 +150,7 @@ pub fn Timeline(props: &Props) -> Html {
     let (now, end) = (number::clock(props.moment.time_ns), number::length(props.end_ns));
     html! {
         <div class="timeline">
-            { draw(Bands { end_ns: props.end_ns, faults: props.faults.clone() }) }
+            { draw(Bands { width: bar.cast::<Element>().map_or(600, |bar| bar.client_width()), end_ns: props.end_ns, faults: props.faults.clone() }) }
             <div class="slider" ref={bar} role="slider" tabindex="0" aria-label={text!("timeline.time")}
                 aria-valuemin="0" aria-valuemax={(props.moment.frontier_ns / 1_000_000).to_string()}
                 aria-valuenow={(props.moment.time_ns / 1_000_000).to_string()} aria-valuetext={text!("timeline.now", now, end)}
@@ -167,6 +178,8 @@ pub fn Timeline(props: &Props) -> Html {
 
 #[derive(PartialEq)]
 struct Bands {
+    /// In pixels.
+    width: i32,
     end_ns: u64,
     faults: Rc<Vec<FaultFrame>>,
 }
@@ -174,46 +187,45 @@ struct Bands {
 impl View for Bands {
     fn view(&self) -> Html {
         let share = |time_ns: u64| (time_ns as f64 / self.end_ns.max(1) as f64).clamp(0.0, 1.0);
-        // Each in the first row where it does not lie on another.
-        let mut rows_end = [0_u64; BAND_ROWS];
-        let mut words_end = rows_end;
+        let width = self.width as f32;
+        // Each in the first row where neither it nor its name lies on another.
+        let mut rows_end = [0.0_f32; BAND_ROWS];
+        let mut names_end = rows_end;
         let mut placed = Vec::new();
         for fault in self.faults.iter() {
             let end_ns = fault.end_ns.unwrap_or(self.end_ns);
-            // Words stand at the band's start; where they would run off the bar, they end at its end.
-            let words = self.end_ns * fault.label.chars().count() as u64 / LETTERS_IN_BAR;
-            let is_at_end = fault.begin_ns + words > self.end_ns && share(fault.begin_ns) > 0.4;
-            let words_begin = if is_at_end { end_ns.saturating_sub(words) } else { fault.begin_ns };
-            let is_free = |row_end: &u64| *row_end <= fault.begin_ns.min(words_begin);
-            let free = rows_end.iter().position(is_free).unwrap_or(BAND_ROWS - 1);
-            rows_end[free] = end_ns.max(words_begin + words);
-            // The last row takes all that is left. A band whose words have no room there has them as its title alone.
-            let has_words = words_end[free] <= words_begin;
-            if has_words {
-                words_end[free] = words_begin + words;
+            // A name stands at the start of its band, or as far to the right as it can.
+            let name = shortened(&fault.label, width, TEXT_SIZE);
+            let name_width = width_of(&name, TEXT_SIZE);
+            let x = (share(fault.begin_ns) as f32 * width).min(width - name_width).max(0.0);
+            let row = rows_end.iter().position(|end| *end <= x).unwrap_or(BAND_ROWS - 1);
+            rows_end[row] = (share(end_ns) as f32 * width).max(x + name_width + 4.0);
+            // The last row takes all that is left. A band whose name has no room there has it as its title alone.
+            let name = (names_end[row] <= x).then_some(name);
+            if name.is_some() {
+                names_end[row] = x + name_width + 4.0;
             }
-            placed.push((free, fault, end_ns, has_words, is_at_end));
+            placed.push((row, fault, end_ns, name, x));
         }
         let rows = placed.iter().map(|(row, ..)| row + 1).max().unwrap_or(1);
-        let band = |(row, fault, end_ns, has_words, is_at_end): &(usize, &FaultFrame, u64, bool, bool)| {
+        let band = |(row, fault, end_ns, name, x): &(usize, &FaultFrame, u64, Option<String>, f32)| {
             let (from, to) = (share(fault.begin_ns), share(*end_ns));
-            let y = (row * 17) as f64;
+            let y = (row + 1) * BAND_HEIGHTS.0 - BAND_HEIGHTS.1;
             let (label, begin) = (&fault.label, number::clock(fault.begin_ns));
             let title = match fault.end_ns.map(number::clock) {
                 Some(end) => text!("timeline.fault", fault = label, begin, end),
                 None => text!("timeline.fault-acts", fault = label, begin),
             };
-            let (x, anchor, dx) = if *is_at_end { (to.max(from), "end", "-4") } else { (from, "start", "5") };
             html! {
                 <g key={fault.number} class={classes!("band", pattern(&fault.name), fault.active.then_some("active"))}>
                     <title>{ title }</title>
-                    <rect x={percent(from)} y={y.to_string()} width={percent((to - from).max(0.002))} height="16" rx="3" />
-                    if *has_words { <text x={percent(x)} dx={dx} y={(y + 11.5).to_string()} text-anchor={anchor}>{ fault.label.clone() }</text> }
+                    <rect x={percent(from)} y={y.to_string()} width={percent((to - from).max(0.002))} height={BAND_HEIGHTS.1.to_string()} rx="1" />
+                    if let Some(name) = name { <text x={x.to_string()} y={(y - 3).to_string()}>{ name.clone() }</text> }
                 </g>
             }
         };
         html! {
-            <svg class="bands" width="100%" height={(rows * 17 + 1).to_string()} role="img" aria-label={bands_words(&self.faults)}>
+            <svg class="bands" width="100%" height={(rows * BAND_HEIGHTS.0 + 1).to_string()} role="img" aria-label={bands_words(&self.faults)}>
                 <defs>
                     <pattern id="stripes" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path class="pattern" d="M0 0V6" /></pattern>
                     <pattern id="points" width="5" height="5" patternUnits="userSpaceOnUse"><circle class="pattern" cx="2.5" cy="2.5" r="0.9" /></pattern>
@@ -380,7 +392,7 @@ fn ticks(end_ns: u64) -> Html {
         };
         html! { <text x={percent(share)} y="11" text-anchor={anchor}>{ label }</text> }
     };
-    html! { <svg width="100%" height="13">{ for (0..=count).map(tick) }</svg> }
+    html! { <svg width="100%" height="14">{ for (0..=count).map(tick) }</svg> }
 }
 
 fn percent(share: f64) -> String {

@@ -1,6 +1,7 @@
 //! The tools at the foot of the picture.
 
 use crate::app::{Message, Popup};
+use crate::board::{Boards, save_drawing};
 use crate::icon::icon;
 use crate::view::View;
 use faultline_session::protocol::ToWorker;
@@ -17,6 +18,10 @@ pub struct Tools {
     pub is_own: bool,
     /// Four designs bring so many controls that only their menus offer it.
     pub offers_by_hand: bool,
+    /// The boards that lead back from lanes to the drawing, while drawn designs are shown in lanes.
+    pub drawing: Option<Boards>,
+    /// The design that somebody looks at.
+    pub shown: u8,
     pub can_undo: bool,
     pub can_redo: bool,
     pub send: Callback<Message>,
@@ -24,6 +29,7 @@ pub struct Tools {
 
 impl View for Tools {
     fn view(&self) -> Html {
+        let shown = self.shown;
         let press = |message: fn() -> Message| self.send.reform(move |_: MouseEvent| message());
         html! {
             <div class="tools" role="group" aria-label={text!("board.tools")}>
@@ -40,6 +46,10 @@ impl View for Tools {
                 }
                 if self.is_own {
                     <button class="to-designs" aria-haspopup="dialog" onclick={press(|| Message::OpenPopup(Popup::Designs, None))}>{ text!("designs.title") }</button>
+                    <button class="to-save" title={text!("board.save-png")} onclick={move |_| save_drawing("png", shown)}>{ text!("board.save-drawing") }</button>
+                }
+                if let Some(boards) = self.drawing.clone() {
+                    <button onclick={self.send.reform(move |_| Message::ShowBoards(boards.clone()))}>{ text!("cluster.show-drawing") }</button>
                 }
                 <span class="gap"></span>
                 if self.can_undo || self.can_redo {

@@ -1,137 +1,54 @@
-//! Every bundled scenario can be read at the sizes that the page gives a picture.
+//! What the cards of some scenarios show.
 
 use faultline_content::presets::PRESETS;
-use faultline_picture::lettering::width_of;
-use faultline_picture::{
-    CardState, Cards, MARK_RADIUS, Rect, TEXT_INSET, TEXT_SIZE, TITLE_INSET, Tone, drawn_sides,
-};
+use faultline_engine::SimTime;
+use faultline_picture::{CardState, Cards, Form, Tone, drawn_sides};
 use faultline_session::frame::{ClusterLayout, Condition, Layout, NodeFrame, NodeLayout};
+use faultline_session::frames::cluster_frame;
 use faultline_session::layout::layout;
 use faultline_session::run::Session;
 
-/// On a laptop with one, two, three and four designs; in a lesson; on a phone; in a lesson on a phone.
-const SIZES: [(f32, f32); 7] = [
-    (960.0, 500.0),
-    (480.0, 470.0),
-    (320.0, 450.0),
-    (480.0, 190.0),
-    (640.0, 270.0),
-    (390.0, 355.0),
-    (330.0, 270.0),
-];
+/// On a laptop with one, two, three and four designs.
+const SIZES: [(f32, f32); 4] = [(960.0, 500.0), (480.0, 470.0), (320.0, 450.0), (480.0, 190.0)];
 
-fn layout_of(name: &str) -> Layout {
+fn open(name: &str) -> Session {
     let scenario = PRESETS.iter().find(|preset| preset.name == name).unwrap().scenario().unwrap();
-    layout(&Session::open(scenario, None, Vec::new(), None).unwrap())
+    Session::open(scenario, None, Vec::new(), None).unwrap()
 }
 
-fn overlap(one: Rect, other: Rect) -> bool {
-    one.x < other.right() && other.x < one.right() && one.y < other.bottom() && other.y < one.bottom()
+pub fn layout_of(name: &str) -> Layout {
+    layout(&open(name))
 }
 
-fn inset(rect: Rect, by: f32) -> Rect {
-    Rect { x: rect.x + by, y: rect.y + by, width: rect.width - 2.0 * by, height: rect.height - 2.0 * by }
+fn picture_of(layout: &Layout, cluster: usize, size: (f32, f32)) -> Cards {
+    Cards::of(layout, &layout.clusters[cluster], false, size)
 }
 
 /// Each zone against the rest, and each of the first nodes against the rest.
-fn cuts(cluster: &ClusterLayout) -> Vec<Vec<u8>> {
+pub fn cuts(cluster: &ClusterLayout) -> Vec<Vec<u8>> {
     let zones = (0..3).map(|zone| cluster.nodes.iter().map(|node| u8::from(node.zone == zone)).collect());
     let alone = |alone: usize| (0..cluster.nodes.len()).map(|node| u8::from(node == alone)).collect();
     zones.chain((0..cluster.nodes.len().min(24)).map(alone)).collect()
 }
 
-fn problems(picture: &Cards, cluster: &ClusterLayout, (width, height): (f32, f32)) -> Vec<String> {
-    let mut found = Vec::new();
-    let cards = picture.cards.iter().map(|card| (card.title.as_str(), card.rect));
-    let texts: Vec<(&str, Rect)> =
-        cards.chain(picture.lanes.iter().map(|lane| (lane.name.as_str(), lane.label))).collect();
-    for (index, (name, rect)) in texts.iter().enumerate() {
-        if rect.x < 0.0 || rect.y < 0.0 || rect.right() > width || rect.bottom() > height {
-            found.push(format!("{name} is outside"));
-        }
-        let covered = texts[..index].iter().filter(|(_, other)| overlap(*rect, *other));
-        found.extend(covered.map(|(other, _)| format!("{name} covers {other}")));
-        let is_crossed = |from: usize, to: usize| {
-            let path = picture.route(from, to);
-            let at = |piece: &[(f32, f32)], t: f32| {
-                (piece[0].0 + (piece[1].0 - piece[0].0) * t, piece[0].1 + (piece[1].1 - piece[0].1) * t)
-            };
-            path.windows(2).any(|piece| {
-                (0..=8).any(|step| inset(*rect, 1.0).distance(at(piece, step as f32 / 8.0)) == 0.0)
-            })
-        };
-        found.extend(
-            picture
-                .wires
-                .iter()
-                .filter(|wire| is_crossed(wire.ends.0, wire.ends.1))
-                .map(|_| format!("a wire crosses {name}")),
-        );
-    }
-    for card in &picture.cards {
-        if card.title.ends_with('…') || TITLE_INSET + width_of(&card.title, TEXT_SIZE) > card.rect.width {
-            found.push(format!("{} does not fit", card.title));
-        }
-    }
-    let mut shown: Vec<u16> = picture.cards.iter().flat_map(|card| card.nodes.clone()).collect();
-    shown.sort_unstable();
-    if shown != Vec::from_iter(0..cluster.nodes.len() as u16) {
-        found.push("not every node is on one card".to_string());
-    }
-    for marks in cuts(cluster).iter().map(|groups| picture.cut(groups, true)) {
-        // A card has no text at its very edge.
-        let is_hit = |(index, (_, rect)): &(usize, &(&str, Rect))| {
-            let text = inset(*rect, if *index < picture.cards.len() { 4.0 } else { 0.0 });
-            marks.crosses.iter().any(|cross| text.distance(*cross) < MARK_RADIUS)
-                || marks.lines.iter().any(|y| (text.y - 4.0..text.bottom() + 4.0).contains(y))
-                || marks.label.is_some_and(|(label, _)| overlap(label, text))
-        };
-        found.extend(
-            texts.iter().enumerate().filter(is_hit).map(|(_, (name, _))| format!("a cut crosses {name}")),
-        );
-    }
-    found.dedup();
-    found
-}
-
-#[test]
-fn nothing_overlaps_and_no_wire_or_cut_crosses_a_text() {
-    let (mut found, mut pictures) = (Vec::new(), 0);
-    for preset in PRESETS {
-        let layout = layout_of(preset.name);
-        for ((index, cluster), size) in
-            layout.clusters.iter().enumerate().flat_map(|cluster| SIZES.map(|size| (cluster, size)))
-        {
-            let Some(picture) = Cards::of(&layout, index, size) else { continue };
-            pictures += 1;
-            let problems = problems(&picture, cluster, size).into_iter();
-            found.extend(
-                problems.map(|problem| format!("{}, {} at {size:?}: {problem}", preset.name, cluster.name)),
-            );
-        }
-    }
-    assert!(pictures > 500, "{pictures}");
-    assert!(found.is_empty(), "{}", found.join("\n"));
-}
-
 #[test]
 fn the_default_scenario_shows_every_node_in_lanes_that_both_designs_share() {
     let layout = layout_of("video-views");
-    let [sql, ring] = [0, 1].map(|cluster| Cards::of(&layout, cluster, SIZES[1]).unwrap());
+    let [sql, ring] = [0, 1].map(|cluster| picture_of(&layout, cluster, SIZES[1]));
     let lanes =
         |picture: &Cards| Vec::from_iter(picture.lanes.iter().map(|lane| (lane.name.clone(), lane.rect)));
     assert_eq!((lanes(&sql).len(), lanes(&sql)), (3, lanes(&ring)));
     for title in ["Users", "Query proxy 1", "Shard 1, proxy", "Shard 1, copy 1", "Shard 2, copy 2", "Watcher"]
     {
-        assert!(sql.cards.iter().any(|card| card.title == title), "{title}");
+        assert!(sql.cards.iter().any(|card| card.title == [title]), "{title}");
     }
-    assert_eq!(ring.cards.iter().filter(|card| card.title.starts_with("Node ")).count(), 6);
+    assert_eq!(ring.cards.iter().filter(|card| card.title[0].starts_with("Node ")).count(), 6);
 }
 
 #[test]
 fn a_cut_between_zones_is_a_line_and_any_other_only_marks_wires() {
     let layout = layout_of("video-views");
-    let (cluster, picture) = (&layout.clusters[0], Cards::of(&layout, 0, SIZES[1]).unwrap());
+    let (cluster, picture) = (&layout.clusters[0], picture_of(&layout, 0, SIZES[1]));
     let of_zone = picture.cut(&cuts(cluster)[0], false);
     assert_eq!(of_zone.lines.len(), 1);
     assert!(of_zone.crosses.iter().all(|cross| cross.1 == of_zone.lines[0]) && !of_zone.crosses.is_empty());
@@ -151,18 +68,12 @@ fn a_cut_between_zones_is_a_line_and_any_other_only_marks_wires() {
 #[test]
 fn a_folded_card_names_its_troubled_node_and_users_say_what_they_get() {
     let layout = layout_of("count-views");
-    let (cluster, picture) = (&layout.clusters[0], Cards::of(&layout, 0, SIZES[3]).unwrap());
+    let (cluster, picture) = (&layout.clusters[0], picture_of(&layout, 0, SIZES[3]));
     let calm = NodeFrame { up: true, requests_ended: 10, ..NodeFrame::default() };
     let mut frames = vec![calm.clone(); cluster.nodes.len()];
     let state = |title: &str, frames: &[NodeFrame]| {
-        let card = picture.cards.iter().find(|card| card.title == title).unwrap();
+        let card = picture.cards.iter().find(|card| card.title == [title]).unwrap();
         let state = CardState::of(card, cluster, frames, &[]);
-        assert!(
-            state
-                .lines
-                .iter()
-                .all(|line| 0.9 * width_of(line, TEXT_SIZE) <= card.rect.width - 2.0 * TEXT_INSET)
-        );
         (state.tone, state.words)
     };
     assert_eq!(state("Users", &frames), (Tone::Calm, "answered".to_string()));
@@ -179,10 +90,12 @@ fn drawn_designs_with_regions_get_a_lane_for_each() {
         ("three-regions", SIZES[2], &["East", "West", "South"][..]),
         ("two-region-shop", SIZES[0], &["East", "West"]),
     ] {
-        let picture = Cards::of(&layout_of(name), 0, size).unwrap();
+        let picture = picture_of(&layout_of(name), 0, size);
         assert_eq!(Vec::from_iter(picture.lanes.iter().map(|lane| lane.name.as_str())), lanes);
     }
-    assert_eq!(Cards::of(&layout_of("photo-sharing"), 0, SIZES[0]), None);
+    assert!(
+        picture_of(&layout_of("photo-sharing"), 0, SIZES[0]).cards.iter().all(|card| card.form == Form::Part)
+    );
 }
 
 #[test]
@@ -199,17 +112,65 @@ fn a_line_that_is_drawn_between_lanes_cuts_their_places_and_any_other_its_nodes(
         drawn("three-regions", |node| node.zone == 2),
         ["region south", "region east and region west"]
     );
-    assert_eq!(drawn("video-views", |node| node.name == "mysql-1-1")[0], "mysql-1-1");
+    assert_eq!(drawn("video-views", |node| node.name == "mysql-1-1"), ["mysql-1-1", "everything"]);
+    let with_clients =
+        |node: &NodeLayout| node.name == "mysql-1-1" || node.role == "client" && node.zone == 0;
+    assert_eq!(drawn("video-views", with_clients)[0], "mysql-1-1, client-1 and 3 more");
 }
 
 #[test]
 fn a_wire_crosses_a_cut_and_does_not_run_along_it() {
     let layout = layout_of("two-primaries");
-    let picture = Cards::of(&layout, 0, SIZES[0]).unwrap();
+    let picture = picture_of(&layout, 0, SIZES[0]);
     let line = picture.cut(&cuts(&layout.clusters[0])[0], false).lines[0];
     let mut pieces = picture.wires.iter().flat_map(|wire| wire.path.windows(2));
     assert!(
         !pieces.any(|piece| piece.iter().all(|(_, y)| (y - line).abs() < 6.0)
             && (piece[0].0 - piece[1].0).abs() > 20.0)
     );
+}
+
+#[test]
+fn a_ring_names_the_owners_of_its_keys_and_shows_the_ranges_of_a_node_that_joins() {
+    let mut scenario = open("join-under-load").scenario().clone();
+    scenario.clusters.truncate(1);
+    scenario.faults[0].at_ms = 100.0;
+    let mut session = Session::open(scenario, None, Vec::new(), None).unwrap();
+    let mut layout = layout(&session);
+    let before = picture_of(&layout, 0, SIZES[1]);
+    let (run, keys) = (&session.clusters()[0], &before.rings[0].keys);
+    assert!(keys.len() >= 3, "{keys:?}");
+    for [name, owner] in keys.iter().map(|key| &key.lines) {
+        let space = &run.blueprint().traffic.keys;
+        let replicas = run.ring().unwrap().replicas(space.token(space.find(name).unwrap()));
+        assert_eq!(*owner, format!("node {}", replicas[0] + 1));
+    }
+
+    let mut frames = (1..100).map(|tenths| {
+        session.run_until(SimTime::from_ms(100 * tenths));
+        cluster_frame(&session, &session.clusters()[0], usize::MAX, None)
+    });
+    let frame = frames.find(|frame| frame.moving_arcs.iter().any(|arcs| !arcs.is_empty())).unwrap();
+    layout.clusters[0]
+        .nodes
+        .iter_mut()
+        .zip(frame.moving_arcs)
+        .for_each(|(node, arcs)| node.moving_arcs = arcs);
+    let during = picture_of(&layout, 0, SIZES[1]);
+    let moving = during.rings[0].ranges.iter().filter(|range| !range.moving.is_empty());
+    assert_eq!(
+        Vec::from_iter(
+            moving.map(|range| layout.clusters[0].nodes[usize::from(range.node)].caption.as_str())
+        ),
+        ["node 7"]
+    );
+    assert_eq!(during.cards, before.cards, "nothing moves");
+}
+
+#[test]
+fn a_drawing_that_is_too_wide_wraps_and_keeps_the_size_of_its_cards() {
+    let layout = layout_of("photo-sharing");
+    let [wide, narrow] = [1_400.0, 640.0].map(|width| picture_of(&layout, 0, (width, 500.0)));
+    let sizes = |picture: &Cards| Vec::from_iter(picture.boxes().iter().map(|place| place.size));
+    assert_eq!((narrow.size, sizes(&narrow)), ((640.0, 500.0), sizes(&wide)));
 }

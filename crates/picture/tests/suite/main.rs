@@ -1,1 +1,2 @@
 mod layouts;
+mod legibility;

@@ -9,11 +9,11 @@ use faultline_scenario::design::Design;
 use faultline_test_runs::scenario;
 use serde_json::{Value, json};
 
-const BOOK: &str =
+pub const BOOK: &str =
     "people>balancer balancer>app app>log app>cache app>db log>workers workers>db workers>files";
-const QUEUED: &str = "people>app app>queue app>db queue>workers workers>db workers>files";
+pub const QUEUED: &str = "people>app app>queue app>db queue>workers workers>db workers>files";
 const CLICKS: &str = "people>app app>db app>log log>workers workers>db2";
-const ONCE: &str = "every-view-counted-once";
+pub const ONCE: &str = "every-view-counted-once";
 
 /// The part `workers` adds up. The users stop after 10 s, so that everything can arrive.
 fn counting(wires: &str) -> Drawn {
@@ -34,7 +34,7 @@ fn errors(design: &Drawn) -> (u64, u64, u64) {
     (views.missing, views.lost.expect("it is decided"), views.counted_twice)
 }
 
-fn crash(part: &str, disk_lost: bool) -> Value {
+pub fn crash(part: &str, disk_lost: bool) -> Value {
     json!({"crash": {"nodes": {"parts": [part]}, "disk_lost": disk_lost}})
 }
 

@@ -2,48 +2,9 @@
 
 use faultline_report::run_report::{ClusterReport, RunReport};
 use faultline_scenario::design::Design;
+use faultline_test_runs::sketches::drawn;
 use faultline_test_runs::{merge, run, scenario};
 use serde_json::{Value, json};
-
-/// The kind of part that a key such as `db2` stands for.
-pub const KINDS: [(&str, &str); 13] = [
-    ("people", "users"),
-    ("cdn", "cdn"),
-    ("balancer", "load_balancer"),
-    ("app", "service"),
-    ("db", "database"),
-    ("cache", "cache"),
-    ("queue", "queue"),
-    ("log", "event_log"),
-    ("workers", "workers"),
-    ("files", "object_store"),
-    ("search", "search_index"),
-    ("mail", "third_party"),
-    ("ring", "ring"),
-];
-
-/// A scenario from wires such as `people>app app>db`. A wire may say its meaning: `app>cache:count`.
-pub fn drawn(wires: &str) -> Value {
-    let (mut parts, mut list) = (json!({}), Vec::new());
-    for wire in wires.split_whitespace() {
-        let (ends, meaning) =
-            wire.split_once(':').map_or((wire, None), |(ends, meaning)| (ends, Some(meaning)));
-        let (from, to) = ends.split_once('>').unwrap();
-        for key in [from, to] {
-            let (_, kind) =
-                KINDS.iter().find(|(name, _)| *name == key.trim_end_matches(char::is_numeric)).unwrap();
-            parts[key] = json!({*kind: {}});
-        }
-        list.push(
-            meaning
-                .map_or_else(|| json!([from, to]), |meaning| json!({"from": from, "to": to, "as": meaning})),
-        );
-    }
-    json!({
-        "version": 1, "name": "drawn", "title": "Drawn", "duration_ms": 10_000, "workload": {"rate_per_s": 100, "reads": 0.5, "keys": 200},
-        "clusters": [{"design": {"parts": parts, "wires": list}}], "faults": []
-    })
-}
 
 #[derive(Clone)]
 pub struct Drawn(pub Value);

@@ -1,6 +1,5 @@
 //! Drawn graphs of parts and wires: each runs, or says what is idle in a sentence that the board can show, beside an edit that helps.
 
-use super::architectures::{KINDS, drawn};
 use faultline_board::refusal::{fixes, in_words};
 use faultline_board::{Drawing, Kind};
 use faultline_engine::{Purpose, Stream};
@@ -11,6 +10,7 @@ use faultline_scenario::meaning::meanings;
 use faultline_scenario::{Scenario, ScenarioError};
 use faultline_session::layout::layout;
 use faultline_test_runs::run;
+use faultline_test_runs::sketches::{KINDS, drawn};
 
 /// Wires that grow out from the users, as people draw them. A few lead where none can, or join parts that are there already.
 fn graph(seed: u64) -> String {
@@ -104,6 +104,7 @@ fn trouble(scenario: Scenario) -> Option<String> {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn whatever_runs_answers_everything_and_gives_every_part_work() {
     let of_seed = |seed: u64| {
         let wires = graph(seed);

@@ -100,7 +100,7 @@ impl Page {
             series.truncate(frame.series_from as usize);
             series.append(&mut cluster.series);
             // These are sent when they change, which is in different frames.
-            (cluster.labels, cluster.arcs) = Default::default();
+            (cluster.labels, cluster.arcs, cluster.moving_arcs) = Default::default();
         }
         self.frame = Some(Frame { reset: false, series_from: 0, ..*frame });
         self.has_to_draw = true;

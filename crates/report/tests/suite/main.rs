@@ -43,5 +43,6 @@ mod transactions;
 mod twins;
 mod verdicts;
 mod versions;
+mod view_losses;
 mod view_verdicts;
 mod wires;

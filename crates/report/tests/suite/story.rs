@@ -298,7 +298,7 @@ fn a_backlog_is_told_at_the_end_and_on_a_terminal() {
 #[test]
 fn an_ending_does_not_say_that_nothing_was_lost_where_nothing_was_checked() {
     let ended = |wires: &str| {
-        let scenario = faultline_test_runs::scenario(&crate::architectures::drawn(wires));
+        let scenario = faultline_test_runs::scenario(&faultline_test_runs::sketches::drawn(wires));
         ending_of(&faultline_test_runs::run(scenario)).designs.remove(0)
     };
     let no_store = ended("people>app app>mail");

@@ -175,6 +175,21 @@ fn show_state(at: &mut Inspection, node: &RingNode, row: &Row, keeping: Keeping)
             Version::Shares(counter.sums().map(|(actor, sum)| (node.node_of(actor), sum)).collect())
         }
     };
+    if let (Row::Siblings(siblings), Version::Vector(seen)) = (row, &version)
+        && values_of(row, at.is_tally).len() > 1
+    {
+        for sibling in siblings.versions() {
+            let Some(value) = Value::of(&sibling.cell.content, at.is_tally) else { continue };
+            let own = (node.node_of(sibling.actor).unwrap_or(at.node), sibling.number.into());
+            at.holdings.push(Holding {
+                key: at.key,
+                value,
+                keeping,
+                version: Version::Sibling { own, seen: seen.clone() },
+            });
+        }
+        return;
+    }
     for value in values_of(row, at.is_tally) {
         at.holdings.push(Holding { key: at.key, value, keeping, version: version.clone() });
     }

@@ -5,6 +5,7 @@ use super::{RETRY_AFTER, Worker, ticket_of};
 use crate::message::{ServiceEvent, ServiceHost, ServiceTimer, ServiceToken};
 use crate::settings::{Delivery, Intake, ServiceSettings, Stored, Trigger};
 use crate::view::View;
+use faultline_engine::custody::{Report, Summing};
 use faultline_engine::{Context, SimDuration, SimTime, Ticket};
 use faultline_event_log::batch::Batch;
 use faultline_event_log::fetcher::{Asked, events_from};
@@ -287,7 +288,13 @@ impl Worker {
                 }
                 letters.push((*view, false));
             } else {
-                match part.counts.count(view, offset) {
+                let result = part.counts.count(view, offset);
+                if let Counted::In(_) = result {
+                    let (id, key, window) = (view.id.0, view.video, settings.tables.sizes.window_of(view.at));
+                    let offset = offset as u32;
+                    ctx.report(Report::Summing(Summing::Counted { id, key, window, partition, offset }));
+                }
+                match result {
                     Counted::In(key) if !processing.aggregates => each.push(key),
                     Counted::In(_) | Counted::Duplicate | Counted::LeftOut => {}
                     Counted::Late => letters.push((*view, true)),

@@ -9,6 +9,7 @@ use crate::message::{ServiceEvent, ServiceHost, ServiceMessage, ServiceTimer};
 use crate::object_store::{Object, ObjectName, Segment};
 use crate::settings::{Delivery, Stored};
 use crate::worker::checkpoint::Checkpoint;
+use faultline_engine::custody::{Report, Summing};
 use faultline_engine::{Context, Ticket};
 use faultline_event_log::group::Assignment;
 use faultline_workload::operation::KeyId;
@@ -178,6 +179,7 @@ impl Worker {
                 part.is_putting_aside = false;
                 part.put_aside = offset;
                 part.counts.forget_closed();
+                ctx.report(Report::Summing(Summing::Checkpointed { partition, offset: offset as u32 }));
                 self.archive(partition, ctx);
                 let Some(part) = self.part(partition, generation) else { return };
                 let is_over = part.is_leaving && part.is_quiet() && offset == part.next && !part.is_changed;
@@ -241,6 +243,11 @@ impl Worker {
                 part.stage = Stage::Idle;
                 let offset = part.next;
                 ctx.output(ServiceEvent::Resumed { node, partition, offset });
+                ctx.report(Report::Summing(Summing::Resumed {
+                    partition,
+                    generation,
+                    offset: offset as u32,
+                }));
                 self.fetch(partition, ctx);
                 self.look_at_job(ctx);
             }

@@ -6,10 +6,12 @@ use crate::endpoints::Endpoints;
 use crate::message::{ServiceEvent, ServiceHost, ServiceTimer, ServiceToken};
 use crate::settings::{Delivery, ServiceSettings};
 use crate::view::VIEW_BYTES;
+use faultline_engine::custody::{Report, Summing};
 use faultline_engine::lru::LruList;
 use faultline_engine::table::Table;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 use faultline_workload::operation::{KeyId, OperationId, OperationKind, Outcome, Request, Response};
+use faultline_workload::tally::Tally;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
@@ -29,7 +31,7 @@ type Waiting = (u16, u64, KeyId);
 #[derive(Clone, Copy)]
 enum Asked {
     /// A row is written, with this value, which covers so much of what is pending.
-    Write { row: Waiting, value: u64, covered: u64 },
+    Write { row: Waiting, kind: OperationKind, value: u64, covered: u64 },
     /// A video is looked up, for a chunk.
     LookUp { partition: u16, generation: u64, video: KeyId },
 }
@@ -229,7 +231,7 @@ impl Worker {
                 RowKind::Top => (OperationKind::Write, ROW_BYTES),
             };
             self.store.writes_open += 1;
-            let asked = Asked::Write { row: waiting, value, covered };
+            let asked = Asked::Write { row: waiting, kind, value, covered };
             self.store.send(&settings, (asked, kind, key), (value, bytes), ctx);
         }
         self.bring_back(ctx);
@@ -360,7 +362,11 @@ impl Worker {
                 }
                 self.looked_up(partition, generation, ctx);
             }
-            Asked::Write { row, value, covered } => {
+            Asked::Write { row: row @ (.., key), kind, value, covered } => {
+                if outcome.is_ok() && kind != OperationKind::Write {
+                    let (count, is_addition) = (Tally(value).count() as u32, kind == OperationKind::Add);
+                    ctx.report(Report::Summing(Summing::Written { key, count, is_addition }));
+                }
                 self.store.writes_open -= 1;
                 self.write_ended(row, (value, covered), outcome, ctx);
                 self.write(ctx);

@@ -186,6 +186,27 @@ fn lifting_says_what_was_done_and_nothing_plainly() {
 }
 
 #[test]
+fn the_users_of_all_zones_add_up_to_the_share_that_is_answered() {
+    let mut session = open(&short("three-regions", 12_000.0), &[]);
+    let mut troubled = 0;
+    for at in (6_000..11_000).step_by(310) {
+        session.seek(ms(at));
+        for run in session.clusters() {
+            let cluster = cluster_frame(&session, run, usize::MAX, None);
+            let sum = |count: fn(&NodeFrame) -> u32| f64::from(cluster.nodes.iter().map(count).sum::<u32>());
+            let failed = sum(|node| node.requests_failed) / sum(|node| node.requests_ended);
+            let answered = cluster.figures.answers.answered.expect("requests have ended");
+            assert!(
+                (answered + failed - 1.0).abs() < 1e-9,
+                "at {at} ms: {answered} answered, {failed} failed"
+            );
+            troubled += usize::from(failed > 0.0);
+        }
+    }
+    assert!(troubled > 10, "{troubled}");
+}
+
+#[test]
 fn the_series_adds_up_to_the_summary() {
     let mut session = open(&short("primary-crash", 12_000.0), &[]);
     let end = session.end();
@@ -635,7 +656,8 @@ fn one_node_of_the_configuration_service_leads_and_its_health_checks_alone_are_s
     let words = |session: &Session| -> Vec<String> {
         ["config-1", "config-2", "config-3"].map(|name| node(session, 0, name).state).into()
     };
-    let leaders = |words: &[String]| words.iter().filter(|words| words.starts_with("leads, map ")).count();
+    let leaders =
+        |words: &[String]| words.iter().filter(|words| words.starts_with("leads, shard map ")).count();
     session.run_until(ms(10_000));
     let before = words(&session);
     assert_eq!(leaders(&before), 1, "{before:?}");

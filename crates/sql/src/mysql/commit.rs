@@ -183,6 +183,7 @@ impl MySql {
         let value = request.value_after(before);
         let content = Versioned { value, ..request.written(content.number, self.next_position().version()) };
         let cell = Cell { content, bytes: request.bytes, count: request.count_after(count) };
+        request.report_addition(false, ctx);
         self.prepare(request.key, Change::Write, cell, Some(asked), ctx);
     }
 

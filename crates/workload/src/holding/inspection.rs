@@ -97,8 +97,10 @@ pub enum Version {
     Unstated,
     /// By the clock of whoever stamped it, from the start of the run.
     Timestamp { ns: i64 },
-    /// The version vector of siblings.
+    /// The version vector of a row that has one value.
     Vector(Vec<(NodeId, i64)>),
+    /// One of several siblings: the entry that its write added to the vector (its dot), and the vector of all of them.
+    Sibling { own: (NodeId, i64), seen: Vec<(NodeId, i64)> },
     /// What each node has added to a counter. Without a node: what it had at the start.
     Shares(Vec<(Option<NodeId>, i64)>),
 }

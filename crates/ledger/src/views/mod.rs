@@ -1,0 +1,230 @@
+//! Follows the events that workers add up (views) by their identities, from their acknowledgement into a sum.
+//!
+//! A sum does not say which views are in it. A duplicate, or a view whose sender got no answer, can make up for a lost view in the
+//! same sum. So workers report each view that they count, and the trail keeps which views are in the state that their checkpoints
+//! pass on. An acknowledged view outside that state and outside the log is lost, whatever the sums say.
+//!
+//! A loss after counting, as when a store drops a write, shows only as a sum that is too low. If that sum also has duplicates or
+//! unacknowledged views, the number of lost views is known only within [bounds](Lost).
+
+mod marks;
+mod rows;
+
+pub use rows::SumRows;
+
+use faultline_engine::{NodeId, PagedVec};
+use faultline_workload::operation::KeyId;
+use marks::{Mark, Marks};
+use std::collections::{BTreeMap, VecDeque};
+use std::rc::Rc;
+
+/// One view.
+#[derive(Clone, Copy, Debug)]
+pub struct Event {
+    pub id: u64,
+    pub key: KeyId,
+    pub window: u32,
+}
+
+/// The views of one key in one window.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Sum {
+    /// Different views that were acknowledged.
+    acknowledged: u32,
+    /// Those of them that no worker has ever counted.
+    pub uncounted: u32,
+    /// Those of them that are not in the workers' state: never counted, or only by a worker whose work was dropped.
+    unheld: u32,
+    /// What the workers' state adds up to, including duplicates and unacknowledged views.
+    pub total: u32,
+    /// What workers have counted and did not pass on in a checkpoint. The store can have some of it.
+    abandoned: u32,
+    /// Different views that workers have ever counted. A view that is published twice is two of them.
+    pub distinct: u32,
+}
+
+/// The bounds of a number of lost views.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Lost {
+    pub at_least: u64,
+    pub at_most: u64,
+}
+
+impl Sum {
+    /// The acknowledged views that are lost if the holders add up to `held`, and if the store has dropped `dropped` of what it
+    /// acknowledged. `adds` says whether workers add to rows, so that a repeated write raises them.
+    pub fn lost(&self, held: u64, dropped: u64, adds: bool) -> Lost {
+        let (acknowledged, unheld) = (u64::from(self.acknowledged), u64::from(self.unheld));
+        let lacking = u64::from(self.total).saturating_sub(held).max(dropped);
+        let at_least = acknowledged.saturating_sub(held).max(self.uncounted.into());
+        // Without repeated additions, each lost view is one that was never counted, or a part of what was counted and is not held.
+        let not_held = u64::from(self.uncounted + self.total + self.abandoned).saturating_sub(held);
+        let at_most = if adds { unheld + lacking } else { (unheld + lacking).min(not_held) };
+        Lost { at_least, at_most: at_most.clamp(at_least, acknowledged) }
+    }
+}
+
+/// A view that the owner of a partition has counted since its last checkpoint.
+#[derive(Clone, Copy)]
+struct Unsaved {
+    event: Event,
+    offset: u32,
+}
+
+#[derive(Clone, Default)]
+struct Partition {
+    /// The worker that has resumed it in the latest generation.
+    owner: Option<(u64, NodeId)>,
+    /// The views before this offset have been counted for good. A recount reads them again.
+    saved: u32,
+    unsaved: VecDeque<Unsaved>,
+}
+
+/// What has become of the views of one aggregator.
+#[derive(Clone)]
+pub struct ViewTrail {
+    windows: u32,
+    sums: PagedVec<Sum>,
+    marks: Marks,
+    /// By window and identity, how many more times than once the workers' state has a view.
+    repeats: Rc<BTreeMap<(u32, u64), u32>>,
+    partitions: Vec<Partition>,
+    /// Whether a new owner counts again what came after the checkpoint. It does not if delivery is at most once.
+    replays: bool,
+    is_closed: bool,
+}
+
+impl ViewTrail {
+    pub fn new(keys: u32, windows: u32, partitions: u16, replays: bool) -> ViewTrail {
+        ViewTrail {
+            windows,
+            sums: PagedVec::filled(Sum::default(), (keys * windows) as usize),
+            marks: Marks::new(windows),
+            repeats: Rc::default(),
+            partitions: vec![Partition::default(); partitions.into()],
+            replays,
+            is_closed: false,
+        }
+    }
+
+    pub fn sum(&self, key: KeyId, window: u32) -> Sum {
+        self.sums.get((key * self.windows + window) as usize).copied().unwrap_or_default()
+    }
+
+    /// Each key and window that has an acknowledged view.
+    pub fn acknowledged_sums(&self) -> impl Iterator<Item = (KeyId, u32, &Sum)> {
+        let sums = (0..).zip(self.sums.iter()).filter(|(_, sum)| sum.acknowledged > 0);
+        sums.map(|(index, sum)| (index / self.windows, index % self.windows, sum))
+    }
+
+    /// The views that the latest owner of a partition has counted since its checkpoint. A new owner would count them again.
+    pub fn unsaved(&self, partition: u16) -> impl Iterator<Item = Event> {
+        self.partitions[usize::from(partition)].unsaved.iter().map(|unsaved| unsaved.event)
+    }
+
+    fn sum_mut(&mut self, event: Event) -> &mut Sum {
+        let index = (event.key * self.windows + event.window) as usize;
+        self.sums.get_mut(index).expect("the key and the window are those of the run")
+    }
+
+    /// A view is about to be sent.
+    pub fn offer(&mut self, event: Event) {
+        if !self.marks.of(event).set(Mark::Offered) {
+            self.sum_mut(event).distinct += 1;
+        }
+    }
+
+    pub fn was_offered(&self, event: Event) -> bool {
+        self.marks.has(event, Mark::Offered)
+    }
+
+    pub fn acknowledge(&mut self, event: Event) {
+        let mut marks = self.marks.of(event);
+        if !self.is_closed && marks.set(Mark::Acknowledged) {
+            let (is_counted, is_held) = (marks.has(Mark::Counted), marks.has(Mark::Held));
+            let sum = self.sum_mut(event);
+            sum.acknowledged += 1;
+            sum.uncounted += u32::from(!is_counted);
+            sum.unheld += u32::from(!is_held);
+        }
+    }
+
+    /// Ignores all later acknowledgements.
+    pub fn close(&mut self) {
+        self.is_closed = true;
+    }
+
+    /// A worker has added a view to a sum in its memory.
+    pub fn count(&mut self, node: NodeId, (partition, offset): (u16, u32), event: Event) {
+        let Partition { owner, saved, .. } = self.partitions[usize::from(partition)];
+        // The checkpoints of a worker that has lost its partition are refused.
+        if self.replays && owner.is_none_or(|(_, owner)| owner != node) {
+            self.mark(event, false, false);
+            self.sum_mut(event).abandoned += 1;
+            return;
+        }
+        let is_in_total = self.mark(event, true, offset >= saved);
+        let partition = &mut self.partitions[usize::from(partition)];
+        match self.replays {
+            true => partition.unsaved.extend(is_in_total.then_some(Unsaved { event, offset })),
+            false => partition.saved = saved.max(offset + 1),
+        }
+    }
+
+    /// Takes a view that a worker has yet to read as counted.
+    pub fn expect(&mut self, event: Event) {
+        self.mark(event, true, true);
+    }
+
+    /// Returns whether the view has raised the total.
+    fn mark(&mut self, event: Event, holds: bool, is_first_reading: bool) -> bool {
+        let mut marks = self.marks.of(event);
+        let is_acknowledged = marks.has(Mark::Acknowledged);
+        let is_newly_counted = marks.set(Mark::Counted);
+        let is_newly_held = holds && marks.set(Mark::Held);
+        let is_in_total = is_newly_held || is_first_reading;
+        let sum = self.sum_mut(event);
+        sum.distinct += u32::from(is_newly_counted);
+        sum.uncounted -= u32::from(is_newly_counted && is_acknowledged);
+        sum.unheld -= u32::from(is_newly_held && is_acknowledged);
+        sum.total += u32::from(is_in_total);
+        if is_in_total && !is_newly_held {
+            *Rc::make_mut(&mut self.repeats).entry((event.window, event.id)).or_default() += 1;
+        }
+        is_in_total
+    }
+
+    /// A worker's checkpoint at an offset was accepted.
+    pub fn checkpoint(&mut self, node: NodeId, partition: u16, offset: u32) {
+        let partition = &mut self.partitions[usize::from(partition)];
+        if self.replays && partition.owner.is_some_and(|(_, owner)| owner == node) {
+            while partition.unsaved.pop_front_if(|unsaved| unsaved.offset < offset).is_some() {}
+            partition.saved = partition.saved.max(offset);
+        }
+    }
+
+    /// A worker goes on from the checkpoint at an offset. What the previous owner has counted after that is dropped.
+    pub fn resume(&mut self, node: NodeId, number: u16, generation: u64, offset: u32) {
+        let partition = &mut self.partitions[usize::from(number)];
+        if partition.owner.is_some_and(|(latest, _)| latest > generation) {
+            return;
+        }
+        partition.owner = Some((generation, node));
+        self.checkpoint(node, number, offset);
+        for Unsaved { event, .. } in std::mem::take(&mut self.partitions[usize::from(number)].unsaved) {
+            // A queue can have given it to another worker meanwhile.
+            let repeats = Rc::make_mut(&mut self.repeats).get_mut(&(event.window, event.id));
+            let is_still_held =
+                repeats.filter(|repeats| **repeats > 0).map(|repeats| *repeats -= 1).is_some();
+            let mut marks = self.marks.of(event);
+            let is_acknowledged = marks.has(Mark::Acknowledged);
+            if !is_still_held {
+                marks.clear(Mark::Held);
+            }
+            let sum = self.sum_mut(event);
+            sum.total -= 1;
+            sum.abandoned += 1;
+            sum.unheld += u32::from(!is_still_held && is_acknowledged);
+        }
+    }
+}

@@ -1,0 +1,56 @@
+//! Shares the room of a figure among its designs, so that a picture, *Next* and the sentence are on one screen.
+
+use faultline_by_hand::fitting::{Fitted, fit};
+use faultline_by_hand::playback::Played;
+
+/// From this width on, the panel stands beside the pictures and takes so much. The style sheet has the same figures.
+const PANEL_FROM: i32 = 760;
+const PANEL_WIDTH: i32 = 316;
+/// Below this width, several designs are always tabs.
+const NARROW: i32 = 560;
+const PADDING: f64 = 20.0;
+/// The height of a task's line, *Next* and the sentence: on a wide screen, and on a narrow one.
+const AROUND: (i32, i32) = (220, 330);
+/// The height of a design's name, of the head and the legend of a table of Raft logs, and of each of its rows.
+const NAME_HEIGHT: f64 = 24.0;
+const LOG_HEIGHTS: (f64, f64) = (60.0, 38.0);
+
+#[derive(Clone, Copy, PartialEq)]
+pub enum Arrangement {
+    Beside,
+    Above,
+    Tabs,
+}
+
+impl Arrangement {
+    pub fn class(self) -> &'static str {
+        match self {
+            Arrangement::Beside => "beside",
+            Arrangement::Above => "above",
+            Arrangement::Tabs => "in-tabs",
+        }
+    }
+}
+
+/// `width` is that of the whole figure, and `height` that of the window.
+pub fn arrange(designs: &[Played], (width, height): (i32, i32)) -> (Arrangement, Vec<Fitted>) {
+    let is_narrow = width < NARROW;
+    let width = f64::from(if width >= PANEL_FROM { width - PANEL_WIDTH } else { width });
+    let height = f64::from(height - if is_narrow { AROUND.1 } else { AROUND.0 });
+    let (count, name) = (designs.len() as f64, if designs.len() > 1 { NAME_HEIGHT } else { 0.0 });
+    let fitted = |across: f64, down: f64| -> Vec<Fitted> {
+        let room = |design: &Played| (width / across - PADDING, height / down - name - logs_height(design));
+        designs.iter().map(|design| fit(design, room(design))).collect()
+    };
+    let together = [(Arrangement::Beside, count, 1.0), (Arrangement::Above, 1.0, count)];
+    let mut together = together.into_iter().filter(|_| !is_narrow && designs.len() > 1);
+    let fitting = together.find_map(|(arrangement, across, down)| {
+        Some((arrangement, fitted(across, down))).filter(|(_, all)| all.iter().all(|one| one.fits))
+    });
+    fitting.unwrap_or_else(|| (Arrangement::Tabs, fitted(1.0, 1.0)))
+}
+
+fn logs_height(design: &Played) -> f64 {
+    let groups = design.scenes.first().into_iter().flat_map(|scene| &scene.groups);
+    groups.map(|group| LOG_HEIGHTS.0 + LOG_HEIGHTS.1 * group.servers.len() as f64).sum()
+}

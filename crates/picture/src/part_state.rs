@@ -1,0 +1,86 @@
+//! What the card of a whole part says.
+
+use crate::state::fitted;
+use crate::{Card, CardState, Tone};
+use faultline_measure::written::whole;
+use faultline_scenario::kind::Kind;
+use faultline_session::frame::{ClusterLayout, Condition, NodeFrame, PartFrame, PartLayout};
+use faultline_session::titles::part_title;
+use faultline_texts::text;
+
+/// The state of a part in a frame. One that the run does not have yet says so.
+fn frame_of(part: &PartLayout, frames: &[PartFrame]) -> PartFrame {
+    match frames.iter().find(|frame| frame.key == part.key).filter(|_| !part.nodes.is_empty()) {
+        None => PartFrame { words: text!("board.not-running").to_string(), ..PartFrame::default() },
+        Some(frame) if !part.why_idle.is_empty() && frame.condition == Condition::Calm => {
+            PartFrame { words: text!("part.no-work").to_string(), bar: None, ..frame.clone() }
+        }
+        Some(frame) => frame.clone(),
+    }
+}
+
+/// Users are people, and have no machines here.
+fn count(part: &PartLayout) -> Option<String> {
+    let count =
+        if Kind::of(&part.kind) == Some(Kind::Users) { 0 } else { part.nodes.len() - part.assistants };
+    (count > 0).then(|| text!("part.nodes", count))
+}
+
+fn waiting(now: &PartFrame) -> Option<String> {
+    (now.waiting > 0).then(|| text!("part.waiting", count = whole(now.waiting.into())))
+}
+
+/// All that the picture shows of a part, in words.
+pub fn describe_part(part: &PartLayout, frames: &[PartFrame]) -> String {
+    let now = frame_of(part, frames);
+    let cause = now.is_cause.then(|| text!("part.cause").to_string());
+    let clauses = [Some(part_title(part)), count(part), Some(now.words.clone()), waiting(&now), cause];
+    Vec::from_iter(clauses.into_iter().flatten()).join(", ")
+}
+
+impl CardState {
+    pub fn of_part(
+        card: &Card,
+        cluster: &ClusterLayout,
+        parts: &[PartFrame],
+        nodes: &[NodeFrame],
+    ) -> CardState {
+        let index = card.part.unwrap_or_default();
+        let part = &cluster.parts[index];
+        let now = frame_of(part, parts);
+        let is_alike =
+            |node: &&u16| nodes.get(usize::from(**node)).is_some_and(|node| node.condition == now.condition);
+        let alike = Vec::from_iter(part.nodes.iter().filter(is_alike));
+        // "copy 2 down" says more than "1 of 3 down".
+        let words = match (alike.as_slice(), now.condition) {
+            ([only], Condition::Down | Condition::CutOff) if part.nodes.len() > 1 => {
+                let state =
+                    if now.condition == Condition::Down { text!("part.down") } else { text!("part.cut-off") };
+                format!("{} {state}", cluster.nodes[usize::from(**only)].caption.replace(", ", " "))
+                    .trim()
+                    .to_string()
+            }
+            _ => now.words.clone(),
+        };
+        let regions = cluster.regions.iter().filter(|(_, parts)| parts.contains(&(index as u8)));
+        let regions = regions.map(|(name, _)| name.clone());
+        let words =
+            Vec::from_iter([words].into_iter().chain(waiting(&now)).chain(count(part)).chain(regions))
+                .join(", ");
+        CardState {
+            tone: match now.condition {
+                Condition::Calm => Tone::Calm,
+                _ if now.is_grave => Tone::Bad,
+                _ => Tone::Watch,
+            },
+            condition: now.condition,
+            is_cause: now.is_cause,
+            has_crown: false,
+            has_lock: false,
+            lines: fitted(&words, card),
+            words,
+            bar: now.bar.map(CardState::in_steps),
+            waiting: now.waiting,
+        }
+    }
+}
