@@ -41,8 +41,10 @@ fn workers_that_are_added_catch_up_and_cost_while_they_are_on() {
         // Two for a minute, and four for half of one.
         let hours = (six.worker_hours - two.worker_hours) * 3_600.0;
         assert!((hours - 4.0 * 30.0).abs() < 8.0, "seed {seed}: {hours} s");
-        let usd = |cluster: usize| session.clusters()[cluster].summary(session.now()).cost.usd_per_month;
-        assert!(usd(1) > usd(0), "seed {seed}: {} {}", usd(0), usd(1));
+        let month = |cluster: usize| session.clusters()[cluster].summary(session.now()).cost.usd_per_month;
+        let added = |cluster: usize| session.clusters()[cluster].usd_added_by_faults(session.now());
+        assert_eq!(month(1), month(0), "seed {seed}: they are alike before the spike");
+        assert!(added(1) > added(0), "seed {seed}: {} {}", added(0), added(1));
         assert_eq!((six.views.overdue, six.views.counted_twice), (0, 0), "seed {seed}: {:?}", six.views);
     }
 }
