@@ -5,6 +5,8 @@
 //! | lost | broken | broken |
 //! | overdue and waiting, or counted twice | kept | broken |
 //! | on its way, and not overdue | kept | kept |
+//! | possibly lost, in a sum that also has duplicates | undecided | undecided, unless another view breaks it |
+//! | about to be counted again when the run ends | kept | undecided |
 
 use crate::coverage::Unjudged;
 use faultline_cluster::counted::ViewOutcome;
