@@ -16,7 +16,9 @@ new MutationObserver(tell).observe(root, { attributeFilter: ["data-progress"] })
 for (const press of ["click", "auxclick", "contextmenu"]) {
   addEventListener(press, ({ target }) => {
     const link = target.closest?.('a[href^="#"], a[href^="./#"]');
-    if (link) Object.assign(link, { href: `index.html${link.hash}`, target: "_blank" });
+    // The lessons and exercises of a plan belong to its frame.
+    const isOwn = root.dataset.plan && link?.target !== "_blank" && /^#\/(plan\/.|exercise|learn\/(?!for-teachers).)/.test(link?.hash ?? "");
+    if (link && !isOwn) Object.assign(link, { href: `index.html${link.hash}`, target: "_blank" });
   });
 }
 

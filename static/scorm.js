@@ -1,4 +1,4 @@
-// Connects the lesson of a SCORM 1.2 package (crates/learn/src/scorm.rs) to the learning management system (LMS) that shows it.
+// Connects the lesson or the plan of a SCORM 1.2 package (crates/learn/src/scorm.rs) to the learning management system (LMS) that shows it.
 //
 // The LMS hears status, score and time, and it keeps the student's work. For that, this page gets another `localStorage`, whose
 // entries are in `cmi.suspend_data`. So the work follows a student to any computer, and the next student at this one sees none of it.
@@ -22,14 +22,17 @@ const STATUS_REPEATS = 2;
 /** A file of the package that costs next to nothing to ask for. */
 const SMALL_FILE = "worker-boot.js";
 /** The fields of a lesson, its tasks and its written answers that are left out where the work is too long, the least needed first. The score needs none. */
-const DISPENSABLE = ["attempts", "told", "text", "commands", "changes"];
+const DISPENSABLE = ["attempts", "told", "text", "commands", "changes", ...(document.documentElement.dataset.plan ? ["exam", "practice", "steps", "answers"] : [])];
+/** The tables of an entry whose rows have such fields. */
+const PARTS = ["tasks", "answers", "responses"];
 /** The key of an entry with a random name for this attempt. The browser's copy of long work stands under that name. */
 const ATTEMPT = "attempt";
 /** The key of an entry that is there when fields were left out. */
 const SHORTENED = "shortened";
 
 const root = document.documentElement;
-const LESSON = `faultline-lesson-${root.dataset.lesson}`;
+/** The keys of the entries that hold work: a lesson's, and a plan's exercises. */
+const WORK = /^faultline-(lesson|plan)-/;
 const lms = findLms(window) ?? findLms(top.opener);
 const ofBrowser = tried(() => localStorage);
 
@@ -146,13 +149,18 @@ function save() {
 async function suspend() {
   if (root.dataset.course === "review") return;
   const kept = new Map(entries);
-  const whole = kept.get(LESSON);
+  const whole = [...kept].filter(([key]) => WORK.test(key));
   try {
     let text = await packed([...kept]);
     for (const field of DISPENSABLE) {
       if (text.length < SUSPENDED_CHARS_MAX) break;
-      tried(() => ofBrowser.setItem(copyName(), whole));
-      text = await packed([...kept.set(LESSON, without(field, kept.get(LESSON))).set(SHORTENED, "yes")]);
+      // No score rests on the results of free practice.
+      kept.delete("faultline-exercises");
+      for (const [key, work] of whole) {
+        tried(() => ofBrowser.setItem(copyName(key), work));
+        kept.set(key, without(field, kept.get(key)));
+      }
+      text = await packed([...kept.set(SHORTENED, "yes")]);
     }
     suspended = { text: text.length < SUSPENDED_CHARS_MAX ? text : suspended.text, isWhole: !kept.has(SHORTENED) };
   } catch {
@@ -160,29 +168,33 @@ async function suspend() {
   }
 }
 
-/** A lesson's progress, as JSON, without one field of its own, or of its tasks and written answers. */
+/** An entry of work, as JSON, without one field of its own, or of its tasks, written answers and exercises. */
 function without(field, text) {
   const progress = JSON.parse(text);
-  for (const part of [progress, ...[progress.tasks, progress.answers].flatMap(Object.values)]) delete part[field];
+  // A lesson's own `answers` say which questions are done.
+  if (field !== "answers") delete progress[field];
+  for (const part of PARTS.flatMap((kind) => Object.values(progress[kind] ?? {}))) delete part[field];
   return JSON.stringify(progress);
 }
 
 /** Puts back what was left out. Work that was done on another computer since then stays. */
 function fillFromCopy() {
-  const [progress, copy] = [entries.get(LESSON), ofBrowser.getItem(copyName())].map((text) => JSON.parse(text));
-  if (!copy) return;
-  progress.attempts = { ...copy.attempts, ...progress.attempts };
-  for (const kind of ["tasks", "answers"]) {
-    for (const [name, part] of Object.entries(progress[kind])) {
-      const empty = DISPENSABLE.filter((field) => Object.keys(part[field] ?? "").length === 0);
-      for (const field of empty) part[field] = copy[kind][name]?.[field];
+  for (const key of [...entries.keys()].filter((key) => WORK.test(key))) {
+    const [progress, copy] = [entries.get(key), ofBrowser.getItem(copyName(key))].map((text) => JSON.parse(text));
+    if (!copy) continue;
+    for (const table of ["attempts", "practice", "exam"].filter((table) => copy[table])) progress[table] = { ...copy[table], ...progress[table] };
+    for (const kind of PARTS) {
+      for (const [name, part] of Object.entries(progress[kind] ?? {})) {
+        const empty = DISPENSABLE.filter((field) => Object.keys(part[field] ?? "").length === 0);
+        for (const field of empty) part[field] = copy[kind][name]?.[field];
+      }
     }
+    entries.set(key, JSON.stringify(progress)).delete(SHORTENED);
   }
-  entries.set(LESSON, JSON.stringify(progress)).delete(SHORTENED);
 }
 
-function copyName() {
-  return `faultline-course-${entries.get(ATTEMPT)}`;
+function copyName(key) {
+  return `faultline-course-${entries.get(ATTEMPT)}${root.dataset.plan ? `-${key}` : ""}`;
 }
 
 /** What the LMS is to have; nothing while there is nothing to report. */

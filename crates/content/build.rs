@@ -7,10 +7,11 @@ use std::{env, fs};
 use serde_json::Value;
 
 /// Each folder of `static/`, and the extension of its files.
-const FOLDERS: [(&str, &str); 6] = [
+const FOLDERS: [(&str, &str); 7] = [
     ("scenarios", "json"),
     ("lessons", "md"),
     ("walkthroughs", "md"),
+    ("plans", "json"),
     ("challenges", "json"),
     ("incidents", "json"),
     ("interviews", "json"),

@@ -83,7 +83,7 @@ async function firstRun(browser) {
 /** @type {(browser: import("playwright-core").Browser) => Promise<Record<string, number>>} */
 async function stepsByHand(browser) {
   const rows = {};
-  for (const [lesson, presses] of [["quorums", ["Next", "Write", "Next", "Next"]], ["electing-a-leader", [/^Let the timer of C/, "Next", "Next"]]]) {
+  for (const [lesson, presses] of [["quorums", ["Next", "Write: Ada", "Next", "Next"]], ["electing-a-leader", [/^Let the timer of C/, "Next", "Next"]]]) {
     const { page } = await openPage(browser, { url: `${site.url}#/learn/${lesson}`, keepsFiles: true, reducedMotion: "no-preference" });
     const hand = page.locator("figure.hand").first();
     await hand.scrollIntoViewIfNeeded();

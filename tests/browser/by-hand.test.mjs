@@ -11,7 +11,8 @@ let browser;
 before(async () => (browser = await launchBrowser()));
 after(() => browser.close());
 
-const button = (within, name) => within.getByRole("button", { name, exact: true });
+/** A button that is repeated adds to its name what it acts on, as in "Write: Ada". */
+const button = (within, name) => within.getByRole("button", { name: typeof name === "string" ? new RegExp(`^${name}(:|$)`) : name });
 
 /** Presses a button that changes the script, and waits for its scenes. */
 async function press(hand, within, name) {

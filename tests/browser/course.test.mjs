@@ -158,6 +158,39 @@ test("a grade that Moodle lost in an outage arrives afterwards, and the student 
   await opened.close();
 });
 
+test("a plan is one package, whose lessons and exercises give one score", long, async () => {
+  const lesson = path.basename(files[0], ".md");
+  const items = [{ lesson }, { exercise: "linearizability", level: 1, count: 4 }];
+  const plan = path.join(path.dirname(files[0]), "plan.json");
+  await writeFile(plan, JSON.stringify({ faultline_plan: 1, name: "term", title: "A term", homework: true, sections: [{ items }] }));
+  await runCommandLine("plan", "pack", plan, "--scorm", "--site", SITE, "--out", path.join(folder, "plan.zip"));
+  await unzip(await readFile(path.join(folder, "plan.zip")), path.join(folder, "plan"));
+  const opened = await openLms();
+  const { page } = opened;
+  const frame = page.frameLocator("iframe");
+  const launchPlan = (cmi) =>
+    page.evaluate((cmi) => {
+      window.API = new Scorm12API({ logLevel: 4 });
+      window.API.loadFromJSON({ cmi });
+      document.body.innerHTML = '<iframe width="100%" height="860" src="plan/lesson.html"></iframe>';
+    }, cmi);
+  await launchPlan(ADA);
+  await frame.getByRole("link", { name: /^Go on/ }).click();
+  await predict(frame);
+  await frame.getByRole("link", { name: /^Next in your plan/ }).click();
+  await frame.getByRole("button", { name: "Show my exercises" }).click();
+  await frame.getByRole("radio").first().check();
+  await frame.getByRole("button", { name: "Check" }).first().click();
+  const isRight = (await frame.locator(".verdict").textContent()).startsWith("Right");
+  const left = await leave(page, "3/7");
+  assert.equal(left.core.score.raw, isRight ? "50" : "37.5");
+
+  await launchPlan({ ...ADA, suspend_data: left.suspend_data });
+  await frame.getByText(`${isRight ? 1 : 0} of 4 right`).waitFor();
+  opened.assertNoProblems();
+  await opened.close();
+});
+
 test("a package can carry a pass mark", async () => {
   const file = path.join(folder, "with-mark.zip");
   await runCommandLine("lesson", "pack", files[0], "--scorm", "--pass-mark", "60", "--site", SITE, "--out", file);

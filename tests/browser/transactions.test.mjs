@@ -10,7 +10,8 @@ let browser;
 before(async () => (browser = await launchBrowser()));
 after(() => browser.close());
 
-const button = (within, name) => within.getByRole("button", { name, exact: true });
+/** A button that is repeated adds to its name what it acts on, as in "Write: Ada". */
+const button = (within, name) => within.getByRole("button", { name: typeof name === "string" ? new RegExp(`^${name}(:|$)`) : name });
 const cells = (page, engine, anomaly) => page.getByRole("table", { name: engine }).getByRole("row", { name: anomaly }).getByRole("link");
 
 for (const [screen, options] of [["desktop", {}], ["phone", long]]) {

@@ -218,8 +218,13 @@ impl Writer<'_> {
 
     fn node(&self, node: usize, moment: &Moment) -> Shown {
         let id = self.stage.ids[node];
-        let NodeState { standing, is_primary, holdings, locks, raft } = &*moment.nodes[id.index()];
+        let NodeState { standing, is_primary, holdings, locks, raft, ballots } = &*moment.nodes[id.index()];
+        // With several keys, the one of the latest ballot is shown.
+        let latest =
+            ballots.iter().filter(|(key, _)| self.keys.contains(key)).map(|(_, ballots)| ballots.0).max();
+        let promised = latest.and_then(|ballot| self.subject.ballot(ballot));
         let office = raft.as_ref().map(crate::raft::short_office);
+        let office = office.or(promised.map(|ballot| text!("hand.state.promised", ballot)));
         let has_peers =
             self.stage.nodes.iter().filter(|other| other.group == self.stage.nodes[node].group).count() > 1;
         let state = match (standing, is_primary) {
@@ -234,6 +239,12 @@ impl Writer<'_> {
         };
         let held = holdings.iter().filter(|holding| self.keys.contains(&holding.key)).take(ROWS_MAX);
         let mut rows = self.subject.rows(&held.collect::<Vec<_>>());
+        for row in rows.iter_mut().filter(|row| row.note == text!("hand.kept.proposed")) {
+            let accepted = ballots.iter().find(|(key, _)| self.subject.key(*key) == row.key);
+            if let Some(ballot) = accepted.and_then(|(_, ballots)| self.subject.ballot(ballots.1)) {
+                row.note = text!("hand.kept.in-ballot", ballot);
+            }
+        }
         let locks = locks.iter().filter(|lock| self.keys.contains(&lock.key));
         rows.extend(locks.take(LOCKS_MAX).map(|lock| Row {
             key: self.subject.key(lock.key),
@@ -285,7 +296,10 @@ impl Writer<'_> {
             from: self.stage.place(*from)?,
             to: self.stage.place(*to)?,
             key: subject.runner.cast().label(cargo.key).map(ToString::to_string).unwrap_or_default(),
-            label: label(subject, cargo).to_string(),
+            label: match cargo.ballot.and_then(|ballot| subject.ballot(ballot)) {
+                Some(ballot) => format!("{} #{ballot}", label(subject, cargo)),
+                None => label(subject, cargo).to_string(),
+            },
             hue: cargo.operation.and_then(|id| subject.hue(id)).or(chips.first().and_then(|chip| chip.hue)),
             chips,
             state: match passage {
@@ -312,6 +326,7 @@ fn actor(happening: &Happening) -> Option<NodeId> {
         | Happening::Answered { client: node, .. }
         | Happening::WaitsForLock { client: node, .. }
         | Happening::InDoubt { node }
+        | Happening::Decided { node }
         | Happening::Blocked { client: node } => Some(node),
         Happening::Step { .. }
         | Happening::Undelivered(_)

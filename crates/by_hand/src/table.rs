@@ -105,6 +105,7 @@ fn tell(out: &mut String, subject: &Subject, moments: &[Rc<Moment>], has_moments
         Happening::Promoted { .. }
         | Happening::Degraded { .. }
         | Happening::InDoubt { .. }
+        | Happening::Decided { .. }
         | Happening::WritesLost { .. } => true,
         Happening::Step { index, messages } => subject.why_idle(*index, messages).is_some(),
         _ => false,

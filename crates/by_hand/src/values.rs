@@ -4,7 +4,7 @@ use crate::playback::{Chip, Row, Tone};
 use faultline_cluster::run::ClusterRun;
 use faultline_cluster::script::cargo::{Cargo, Purpose};
 use faultline_cluster::script::holdings::{Holding, Keeping, Value, Version};
-use faultline_cluster::script::{Answer, Lock, Runner};
+use faultline_cluster::script::{Answer, Happening, Lock, Runner};
 use faultline_engine::NodeId;
 use faultline_measure::cause::describe;
 use faultline_measure::written::decimals;
@@ -25,6 +25,8 @@ pub(crate) struct Subject<'a> {
     /// By node.
     names: Vec<String>,
     titles: Titles,
+    /// The Paxos ballots of the script, in ascending order.
+    ballots: Vec<u64>,
 }
 
 /// `ada` is Ada, and `1` is Client 1.
@@ -51,7 +53,16 @@ impl<'a> Subject<'a> {
             };
             clients.push(*node);
         }
-        let mut subject = Subject { run, runner, clients, names, titles };
+        let sent = runner.moments().iter().flat_map(|moment| &moment.happenings);
+        let mut ballots: Vec<u64> = sent
+            .filter_map(|happening| match happening {
+                Happening::Sent { message, .. } => message.cargo.ballot,
+                _ => None,
+            })
+            .collect();
+        ballots.sort_unstable();
+        ballots.dedup();
+        let mut subject = Subject { run, runner, clients, names, titles, ballots };
         for id in runner.focus().operations.iter().flatten() {
             subject.clients.extend(subject.client_of(*id).filter(|client| !subject.clients.contains(client)));
         }
@@ -71,6 +82,11 @@ impl<'a> Subject<'a> {
             Some(label) => label.to_string(),
             None => self.run.blueprint().traffic.keys.name(key),
         }
+    }
+
+    /// A ballot is a time stamp. People see its rank among the script's ballots, from 1.
+    pub fn ballot(&self, ballot: u64) -> Option<usize> {
+        self.ballots.binary_search(&ballot).ok().map(|rank| rank + 1)
     }
 
     pub fn fault(&self, fault: &FaultSpec) -> String {
@@ -325,8 +341,8 @@ pub(crate) fn label(subject: &Subject, cargo: &Cargo) -> &'static str {
         Purpose::Promise { is_granted: true } => text!("hand.label.promise"),
         Purpose::Propose => text!("hand.label.propose"),
         Purpose::Publish | Purpose::Fetched => text!("hand.label.event"),
+        Purpose::Accept { is_granted: true } => text!("hand.label.accepted"),
         Purpose::Acknowledge
-        | Purpose::Accept { is_granted: true }
         | Purpose::CacheDone
         | Purpose::BatchStored
         | Purpose::Published { is_taken: true }

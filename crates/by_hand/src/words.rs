@@ -1,6 +1,7 @@
 //! The sentence of a moment. It says only what the moment has: who sent what, who holds what, who was told what.
 
 use crate::values::{Subject, label, list, value_text};
+use faultline_cluster::script::NodeState;
 use faultline_cluster::script::cargo::{Cargo, Purpose};
 use faultline_cluster::script::consensus::Office;
 use faultline_cluster::script::holdings::{Holding, Keeping, Value, Version};
@@ -11,6 +12,7 @@ use faultline_quantity::Unit;
 use faultline_scenario::script::{Action, Label, Lifted, Messages, Request};
 use faultline_texts::text;
 use faultline_workload::operation::{Cause, OperationKind, Outcome};
+use std::rc::Rc;
 
 /// Sentences that one moment gets at most. A crash of a whole zone would have dozens.
 const SENTENCES_MAX: usize = 5;
@@ -202,6 +204,10 @@ impl Subject<'_> {
             ));
         }
         said.push(self.cargo(&message.cargo, &from, &receivers(&|_| true)));
+        said.extend(
+            self.reported_ballot(message, moment).map(|ballot| text!("hand.said.reported-ballot", ballot)),
+        );
+        said.extend(self.completes_majority(message, moment).then(|| text!("hand.said.chosen").to_string()));
         for stopped in [Passage::Held, Passage::Queued, Passage::Cut, Passage::Lost] {
             let to = receivers(&|passage| passage == stopped);
             said.extend((!to.is_empty()).then(|| match stopped {
@@ -212,6 +218,35 @@ impl Subject<'_> {
             }));
         }
         said.join(" ")
+    }
+
+    /// Whether this is the first reply after a majority of the row's replicas has accepted a ballot. The proposer sends none to itself.
+    fn completes_majority(&self, message: &UnderWay, moment: &Moment) -> bool {
+        let Cargo { purpose: Purpose::Accept { is_granted: true }, ballot: Some(ballot), key, .. } =
+            message.cargo
+        else {
+            return false;
+        };
+        let has_majority = |moment: &Moment| {
+            let replicas =
+                moment.nodes.iter().filter(|node| node.holdings.iter().any(|held| held.key == key));
+            let has_accepted = |node: &&Rc<NodeState>| {
+                node.ballots.iter().any(|(of, (_, accepted))| (*of, *accepted) == (key, ballot))
+            };
+            2 * replicas.clone().filter(has_accepted).count() > replicas.count()
+        };
+        let is_reply = |happening: &Happening| matches!(happening, Happening::Sent { message: other, .. } if other.cargo == message.cargo);
+        let mut earlier = self.runner.moments().iter().take_while(|other| other.at < moment.at);
+        has_majority(moment)
+            && !earlier.any(|other| other.happenings.iter().any(is_reply) && has_majority(other))
+    }
+
+    /// The ballot in which the sender of a promise has accepted the value that it reports.
+    fn reported_ballot(&self, UnderWay { from, cargo, .. }: &UnderWay, moment: &Moment) -> Option<usize> {
+        let reports = cargo.purpose == Purpose::Promise { is_granted: true } && !cargo.values.is_empty();
+        let (_, (_, accepted)) =
+            moment.nodes[from.index()].ballots.iter().find(|(key, _)| reports && *key == cargo.key)?;
+        self.ballot(*accepted)
     }
 
     /// What a replica keeps that acknowledges a write with an earlier time stamp.
@@ -237,6 +272,7 @@ impl Subject<'_> {
     fn cargo(&self, cargo: &Cargo, from: &str, to: &str) -> String {
         let (key, value) = (self.key(cargo.key), values_text(&cargo.values));
         let first = cargo.values.first().copied().unwrap_or_default();
+        let ballot = cargo.ballot.and_then(|ballot| self.ballot(ballot)).unwrap_or_default();
         let is_statement = cargo.operation.is_some_and(|id| self.is_statement(id));
         match cargo.purpose {
             Purpose::Request(kind) if !kind.is_of_rows() => ending_asked(kind, from, to),
@@ -306,11 +342,16 @@ impl Subject<'_> {
             Purpose::ReadRepair => text!("hand.sent.repair", from, to, value),
             Purpose::Hint => text!("hand.sent.hint", from, to, value),
             Purpose::Sync => text!("hand.sent.sync", from, to, value),
-            Purpose::Prepare => text!("hand.sent.prepare", from, to, key),
-            Purpose::Promise { is_granted: true } => text!("hand.sent.promise", from, to),
-            Purpose::Propose => text!("hand.sent.propose", from, to, value),
-            Purpose::Accept { is_granted: true } => text!("hand.sent.accept", from, to),
-            Purpose::Promise { .. } | Purpose::Accept { .. } => text!("hand.sent.later-ballot", from, to),
+            Purpose::Prepare => text!("hand.sent.prepare", from, to, key, ballot),
+            Purpose::Promise { is_granted: true } if first.number.is_some() => {
+                text!("hand.sent.promise-with", from, to, ballot, value)
+            }
+            Purpose::Promise { is_granted: true } => text!("hand.sent.promise", from, to, ballot),
+            Purpose::Propose => text!("hand.sent.propose", from, to, value, ballot),
+            Purpose::Accept { is_granted: true } => text!("hand.sent.accept", from, to, ballot),
+            Purpose::Promise { .. } | Purpose::Accept { .. } => {
+                text!("hand.sent.later-ballot", from, to, ballot)
+            }
             Purpose::CachePut if first.number.is_none() => text!("hand.sent.no-row", from, to),
             Purpose::CachePut => text!("hand.sent.cache-put", from, to, value),
             Purpose::CacheRemove => text!("hand.sent.cache-remove", from, to, key),
@@ -430,6 +471,7 @@ impl Subject<'_> {
                 )
             }
             Happening::InDoubt { node } => text!("hand.said.in-doubt", node = self.named(node)),
+            Happening::Decided { node } => text!("hand.said.decided", node = self.named(node)),
             Happening::Waited { ms } => text!("hand.said.waited", time = Unit::Ms.written(ms)),
             Happening::Became { node, standing } => {
                 let node = self.named(node);
@@ -446,6 +488,9 @@ impl Subject<'_> {
             Happening::Promoted { node } if moment.nodes[node.index()].raft.is_some() => {
                 text!("hand.said.takes-office", node = self.named(node))
             }
+            Happening::Promoted { node } if self.was_last_primary(node, moment) => {
+                text!("hand.said.resumes", node = self.named(node))
+            }
             Happening::Promoted { node } => text!("hand.said.promoted", node = self.named(node)),
             Happening::Degraded { node } => text!("hand.said.degraded", node = self.named(node)),
             Happening::Balanced { balancer, backend, is_in } => {
@@ -459,6 +504,16 @@ impl Subject<'_> {
             Happening::WritesLost { writes } => text!("hand.said.writes-lost", writes),
             Happening::Step { .. } | Happening::Sent { .. } | Happening::Answered { .. } => String::new(),
         }
+    }
+
+    /// Whether a node was a primary at the start, and no other node has been promoted before this moment.
+    fn was_last_primary(&self, node: NodeId, moment: &Moment) -> bool {
+        let moments = self.runner.moments();
+        let mut earlier =
+            moments.iter().take_while(|other| other.at < moment.at).flat_map(|other| &other.happenings);
+        moments.first().is_some_and(|first| first.nodes[node.index()].is_primary == Some(true))
+            && !earlier
+                .any(|happening| matches!(happening, Happening::Promoted { node: other } if *other != node))
     }
 
     /// What it means if a server of a Raft shard holds a value that reads do not see.

@@ -9,6 +9,7 @@
 //! [`ledger`] says what became of every acknowledged write, [`split`] of those that both sides of a cut had taken.
 //!
 //! [`linearizability`] judges histories of any store: [`calls`], which [`import`] reads from files.
+//! [`sequential`] checks small histories of registers for sequential consistency.
 //! [`dependencies`] finds the isolation anomalies of transactions; [`elle`] does so for histories of Elle's workloads.
 
 pub mod assumptions;
@@ -20,6 +21,7 @@ pub mod history;
 pub mod import;
 pub mod ledger;
 pub mod linearizability;
+pub mod sequential;
 pub mod sessions;
 pub mod split;
 pub mod staleness;

@@ -154,6 +154,11 @@ pub trait Describe {
 
     // Transactions
 
+    /// As a Paxos acceptor of this key: the highest ballot that it has promised, and the one that it has accepted (0 if none).
+    fn ballots(&self, _key: KeyId) -> Option<(u64, u64)> {
+        None
+    }
+
     /// The locks on some rows, each followed by the statements that wait for it.
     fn locks(&self, _keys: &[KeyId]) -> Vec<Lock> {
         Vec::new()

@@ -21,6 +21,8 @@ pub struct Cargo {
     pub key: KeyId,
     pub operation: Option<OperationId>,
     pub values: Vec<Value>,
+    /// The ballot of a Paxos message. In a refusal, it is the higher ballot that the sender has promised.
+    pub ballot: Option<u64>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -183,7 +185,13 @@ impl Reading<'_> {
     pub fn request(self, request: &Request) -> Option<Cargo> {
         let key = (self.client_key)(request.key).filter(|key| self.watch.focus.has_key(*key))?;
         let values = Value::of_request(request, self.watch.is_tally).into_iter().collect();
-        Some(Cargo { purpose: Purpose::Request(request.kind), key, operation: Some(request.id), values })
+        Some(Cargo {
+            purpose: Purpose::Request(request.kind),
+            key,
+            operation: Some(request.id),
+            values,
+            ballot: None,
+        })
     }
 
     /// A logged batch, by the first of its rows that is watched.
@@ -209,6 +217,7 @@ impl Reading<'_> {
             key,
             operation: Some(response.id),
             values: value.into_iter().collect(),
+            ballot: None,
         })
     }
 
@@ -232,7 +241,7 @@ impl Reading<'_> {
         values: Vec<Value>,
     ) -> Option<Cargo> {
         let (key, operation) = self.questions.ticket(to, series, ticket)?;
-        Some(Cargo { purpose, key, operation, values })
+        Some(Cargo { purpose, key, operation, values, ballot: None })
     }
 
     /// The values of the first watched row among some.
@@ -245,7 +254,7 @@ impl Reading<'_> {
             .into_iter()
             .chain(watched.filter(|(other, _)| *other == key).map(|(_, value)| value))
             .collect();
-        Some(Cargo { purpose, key, operation: Some(first.write), values })
+        Some(Cargo { purpose, key, operation: Some(first.write), values, ballot: None })
     }
 }
 

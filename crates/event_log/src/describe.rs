@@ -180,5 +180,11 @@ fn consensus(watch: Watch, ends: Ends<Broker>, partition: u16, message: &Replica
     let (_, receiver) = watched_replica(ends.receiver?, watch.focus).filter(|(own, _)| *own == partition)?;
     let place = receiver.nodes().iter().position(|node| *node == ends.from)?;
     let purpose = Purpose::Raft(says(message, (Some(receiver.raft()), place), None, watch)?);
-    Some(Cargo { purpose, key: *watch.focus.keys.first()?, operation: None, values: Vec::new() })
+    Some(Cargo {
+        purpose,
+        key: *watch.focus.keys.first()?,
+        operation: None,
+        values: Vec::new(),
+        ballot: None,
+    })
 }

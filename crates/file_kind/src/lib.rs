@@ -55,7 +55,9 @@ pub enum Kind {
     /// behind its `#`.
     Address(String),
     Lesson,
+    /// Of a lesson or of a whole plan.
     HandIn,
+    Plan,
     /// What somebody has done of lessons and challenges.
     Progress,
     Interview,
@@ -153,8 +155,10 @@ fn of_fields(names: &[&str]) -> Option<Kind> {
         Kind::History
     } else if has("services") && !has("clusters") {
         Kind::Compose
-    } else if has("hand_in") {
+    } else if has("hand_in") || has("plan_hand_in") {
         Kind::HandIn
+    } else if has("faultline_plan") {
+        Kind::Plan
     } else if has("faultline_progress") {
         Kind::Progress
     } else if has("steps") || has("requirements") {

@@ -13,6 +13,12 @@ const FRONT_MATTER: &str = "+++";
 pub(super) struct FrontMatter {
     pub title: String,
     pub about: String,
+    #[serde(default)]
+    pub topic: String,
+    #[serde(default)]
+    pub chapter: String,
+    #[serde(default)]
+    pub builds_on: Vec<String>,
     #[serde(default = "default_minutes")]
     pub minutes: u32,
     pub language: Option<String>,

@@ -54,6 +54,7 @@ pub enum PartKind {
     Prediction,
     Task,
     Question,
+    Exercise,
 }
 
 /// An answer. Numbers stay numbers, because tables write them with different decimal marks.

@@ -107,7 +107,7 @@ pub enum HandInError {
     Unreadable(String),
     #[error("it is of version {0}; this program reads version {HAND_IN_VERSION}")]
     Version(String),
-    #[error("it was changed after it was exported: its checksum is another")]
+    #[error("it was changed after it was exported: its checksum does not match")]
     Changed,
     #[error("the student's name must have 1 to {STUDENT_CHARS_MAX} characters")]
     Student,
@@ -141,6 +141,29 @@ pub fn printable(text: &str) -> String {
     text.replace(steers, " ").trim().to_string()
 }
 
+/// A file name for a lesson or a plan that no other student has: `quorums-ada-lovelace-4711.json`, `quorums-李雷-5d1c07aa.json`.
+///
+/// Digits of a hash follow where the name has more than a to z, digits and spaces, or is cut short. Signs are left out
+/// here, and upload forms and zip programs drop the letters of other scripts.
+pub(crate) fn file_name(work: &str, student: &str, student_id: &str) -> String {
+    let who = format!("{student} {student_id}").to_ascii_lowercase();
+    // Signs of other scripts are as good as letters, and telling them apart takes large tables.
+    let is_gap = |letter: char| {
+        letter.is_ascii_punctuation()
+            || letter.is_whitespace()
+            || letter.is_control()
+            || matches!(letter, '\u{200b}'..='\u{206f}')
+    };
+    let words: Vec<&str> = who.split(is_gap).filter(|word| !word.is_empty()).collect();
+    let name = words.join("-");
+    let short = &name[..name.floor_char_boundary(FILE_NAME_BYTES_MAX)];
+    if short == name && who.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b' ') {
+        format!("{work}-{name}.json")
+    } else {
+        format!("{work}-{short}-{}.json", &hash_digits(seed_of(&who))[8..])
+    }
+}
+
 impl HandIn {
     /// With nothing in it yet.
     pub fn new(name: &str, lesson: &Lesson, student: &str) -> HandIn {
@@ -161,27 +184,9 @@ impl HandIn {
         }
     }
 
-    /// A name for the file that no other student's has: `quorums-ada-lovelace-4711.json`, `quorums-李雷-5d1c07aa.json`.
-    ///
-    /// Digits of a hash follow where the name has more than a to z, digits and spaces, or is cut short. Signs are left out
-    /// here, and upload forms and zip programs drop the letters of other scripts.
+    /// The name of its file.
     pub fn file_name(&self) -> String {
-        let who = format!("{} {}", self.student, self.student_id).to_ascii_lowercase();
-        // Signs of other scripts are as good as letters, and telling them apart takes large tables.
-        let is_gap = |letter: char| {
-            letter.is_ascii_punctuation()
-                || letter.is_whitespace()
-                || letter.is_control()
-                || matches!(letter, '\u{200b}'..='\u{206f}')
-        };
-        let words: Vec<&str> = who.split(is_gap).filter(|word| !word.is_empty()).collect();
-        let name = words.join("-");
-        let short = &name[..name.floor_char_boundary(FILE_NAME_BYTES_MAX)];
-        if short == name && who.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b' ') {
-            format!("{}-{name}.json", self.lesson)
-        } else {
-            format!("{}-{short}-{}.json", self.lesson, &hash_digits(seed_of(&who))[8..])
-        }
+        file_name(&self.lesson, &self.student, &self.student_id)
     }
 
     /// The text of the file.

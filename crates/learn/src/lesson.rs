@@ -1,6 +1,6 @@
 //! A lesson: a file that a teacher writes by hand, and that a site shows as it is.
 //!
-//! `static/lessons/*.md` is markdown behind a front matter in TOML. Five kinds of fenced blocks live in it, their
+//! `static/lessons/*.md` is markdown behind a front matter in TOML. Several kinds of fenced blocks live in it, their
 //! fields in TOML too (a hint is markdown):
 //!
 //! ````text
@@ -47,6 +47,7 @@
 //! - A change to `"off"` takes a part away, such as retries: what is `null` in a scenario.
 //! - A prediction is about the next figure, a task about the last one before it, unless `figure` names another.
 //! - Several steps are several tasks.
+//! - A `worked-example` is a generated exercise that is shown with its solution.
 //! - A prediction, task or question is worth one point, or its `weight`.
 //! - A link to a figure or task is a [claim](super::claim): true of its run.
 //! - A link to `glossary` explains a word; one to `quorums.md` leads to another lesson.
@@ -65,6 +66,7 @@ use super::question::Question;
 use super::task::Task;
 use super::text::{Inline, Text, lines, parts};
 use super::walkthrough::RunResults;
+use faultline_exercise::Level;
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
 
@@ -78,7 +80,7 @@ pub const NESTING_MAX: usize = 6;
 pub const CHOICES_MAX: usize = 8;
 
 /// The kinds of fenced blocks that mean something.
-pub const BLOCK_KINDS: [&str; 5] = ["figure", "predict", "task", "question", "hint"];
+pub const BLOCK_KINDS: [&str; 6] = ["figure", "predict", "task", "question", "hint", "worked-example"];
 
 /// How a lesson's file is shown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -97,6 +99,12 @@ pub struct Lesson {
     pub title: String,
     /// What it answers, in a sentence.
     pub about: String,
+    /// The textbook's term for its subject, which is shown before the title. It may be empty.
+    pub topic: String,
+    /// The heading under which it is listed. It may be empty.
+    pub chapter: String,
+    /// The names of the lessons to read first.
+    pub builds_on: Vec<String>,
     /// How long it takes.
     pub minutes: u32,
     /// The tag of its language, such as `de`, if it names one.
@@ -131,6 +139,16 @@ pub enum Block {
     Question(Question),
     /// Folded; belongs to the block before it.
     Hint(Vec<Text>),
+    Example(Example),
+}
+
+/// A generated exercise that is shown with its solution.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Example {
+    pub kind: String,
+    pub level: Level,
+    pub seed: u64,
 }
 
 /// A figure of a lesson.
@@ -146,6 +164,11 @@ pub struct LiveFigure {
 }
 
 impl Lesson {
+    /// Its first line in lists and on its page: the topic, or else the title.
+    pub fn heading(&self) -> &str {
+        if self.topic.is_empty() { &self.title } else { &self.topic }
+    }
+
     pub fn figures(&self) -> impl Iterator<Item = &LiveFigure> {
         self.blocks.iter().filter_map(|block| match block {
             Block::Figure(figure) => Some(&**figure),
@@ -211,6 +234,7 @@ fn inlines<'a>(block: &'a Block, see: &mut impl FnMut(&'a Inline)) {
         Block::Text(text) => lines(std::slice::from_ref(text), &mut |line| parts(line, see)),
         Block::Hint(text) => lines(text, &mut |line| parts(line, see)),
         Block::Figure(figure) => parts(&figure.assumes, see),
+        Block::Example(_) => {}
         Block::Question(asked) => {
             [&asked.question, &asked.answer].into_iter().for_each(|line| parts(line, see))
         }

@@ -75,7 +75,7 @@ pub fn find(name: &str) -> Option<Bundled> {
 
 /// Lessons as they were while they had other runs or tasks, oldest text first. The earlier hashes of a lesson belong to
 /// its oldest text.
-const FORMER: [(&str, &str); 10] = [
+const FORMER: [(&str, &str); 12] = [
     ("latency-and-queues", include_str!("former/latency-and-queues.md")),
     ("replication-and-lag", include_str!("former/replication-and-lag.md")),
     ("failover-and-lost-writes", include_str!("former/failover-and-lost-writes.md")),
@@ -83,6 +83,8 @@ const FORMER: [(&str, &str); 10] = [
     ("split-brain-and-fencing", include_str!("former/split-brain-and-fencing-2.md")),
     ("failure-detection", include_str!("former/failure-detection.md")),
     ("hinted-handoff-and-read-repair", include_str!("former/hinted-handoff-and-read-repair.md")),
+    ("quorums", include_str!("former/quorums.md")),
+    ("locks-and-fencing-tokens", include_str!("former/locks-and-fencing-tokens.md")),
     ("cost", include_str!("former/cost.md")),
     ("finding-what-breaks-it", include_str!("former/finding-what-breaks-it.md")),
     ("finding-what-breaks-it", include_str!("former/finding-what-breaks-it-2.md")),

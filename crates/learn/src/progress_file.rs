@@ -11,9 +11,21 @@ use std::collections::BTreeMap;
 pub const PROGRESS_FILE_BYTES_MAX: usize = 5 << 20;
 const VERSION: u64 = 1;
 const LESSON: &str = "faultline-lesson-";
+const PLAN: &str = "faultline-plan-";
 /// The beginnings of the keys that a file holds. No other entry is saved, and no other is written.
-const KEYS: [&str; 5] =
-    [LESSON, "faultline-student", "faultline-challenge-", "faultline-interview-", "faultline-board"];
+const KEYS: [&str; 11] = [
+    LESSON,
+    PLAN,
+    "faultline-following",
+    "faultline-last-lesson",
+    "faultline-draft-plan",
+    "faultline-exercises",
+    "faultline-walkthrough-",
+    "faultline-student",
+    "faultline-challenge-",
+    "faultline-interview-",
+    "faultline-board",
+];
 
 /// The entries of a browser's storage, by their keys.
 pub type Entries = BTreeMap<String, String>;
@@ -29,7 +41,7 @@ pub fn write(mut here: Entries) -> String {
     json!({ "faultline_progress": VERSION, "kept": here }).to_string()
 }
 
-/// The entries of a file that a browser lacks, and the lessons in which the file has come further. The error is for users.
+/// The entries of a file that a browser lacks, and the lessons and plans in which the file has come further. The error is for users.
 pub fn news(text: &str, here: &Entries) -> Result<Entries, String> {
     let wrong = || text!("progress.wrong-file").to_string();
     if text.len() > PROGRESS_FILE_BYTES_MAX {
@@ -42,7 +54,9 @@ pub fn news(text: &str, here: &Entries) -> Result<Entries, String> {
     let mut news = Entries::new();
     for (key, value) in file["kept"].as_object().ok_or_else(wrong)? {
         let value = value.as_str().ok_or_else(wrong)?;
-        let is_further = |own: &String| key.starts_with(LESSON) && answers(value) > answers(own);
+        let is_further = |own: &String| {
+            (key.starts_with(LESSON) || key.starts_with(PLAN)) && answers(value) > answers(own)
+        };
         if is_progress(key) && here.get(key).is_none_or(is_further) {
             news.insert(key.clone(), value.to_string());
         }

@@ -30,6 +30,9 @@ impl Reviewer<'_> {
             Inline::Link { to, line, .. } => note(*line, self.dead_end(to)),
             _ => {}
         });
+        for name in &lesson.builds_on {
+            note(1, self.dead_end(&Address::Lesson(name.clone())).map(|why| format!("builds_on: {why}")));
+        }
         let captions = lesson.figures().map(|live| (live.line, "caption", &live.figure.caption));
         for (line, field, text) in captions.chain([(1, "title", &lesson.title), (1, "about", &lesson.about)])
         {

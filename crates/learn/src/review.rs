@@ -52,6 +52,10 @@ pub struct Entry {
     pub file: String,
     pub minutes: u32,
     pub title: String,
+    #[serde(default)]
+    pub topic: String,
+    #[serde(default)]
+    pub chapter: String,
 }
 
 impl Reviewer<'_> {
@@ -110,8 +114,15 @@ impl Remark {
 
 impl Entry {
     pub fn of(file: &str, lesson: &Lesson) -> Entry {
-        let Lesson { about, minutes, title, .. } = lesson;
-        Entry { about: about.clone(), file: file.to_string(), minutes: *minutes, title: title.clone() }
+        let Lesson { about, minutes, title, topic, chapter, .. } = lesson;
+        Entry {
+            about: about.clone(),
+            file: file.to_string(),
+            minutes: *minutes,
+            title: title.clone(),
+            topic: topic.clone(),
+            chapter: chapter.clone(),
+        }
     }
 }
 
@@ -123,6 +134,10 @@ impl fmt::Display for Remark {
 
 impl fmt::Display for Entry {
     fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
-        out.write_str(&serde_json::to_string(self).map_err(|_| fmt::Error)?)
+        let mut fields = serde_json::to_value(self).map_err(|_| fmt::Error)?;
+        if let Some(fields) = fields.as_object_mut() {
+            fields.retain(|name, value| *value != "" || !["topic", "chapter"].contains(&name.as_str()));
+        }
+        fields.fmt(out)
     }
 }

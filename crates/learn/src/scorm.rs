@@ -1,4 +1,4 @@
-//! A lesson as a SCORM 1.2 package: one zip file that a learning management system (LMS) takes as an activity.
+//! A lesson or a plan as a SCORM 1.2 package: one zip file that a learning management system (LMS) takes as an activity.
 //!
 //! ```text
 //! imsmanifest.xml   the lesson's title, its first page, and every file
@@ -11,6 +11,7 @@
 
 use super::lesson::Lesson;
 use super::markdown::is_name;
+use super::plan::Plan;
 use faultline_scenario::{self as scenario, document::parse_tree};
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -29,7 +30,8 @@ pub const PACKAGE_BYTES_MAX: usize = 100 << 20;
 const TITLE_CHARS_MAX: usize = 200;
 const FIRST_PAGE: &str = "lesson.html";
 /// The folders whose `index.json` lists what is in them. Teachers add and remove files there.
-const LISTING: [&str; 6] = ["lessons", "scenarios", "interviews", "challenges", "incidents", "texts"];
+const LISTING: [&str; 8] =
+    ["lessons", "walkthroughs", "plans", "scenarios", "interviews", "challenges", "incidents", "texts"];
 
 /// Why there is no package.
 #[derive(Debug, thiserror::Error)]
@@ -48,6 +50,12 @@ pub enum PackError {
     PassMark(u8),
     #[error("the lesson needs the file {0}, which is missing; put it with the lesson")]
     Missing(String),
+    #[error(
+        "the plan needs the file {0}, which the site lacks; add it to the site, or take its item out of the plan"
+    )]
+    MissingItem(String),
+    #[error("{name}.md: {why}")]
+    Lesson { name: String, why: String },
     #[error("{name}.json: {why}")]
     Scenario { name: String, why: String },
     #[error("the zip file could not be made: {0}")]
@@ -95,35 +103,77 @@ pub fn pack(name: &str, lesson: &Lesson, site: Files) -> Result<Vec<u8>, PackErr
 pub fn pack_with_pass_mark(
     name: &str,
     lesson: &Lesson,
-    mut site: Files,
+    site: Files,
     pass_mark: Option<u8>,
 ) -> Result<Vec<u8>, PackError> {
-    if let Some(mark) = pass_mark.filter(|mark| *mark > 100) {
-        return Err(PackError::PassMark(mark));
-    }
     if !is_name(name) || name == "glossary" {
         return Err(PackError::Name(name.to_string()));
     }
-    let mut files = take_own(name, lesson, &mut site)?;
+    let own = own_files(name, lesson, &site)?;
+    package(Activity { kind: "lesson", name, title: &lesson.title, pass_mark }, own, site)
+}
+
+/// Packs a plan as one activity, with one score for its lessons and exercises. `site` has the files of all its items.
+pub fn pack_plan(plan: &Plan, site: Files, pass_mark: Option<u8>) -> Result<Vec<u8>, PackError> {
+    let mut own = Files::from([(format!("static/plans/{}.json", plan.name), plan.to_text().into_bytes())]);
+    for (name, path) in item_files(plan) {
+        let content = site.get(&path).ok_or_else(|| PackError::MissingItem(path.clone()))?;
+        if path == lesson_path(name) {
+            let lesson = Lesson::parse(&String::from_utf8_lossy(content)).map_err(|mistakes| {
+                PackError::Lesson { name: name.to_string(), why: mistakes[0].to_string() }
+            })?;
+            own.append(&mut own_files(name, &lesson, &site)?);
+        }
+        own.insert(path, content.clone());
+    }
+    package(Activity { kind: "plan", name: &plan.name, title: &plan.title, pass_mark }, own, site)
+}
+
+/// The names of a plan's items that are files, each with its path in a site.
+pub fn item_files(plan: &Plan) -> impl Iterator<Item = (&str, String)> {
+    plan.items().filter_map(|item| item.work.file()).map(|(folder, name)| {
+        let ending = if ["lessons", "walkthroughs"].contains(&folder) { "md" } else { "json" };
+        (name, format!("static/{folder}/{name}.{ending}"))
+    })
+}
+
+/// What the LMS shows and scores.
+#[derive(Clone, Copy)]
+struct Activity<'a> {
+    /// `lesson` or `plan`.
+    kind: &'static str,
+    name: &'a str,
+    title: &'a str,
+    pass_mark: Option<u8>,
+}
+
+/// Adds the site as it was built to the activity's own files.
+fn package(activity: Activity, mut files: Files, mut site: Files) -> Result<Vec<u8>, PackError> {
+    if let Some(mark) = activity.pass_mark.filter(|mark| *mark > 100) {
+        return Err(PackError::PassMark(mark));
+    }
     for path in site_files(&site.remove(LIST).unwrap_or_default())? {
         match site.remove(&path) {
-            Some(content) => drop(files.insert(path, content)),
+            Some(content) => drop(files.entry(path).or_insert(content)),
             None if LISTING.iter().any(|folder| path.starts_with(&format!("static/{folder}/"))) => {}
             None => return Err(PackError::Site(path)),
         }
     }
-    write_pages(name, &mut files)?;
+    write_pages(activity, &mut files)?;
+    let unlisted = if activity.kind == "lesson" { activity.name } else { "" };
     for folder in LISTING {
-        shorten_index(folder, name, &mut files);
+        shorten_index(folder, unlisted, &mut files);
     }
-    let manifest = manifest(name, &lesson.title, pass_mark, &files);
-    files.insert("imsmanifest.xml".to_string(), manifest.into_bytes());
+    files.insert("imsmanifest.xml".to_string(), manifest(activity, &files).into_bytes());
     zipped(&files)
 }
 
-/// Takes the lesson, its images and its scenarios out of a site.
-fn take_own(name: &str, lesson: &Lesson, site: &mut Files) -> Result<Files, PackError> {
-    let mut take = |path: String, file: String| site.remove_entry(&path).ok_or(PackError::Missing(file));
+/// The lesson, its images and its scenarios.
+fn own_files(name: &str, lesson: &Lesson, site: &Files) -> Result<Files, PackError> {
+    let take = |path: String, file: String| {
+        let content = site.get(&path).cloned().ok_or(PackError::Missing(file))?;
+        Ok::<_, PackError>((path, content))
+    };
     let mut own = Files::from([take(lesson_path(name), format!("{name}.md"))?]);
     let named = lesson.files();
     for image in named.images {
@@ -138,7 +188,7 @@ fn take_own(name: &str, lesson: &Lesson, site: &mut Files) -> Result<Files, Pack
     Ok(own)
 }
 
-fn write_pages(name: &str, files: &mut Files) -> Result<(), PackError> {
+fn write_pages(Activity { kind, name, .. }: Activity, files: &mut Files) -> Result<(), PackError> {
     let text = |path: &str, part: &str| {
         let text = files.get(path).and_then(|bytes| str::from_utf8(bytes).ok());
         text.filter(|text| text.contains(part)).ok_or_else(|| PackError::Site(path.to_string()))
@@ -146,7 +196,7 @@ fn write_pages(name: &str, files: &mut Files) -> Result<(), PackError> {
     text("scorm.js", "LMSInitialize")?;
     // Modules run in their order, and boot.js has to find scorm.js begun.
     let first = text("embed.html", "<script ")?
-        .replacen("<html ", &format!("<html data-lesson=\"{name}\" "), 1)
+        .replacen("<html ", &format!("<html data-{kind}=\"{name}\" "), 1)
         .replacen("<script ", "<script type=\"module\" src=\"scorm.js\"></script><script ", 1);
     // A package does not install itself on the host of an LMS.
     let installs = |line: &str| line.contains("afterwards.js") || line.contains("rel=\"manifest\"");
@@ -171,7 +221,7 @@ fn shorten_index(folder: &str, lesson: &str, files: &mut Files) {
 }
 
 /// Identifiers follow from the name alone: by them an LMS keeps students' attempts when a package is replaced.
-fn manifest(name: &str, title: &str, pass_mark: Option<u8>, files: &Files) -> String {
+fn manifest(Activity { kind, name, title, pass_mark }: Activity, files: &Files) -> String {
     let mastery = pass_mark.map(|mark| format!("\n        <adlcp:masteryscore>{mark}</adlcp:masteryscore>"));
     let mastery = mastery.unwrap_or_default();
     let title: String = title.chars().filter(|letter| !letter.is_control()).take(TITLE_CHARS_MAX).collect();
@@ -190,7 +240,7 @@ fn manifest(name: &str, title: &str, pass_mark: Option<u8>, files: &Files) -> St
   <organizations default="course">
     <organization identifier="course">
       <title>{title}</title>
-      <item identifier="lesson-{name}" identifierref="site" isvisible="true">
+      <item identifier="{kind}-{name}" identifierref="site" isvisible="true">
         <title>{title}</title>{mastery}
       </item>
     </organization>

@@ -25,6 +25,9 @@ pub struct Task {
     /// When it is: an expression over the report of the figure's run, at its end.
     /// Empty if only the search counts.
     pub reached: String,
+    /// The author's sentence for each condition of `reached`. An empty one joins its condition to the row before it.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub checklist: Vec<String>,
     /// A search that the figure's first design must hold against, with the switches as they were set.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub survives: Option<Box<Attack>>,
@@ -57,6 +60,15 @@ pub struct Attempt {
     pub steps: Option<Vec<Step>>,
 }
 
+/// A row of a task's checklist, as a run stands.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ChecklistRow<'a> {
+    pub sentence: &'a str,
+    /// The run's value for the row's first condition, with its unit.
+    pub measured: Option<(f64, &'static str)>,
+    pub holds: bool,
+}
+
 impl Attempt {
     /// The faults, as somebody begins them while the figure runs.
     pub fn commands(&self) -> Vec<LoggedCommand> {
@@ -71,6 +83,23 @@ impl Attempt {
 }
 
 impl Task {
+    /// Its checklist for a run. There is none if the author wrote none.
+    pub fn checklist_of(&self, report: &Value) -> Vec<ChecklistRow<'_>> {
+        let conditions = Expression::parse(&self.reached).and_then(|reached| reached.conditions(report));
+        let mut rows: Vec<ChecklistRow> = Vec::new();
+        for (sentence, condition) in self.checklist.iter().zip(conditions.unwrap_or_default()) {
+            match rows.last_mut().filter(|_| sentence.is_empty()) {
+                Some(row) => row.holds &= condition.holds,
+                None => rows.push(ChecklistRow {
+                    sentence,
+                    measured: condition.measured.map(|number| (number, condition.unit)),
+                    holds: condition.holds,
+                }),
+            }
+        }
+        rows
+    }
+
     /// The numbers of a run that reached it, for those of the solution in what is then said: by their expression.
     pub fn numbers_of(&self, report: &Value) -> BTreeMap<String, String> {
         let measured = |claim: &Claim| match claim.judge(report) {

@@ -1,8 +1,6 @@
 //! Which texts of a site can be translated, and how they get into its data files. `docs/translating.md` has the format.
 
 use crate::lesson::Lesson;
-use faultline_report::expression::Expression;
-use faultline_report::expression::condition::FIGURES;
 use faultline_scenario::document::parse_tree;
 use faultline_texts::{content, stamp};
 use serde_json::Value;
@@ -22,12 +20,13 @@ const OF_FIRST_MINUTE: &str = "static/scenarios/first-minute.json";
 
 /// How the paths of data files begin, their area, and the fields whose texts people read. Names of designs and parts are
 /// not among them, because expressions and hand-ins refer to those.
-const FILES: [(&str, &str, &[&str]); 7] = [
+const FILES: [(&str, &str, &[&str]); 8] = [
     (OF_SETTINGS, SETTINGS, &["label", "help", "part"]),
     (OF_GLOSSARY, GLOSSARY, &["term", "means", "products"]),
     ("static/first-minute.json", FIRST_MINUTE, &["say", "ask", "press", "meanwhile", "note", "design"]),
     ("static/scenarios/", SCENARIOS, &["title", "question", "try", "group", "level"]),
-    ("static/lessons/index.json", "lessons", &["title", "about"]),
+    ("static/lessons/index.json", "lessons", &["title", "about", "topic", "chapter"]),
+    ("static/plans/", "plans", &["title", "about", "heading"]),
     ("static/topics.json", "topics", &["title", "about"]),
     ("static/remedies.json", "remedies", &["label"]),
 ];
@@ -133,12 +132,12 @@ pub fn sources(read: &dyn Fn(&str) -> Option<String>) -> Vec<Source> {
     let interface = interface.as_object().into_iter().flatten();
     let mut all: Vec<Source> =
         interface.filter_map(|(key, text)| Some(Source::new(INTERFACE, key, text.as_str()?))).collect();
-    let scenarios = ["index.json".to_string()]
-        .into_iter()
-        .chain(listed("scenarios"))
-        .map(|file| format!("static/scenarios/{file}"));
+    let in_folders = ["scenarios", "plans"].into_iter().flat_map(|folder| {
+        let files = ["index.json".to_string()].into_iter().chain(listed(folder));
+        files.map(move |file| format!("static/{folder}/{file}"))
+    });
     for path in
-        FILES.iter().map(|(path, ..)| path.to_string()).filter(|path| !path.ends_with('/')).chain(scenarios)
+        FILES.iter().map(|(path, ..)| path.to_string()).filter(|path| !path.ends_with('/')).chain(in_folders)
     {
         each_text(&path, &mut tree(&path), &mut |area, text| all.push(Source::new(area, area, text)));
     }
@@ -154,12 +153,6 @@ pub fn sources(read: &dyn Fn(&str) -> Option<String>) -> Vec<Source> {
                 .is_none_or(|tag| tag.starts_with("en"))
         };
         let english = read(&format!("static/lessons/{file}")).filter(is_english);
-        let lesson = english.as_deref().and_then(|english| Lesson::parse(english).ok());
-        let goals =
-            lesson.iter().flat_map(Lesson::tasks).filter_map(|task| Expression::parse(&task.reached).ok());
-        all.extend(
-            goals.flat_map(|goal| goal.figure_names()).map(|name| Source::new(FIGURES, FIGURES, &name)),
-        );
         all.extend(english.map(|english| Source::of_lesson(file.trim_end_matches(".md"), &english)));
     }
     let mut seen = BTreeSet::new();

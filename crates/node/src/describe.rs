@@ -50,6 +50,7 @@ pub fn disk_content(image: &Image) -> &dyn Any {
         Image::Ring(disk) => disk,
         Image::Log(disk) => disk,
         Image::Sagas(disk) => disk,
+        Image::Decisions(disk) => disk,
         Image::Journal(disk) => disk,
     }
 }
@@ -62,6 +63,7 @@ pub fn disk_gauges(image: &Image) -> DiskGauges {
             DiskGauges { messages: journal.messages.len(), dead_letters: journal.dead_letters, ..nothing }
         }
         Image::Empty
+        | Image::Decisions(_)
         | Image::MySql(_)
         | Image::Config(_)
         | Image::Backup(_)

@@ -20,6 +20,7 @@ use faultline_service::worker::WorkerControl;
 use faultline_sql::event::{Admin, SqlEvent, SqlTimer, SqlToken};
 use faultline_sql::message::SqlMessage;
 use faultline_sql::record::{BackupDisk, ConfigDisk, MySqlDisk, SqlRecord};
+use faultline_sql::two_phase::DecisionLog;
 use faultline_workload::client::{ClientTimer, ScriptedRequest};
 use faultline_workload::client_event::{ClientControl, ClientEvent};
 use faultline_workload::heartbeat::Heartbeat;
@@ -309,6 +310,7 @@ pub enum Image {
     Ring(RingDisk),
     Log(LogDisk),
     Sagas(SagaLog),
+    Decisions(DecisionLog),
     Journal(Journal),
 }
 
@@ -357,6 +359,14 @@ impl DiskImage for Image {
                 }
                 if let Image::Backup(disk) = self {
                     disk.apply(&record);
+                }
+            }
+            Record::Sql(SqlRecord::Decision(transaction)) => {
+                if !matches!(self, Image::Decisions(_)) {
+                    *self = Image::Decisions(DecisionLog::default());
+                }
+                if let Image::Decisions(log) = self {
+                    log.push(transaction);
                 }
             }
             Record::Log(record) => {

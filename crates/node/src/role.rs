@@ -203,7 +203,12 @@ impl Process for Role {
     fn on_start(&mut self, disk: &Image, ctx: &mut Context<Self>) {
         match self {
             Role::Client(client) => client.on_start(ctx),
-            Role::QueryProxy(proxy) => proxy.on_start(ctx),
+            Role::QueryProxy(proxy) => {
+                proxy.on_start(ctx);
+                if let Image::Decisions(log) = disk {
+                    proxy.recover(log, ctx);
+                }
+            }
             Role::ShardProxy(proxy) => proxy.on_start(ctx),
             Role::Config(config) => match disk {
                 Image::Config(disk) => config.on_start(disk, ctx),
@@ -299,6 +304,7 @@ impl Process for Role {
     fn on_done(&mut self, token: Token, ctx: &mut Context<Self>) {
         match (self, token) {
             (Role::MySql(server), Token::Sql(token)) => server.on_token(token, ctx),
+            (Role::QueryProxy(proxy), Token::Sql(token)) => proxy.on_token(token, ctx),
             (Role::Config(config), Token::Sql(token)) => config.on_token(token, ctx),
             (Role::Ring(node), Token::Ring(token)) => node.on_token(token, ctx),
             (Role::Broker(broker), Token::Log(token)) => broker.on_token(token, ctx),

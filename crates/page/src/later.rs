@@ -89,6 +89,7 @@ const STYLED: &[&str] = &[
     "learn",
     "on_call",
     "print",
+    "study",
     "teach",
 ];
 

@@ -12,7 +12,7 @@
 //! can happen to it), [`run`] (what is kept of frames); [`picture`] (where
 //! things stand, and how they are drawn), [`motion`]; [`playground`],
 //! [`faults`], [`evidence`], [`sizing`] and [`gallery`] are the page's parts; [`opening`] brings files to them; [`figure`] is a run within a text, and the whole of `embed.html`;
-//! [`first`] is what newcomers see; [`board`] changes a design where it is drawn, [`design`] its settings; [`by_hand`] sends single requests; [`learn`] are the lessons, [`walkthrough`] the worked answers, [`interview`] the questions to walk; the rest is small.
+//! [`first`] is what newcomers see; [`board`] changes a design where it is drawn, [`design`] its settings; [`by_hand`] sends single requests; [`learn`] are the lessons, [`exercise`] and [`plan`] what goes with them, [`walkthrough`] the worked answers, [`interview`] the questions to walk; the rest is small.
 //!
 //! **To use something new of browsers.** If the oldest browsers lack it: their versions in `index.html` (`#browsers`) and
 //! `docs/hosting.md`, its check in `static/boot.js`. Test: `tests/browser/browsers.test.mjs`.
@@ -31,6 +31,7 @@ mod dialog;
 mod download;
 mod errand;
 mod evidence;
+mod exercise;
 mod failure;
 mod faults;
 mod figure;
@@ -55,9 +56,11 @@ mod on_call;
 mod opening;
 mod paper;
 mod picture;
+mod plan;
 mod player;
 mod playground;
 mod practise;
+mod presenter;
 mod progress_file;
 mod route;
 mod run;
@@ -68,6 +71,8 @@ mod shared;
 mod site;
 mod size_watch;
 mod sizing;
+mod storage;
+mod study;
 mod teach;
 mod theme;
 mod view;
@@ -107,6 +112,7 @@ in_later_part! {
 
 fn draw() {
     let root = root_element().expect("index.html has an element #app");
+    presenter::listen();
     // The build makes embed.html of index.html, and marks it.
     if root.get_attribute("data-page").as_deref() == Some("embed") {
         return yew::platform::spawn_local(start_embedded(root));

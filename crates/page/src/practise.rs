@@ -1,4 +1,4 @@
-//! The ways to practise: challenges, on call, walkthroughs and the interview.
+//! The ways to practise: exercises, challenges, on call, walkthroughs and the interview.
 
 use crate::icon::icon;
 use crate::view::View;
@@ -27,6 +27,7 @@ pub fn ways() -> Html {
     };
     html! {
         <ul class="cards ways-to-practise">
+            { card("dice", "#/exercise", text!("exercises.title"), text!("practise.exercises")) }
             { card("task", "#/challenges", text!("gallery.challenges"), text!("practise.challenges")) }
             { card("on_call", "#/on-call", text!("on_call.title"), text!("practise.on-call")) }
             { card("predict", "#/walkthrough", text!("walk.title"), text!("practise.walkthroughs")) }

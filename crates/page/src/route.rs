@@ -6,6 +6,8 @@ const FIRST: &str = "/first";
 const SIZING: &str = "/right-size";
 const INTERVIEW: &str = "/interview";
 const LEARN: &str = "/learn";
+const PLAN: &str = "/plan";
+const EXERCISE: &str = "/exercise";
 const WALKTHROUGH: &str = "/walkthrough";
 const ON_CALL: &str = "/on-call";
 pub const BUILD: &str = "/build";
@@ -42,6 +44,8 @@ pub enum Route {
     Interview(String),
     /// `#/learn`, `#/learn/<lesson>`: what stands behind `learn/`.
     Learn(String),
+    /// `#/plan/…`, `#/exercise/…`: what stands behind `#/`.
+    Study(String),
     /// `#/walkthrough`, `#/walkthrough/<question>/<step>`: what stands behind `walkthrough/`.
     Walkthrough(String),
     /// `#/on-call`, `#/on-call/<incident>/<seed>`: what stands behind `on-call/`.
@@ -79,6 +83,9 @@ impl Route {
             .map(Route::Interview)
             .or_else(|| below(LEARN).map(Route::Learn))
             .or_else(|| below(WALKTHROUGH).map(Route::Walkthrough))
+            .or_else(|| {
+                below(PLAN).or(below(EXERCISE)).map(|_| Route::Study(hash.trim_matches('/').to_string()))
+            })
             .or_else(|| below(ON_CALL).map(Route::OnCall));
         if let Some(route) = with_path {
             return route;

@@ -100,7 +100,7 @@ impl<S: StateMachine> Raft<S> {
             () if term < self.current_term + u32::from(election == Election::PreVote) => Objection::OldTerm,
             () if self.abstains_until.is_some() => Objection::Abstains,
             () if term == self.current_term && has_voted => Objection::HasVoted,
-            () if last < (self.log.last_term(), self.log.last_index()) => Objection::LogBehind,
+            () if !is_up_to_date(last, (self.log.last_term(), self.log.last_index())) => Objection::LogBehind,
             () => return None,
         })
     }
@@ -182,4 +182,10 @@ impl<S: StateMachine> Raft<S> {
             _ => self.acknowledge(host),
         }
     }
+}
+
+/// Whether a candidate's log is at least as up to date as a voter's (section 5.4.1). Each log is given by the term and the
+/// index of its last entry.
+pub fn is_up_to_date(candidate: (u32, u64), voter: (u32, u64)) -> bool {
+    candidate >= voter
 }

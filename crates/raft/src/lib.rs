@@ -39,7 +39,7 @@ mod server;
 mod settings;
 mod storage;
 
-pub use election::Objection;
+pub use election::{Objection, is_up_to_date};
 pub use host::{Host, Quorum};
 pub use log::{Entry, Log, Snapshot, StateMachine};
 pub use membership::Members;

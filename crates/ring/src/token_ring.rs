@@ -107,6 +107,19 @@ impl TokenRing {
         TokenRing { ends, tokens, owners, preference, replicas }
     }
 
+    /// A ring in one zone with the given tokens, each with its node. The tokens are distinct and ascending, and there is at
+    /// least one.
+    pub fn with_tokens(tokens: &[(i64, u16)], replicas: usize) -> TokenRing {
+        let owners: Vec<u16> = tokens.iter().map(|(_, node)| *node).collect();
+        let tokens: Rc<[i64]> = tokens.iter().map(|(token, _)| *token).collect();
+        let last = owners.iter().copied().max().unwrap_or_default();
+        let zones: Vec<Option<u8>> = (0..=last).map(|node| owners.contains(&node).then_some(0)).collect();
+        let preference: Vec<u16> =
+            (0..tokens.len()).flat_map(|at| replicas_from(at, &owners, &zones, replicas)).collect();
+        let replicas = preference.len() / tokens.len();
+        TokenRing { ends: Rc::clone(&tokens), tokens, owners, preference, replicas }
+    }
+
     /// Replicas of each key, in all regions together.
     pub fn replicas_per_key(&self) -> usize {
         self.replicas

@@ -53,6 +53,9 @@ pub enum AcrossShardsMode {
     /// All shards first promise to commit, and then all do it or none.
     #[setting(choice = "use two-phase commit")]
     TwoPhase,
+    /// All shards prepare, and the query proxy logs the decision. While that proxy is down, prepared shards keep their locks.
+    #[setting(choice = "use textbook two-phase commit (the proxy decides)")]
+    TextbookTwoPhase,
 }
 
 /// What a read locks at PostgreSQL's serializable level.

@@ -34,7 +34,7 @@ pub(super) fn tell(
         SqlEvent::InDoubt { .. } | SqlEvent::Resolved { .. } | SqlEvent::CommittedInPart { .. } => {
             return None;
         }
-        SqlEvent::LockWaited { .. } | SqlEvent::Logged { .. } => return None,
+        SqlEvent::LockWaited { .. } | SqlEvent::Logged { .. } | SqlEvent::Decided { .. } => return None,
         // It is told when it is done.
         SqlEvent::Promoting { .. } => return None,
         SqlEvent::NobodyToPromote { shard } => {

@@ -262,6 +262,11 @@ pub enum SqlEvent {
         commits: bool,
         after: SimDuration,
     },
+    /// A query proxy has logged its decision to commit a transaction.
+    Decided {
+        node: NodeId,
+        transaction: TransactionId,
+    },
     /// A query proxy has committed a transaction on one shard, and could not on another.
     CommittedInPart {
         node: NodeId,
@@ -402,6 +407,7 @@ impl SqlEvent {
             SqlEvent::InDoubt { node } => word(48, 0, node, 0),
             SqlEvent::Resolved { node, commits, after } => word(49, commits.into(), node, after.0),
             SqlEvent::CommittedInPart { node } => word(50, 0, node, 0),
+            SqlEvent::Decided { node, transaction } => word(60, 0, node, transaction.0),
             SqlEvent::Abstains { node } => word(53, 0, node, 0),
             SqlEvent::VotesAgain { node, has_caught_up } => word(54, 0, node, has_caught_up.into()),
             SqlEvent::Stands { node, term } => word(51, 0, node, term.into()),
@@ -480,6 +486,10 @@ pub enum SqlTimer {
     InDoubt {
         transaction: TransactionId,
     },
+    /// A query proxy tells the shards of the decision that it has logged.
+    Announce {
+        transaction: TransactionId,
+    },
 }
 
 /// A part of a query at a query proxy: for one shard, in one attempt.
@@ -532,6 +542,10 @@ pub enum SqlToken {
     SnapshotStored,
     /// What a server of a Raft group has written is on disk.
     Raft(Synced),
+    /// A query proxy's decision to commit is on disk.
+    DecisionLogged { transaction: TransactionId },
+    /// The decisions that a query proxy found at its start are on disk.
+    DecisionsRecovered,
 }
 
 /// A process that can contain the parts of a SQL cluster.

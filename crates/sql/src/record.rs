@@ -11,6 +11,7 @@ use super::config_service::state::Applied;
 use super::tables::Tables;
 use faultline_engine::PagedLog;
 use faultline_raft::{Durable, Record};
+use faultline_workload::transaction::TransactionId;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
@@ -20,6 +21,8 @@ pub enum SqlRecord {
     MySql(MySqlRecord),
     Config(ConfigRecord),
     Backup(BackupRecord),
+    /// A query proxy has decided to commit this transaction.
+    Decision(TransactionId),
 }
 
 /// A record of a MySQL server.

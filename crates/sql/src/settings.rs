@@ -167,7 +167,10 @@ pub struct Storage {
 pub enum AcrossShards {
     Refused,
     BestEffort,
+    /// One shard records the decision together with its own commit.
     TwoPhase,
+    /// All shards prepare, and the query proxy records the decision in its own log. Vitess has no such mode.
+    TextbookTwoPhase,
 }
 
 /// Transactions of several statements.

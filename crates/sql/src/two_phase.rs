@@ -4,12 +4,12 @@
 //! tables. A transaction without a decision counts as aborted (presumed abort; Mohan, Lindsay and Obermarck, TODS 1986).
 
 use crate::binlog::{Logged, Stage};
-use faultline_engine::PagedLog;
+use faultline_engine::{NodeId, PagedLog};
 use faultline_workload::transaction::TransactionId;
 use std::fmt;
 use std::rc::Rc;
 
-/// Decisions that a shard remembers. A participant that asks about an older one is told that it was aborted.
+/// Decisions that a shard or a coordinator remembers. A participant that asks about an older one is told that it was aborted.
 const DECISIONS_MAX: usize = 1 << 20;
 
 /// The shard that decides a transaction, and its epoch when the transaction ran there. An older primary must not answer for it.
@@ -20,6 +20,18 @@ pub struct Decider {
 }
 
 impl Decider {
+    /// The value of `shard` if a query proxy decides. `epoch` then holds the proxy's node id.
+    const PROXY: u16 = u16::MAX;
+
+    pub fn of_proxy(proxy: NodeId) -> Decider {
+        Decider { shard: Decider::PROXY, epoch: proxy.0.into() }
+    }
+
+    /// The query proxy that decides, in textbook two-phase commit.
+    pub fn proxy(self) -> Option<NodeId> {
+        (self.shard == Decider::PROXY).then_some(NodeId(self.epoch as u16))
+    }
+
     /// As the field `after` of a prepare has it.
     pub fn to_word(self) -> u64 {
         u64::from(self.shard) << 32 | u64::from(self.epoch)
@@ -30,16 +42,30 @@ impl Decider {
     }
 }
 
+/// The transactions that a shard or a coordinator has decided to commit.
 #[derive(Clone)]
-pub struct Records {
-    prepared: Vec<Rc<Logged>>,
-    decided: PagedLog<TransactionId>,
+pub struct DecisionLog(PagedLog<TransactionId>);
+
+impl Default for DecisionLog {
+    fn default() -> DecisionLog {
+        DecisionLog(PagedLog::starting_at(0, DECISIONS_MAX))
+    }
 }
 
-impl Default for Records {
-    fn default() -> Records {
-        Records { prepared: Vec::new(), decided: PagedLog::starting_at(0, DECISIONS_MAX) }
+impl DecisionLog {
+    pub fn push(&mut self, id: TransactionId) {
+        self.0.push(id);
     }
+
+    pub fn contains(&self, id: TransactionId) -> bool {
+        self.0.iter().any(|decided| *decided == id)
+    }
+}
+
+#[derive(Clone, Default)]
+pub struct Records {
+    prepared: Vec<Rc<Logged>>,
+    decided: DecisionLog,
 }
 
 impl fmt::Debug for Records {
@@ -64,6 +90,6 @@ impl Records {
     }
 
     pub fn is_decided(&self, id: TransactionId) -> bool {
-        self.decided.iter().any(|decided| *decided == id)
+        self.decided.contains(id)
     }
 }

@@ -8,6 +8,7 @@ mod anomalies;
 mod breaking;
 mod challenge;
 mod check;
+mod exercise;
 mod explain;
 mod export;
 mod grade;
@@ -24,6 +25,7 @@ mod mcp;
 mod on_call;
 mod output;
 mod pack;
+mod plan;
 mod questions;
 mod right_size;
 mod run;
@@ -121,6 +123,12 @@ enum Command {
     /// Lists, prints and checks the walkthroughs of interview questions.
     #[command(subcommand)]
     Walkthrough(walkthrough::WalkthroughCommand),
+    /// Lists and prints generated exam exercises, with their answers.
+    #[command(subcommand)]
+    Exercise(exercise::ExerciseCommand),
+    /// Lists, checks and packs plans of lessons and exercises.
+    #[command(subcommand)]
+    Plan(plan::PlanCommand),
     /// Grades what students handed in: runs it again, and prints a table.
     Grade(grade::GradeOptions),
     /// Interviews: data files of questions to walk.
@@ -526,6 +534,8 @@ pub fn main() -> ExitCode {
         Command::Shrink(options) => shrink::shrink(&options),
         Command::Lesson(command) => lesson::carry_out(&command),
         Command::Walkthrough(command) => walkthrough::carry_out(&command),
+        Command::Exercise(command) => exercise::carry_out(&command),
+        Command::Plan(command) => plan::carry_out(&command),
         Command::Grade(options) => grade::grade(&options),
         Command::OnCall(command) => on_call::run(&command),
         Command::Interview(command) => interview::run(&command),

@@ -14,7 +14,8 @@ use faultline::learn::grades::tables::{self, or_unknown};
 use faultline::learn::grades::{FILES_MAX, FOLDER_DEPTH_MAX, is_hand_in, is_hidden};
 use faultline::learn::grading::{Given, Part, PartKind};
 use faultline::learn::hand_in::{HAND_IN_BYTES_MAX, printable};
-use faultline::learn::lesson::{LESSON_BYTES_MAX, Lesson};
+use faultline::learn::lesson::LESSON_BYTES_MAX;
+use faultline::learn::plan::submission::is_submission;
 use faultline::report::csv::Style;
 use faultline::sweep::pool::in_order;
 use serde_json::{Value, json};
@@ -42,6 +43,9 @@ pub struct GradeOptions {
     /// A lesson of your own, or a folder of them; once for each lesson and version. Those that come with the program are known.
     #[arg(long, value_name = "FILE.md")]
     lesson: Vec<PathBuf>,
+    /// Your plan, as a file or a link; once for each version. Without it, a plan's submission is graded by the plan inside it.
+    #[arg(long, value_name = "FILE|LINK")]
+    plan: Vec<PathBuf>,
     /// Writes a row per file, with every result and answer; `-` is standard output.
     #[arg(long, value_name = "FILE.csv")]
     csv: Option<PathBuf>,
@@ -78,7 +82,14 @@ pub fn grade(options: &GradeOptions) -> Result<ExitCode, Unusable> {
     {
         return Err(output::refused(one, "--csv and --students-csv are two tables; name a file for each"));
     }
-    let shelf = Shelf::new(lessons(&options.lesson)?);
+    let mut sources = lessons(&options.lesson)?;
+    for path in &options.plan {
+        let plan = super::plan::read(path)?;
+        let file =
+            if path.is_file() { path.display().to_string() } else { format!("your plan {}", plan.name) };
+        sources.push(Source { file, text: plan.to_text(), is_given: true, ..Source::default() });
+    }
+    let shelf = Shelf::new(sources);
     let (files, left_out) = hand_ins(&options.files)?;
     let (jobs, mut sheets) = (options.jobs.unwrap_or_else(jobs), Vec::new());
     in_order(
@@ -129,10 +140,7 @@ fn lessons(named: &[PathBuf]) -> Result<Vec<Source>, Unusable> {
 /// A lesson with the scenarios that stand beside it, or beside its folder as a site has them.
 fn source(path: &Path) -> Result<Source, Unusable> {
     let text = input::text_up_to(path, LESSON_BYTES_MAX)?;
-    let lesson = Lesson::parse(&text).map_err(|mut mistakes| Unusable::Lesson {
-        path: path.to_path_buf(),
-        mistake: Box::new(mistakes.swap_remove(0)),
-    })?;
+    let lesson = super::pack::parsed(path, &text)?;
     let scenarios = lesson.figures().filter_map(|live| {
         let name = &live.figure.scenario;
         let places = ["", "../scenarios/"].map(|folder| path.with_file_name(format!("{folder}{name}.json")));
@@ -177,6 +185,7 @@ fn hand_ins(named: &[PathBuf]) -> Result<(Vec<PathBuf>, Vec<String>), Unusable> 
 fn no_hand_in(kind: &Kind) -> &'static str {
     match kind {
         Kind::Lesson => "it is no hand-in but a lesson; only those named by --lesson are used",
+        Kind::Plan => "it is no hand-in but a plan; only those named by --plan are used",
         Kind::Other(Other::Packed) => "it is no hand-in but a packed file; unpack it, and name its folder",
         Kind::Other(Other::Empty) => "it is no hand-in: it is empty",
         _ => "it is no hand-in",
@@ -226,13 +235,16 @@ fn read(path: &Path) -> io::Result<Opened> {
 
 fn sheet(path: &Path, shelf: &Shelf) -> Sheet {
     let file = path.to_string_lossy();
-    let mut sheet = match read(path) {
+    let opened = read(path);
+    let is_of_plan = opened.as_ref().is_ok_and(|opened| is_submission(&opened.text));
+    let mut sheet = match opened {
         Ok(opened) if is_hand_in(&opened.text) => Sheet::of(&file, &opened.text, shelf),
         Ok(other) => Sheet::refused(&file, &other.text, no_hand_in(&other.kind)),
         Err(error) => Sheet::refused(&file, "", &format!("cannot read {file}: {error}")),
     };
     if let (true, Some(problem)) = (sheet.lacks_lesson, &mut sheet.problem) {
-        problem.push_str(&format!("; name its file: --lesson {}.md", sheet.lesson));
+        let lesson = if is_of_plan { "FILE" } else { &sheet.lesson };
+        problem.push_str(&format!("; name its file: --lesson {lesson}.md"));
     }
     sheet
 }
@@ -243,6 +255,7 @@ fn as_json(book: &Book, left_out: &[String]) -> Value {
             "file": sheet.file, "student": sheet.student, "student_id": sheet.student_id, "lesson": sheet.lesson,
             "graded_by": sheet.graded_by, "problem": sheet.problem, "notes": sheet.notes, "is_proven": sheet.is_proven,
             "scores": sheet.is_graded().then(|| sheet.scores()), "parts": sheet.parts,
+            "sections": sheet.sections.iter().map(|(heading, score)| json!({"heading": heading, "score": score})).collect::<Value>(),
         })
     };
     let student = |student: &Student| {
@@ -261,18 +274,23 @@ fn as_json(book: &Book, left_out: &[String]) -> Value {
 }
 
 fn by_file(book: &Book, with_answers: bool) -> String {
+    let has_exercises = book.has_exercises();
     let row = |sheet: &Sheet| {
         let scores = sheet.scores();
         let mut cells = vec![or_unknown(&sheet.student), or_unknown(&sheet.lesson)];
-        let counts =
-            std::iter::once(format!("{} of {}", scores.total.right, scores.total.of)).chain(counts(scores));
+        let counts = std::iter::once(format!("{} of {}", scores.total.right, scores.total.of))
+            .chain(counts(scores, has_exercises));
         cells.extend(counts.map(|cell| if sheet.is_graded() { cell } else { "–".to_string() }));
         cells.push(sheet.file.clone());
         let answers = sheet.parts.iter().filter(|_| with_answers).map(answer);
-        (cells, sheet.remarks().map(String::from).chain(answers).collect())
+        let sections = sheet
+            .sections
+            .iter()
+            .map(|(heading, score)| format!("{heading}: {} of {}", score.points, score.points_max));
+        (cells, sheet.remarks().map(String::from).chain(sections).chain(answers).collect())
     };
     table(
-        &["Student", "Lesson", "Right", "Predictions", "Tasks", "Points", "File"],
+        &[&["Student", "Lesson", "Right"][..], &count_names(has_exercises), &["File"]].concat(),
         book.sheets.iter().map(row),
     )
 }
@@ -281,18 +299,30 @@ fn by_student(book: &Book) -> String {
     if book.lessons.is_empty() {
         return String::new();
     }
+    let has_exercises = book.has_exercises();
     let row = |student: &Student| {
         let lessons = format!("{} of {}", student.counted.iter().flatten().count(), book.lessons.len());
-        let cells = [[student.name.clone(), student.id.clone(), lessons], counts(student.scores)].concat();
+        let cells =
+            [vec![student.name.clone(), student.id.clone(), lessons], counts(student.scores, has_exercises)]
+                .concat();
         (cells, student.notes.clone())
     };
-    let head = ["Student", "Number or e-mail", "Lessons", "Predictions", "Tasks", "Points"];
+    let head = [vec!["Student", "Number or e-mail", "Lessons"], count_names(has_exercises)].concat();
     format!("\n{}", table(&head, book.students.iter().map(row)))
 }
 
-fn counts(Scores { predictions, tasks, total }: Scores) -> [String; 3] {
-    let [predictions, tasks] = [predictions, tasks].map(|score| format!("{} of {}", score.right, score.of));
-    [predictions, tasks, format!("{} of {}", total.points, total.points_max)]
+fn count_names(has_exercises: bool) -> Vec<&'static str> {
+    ["Predictions", "Tasks"]
+        .into_iter()
+        .chain(has_exercises.then_some("Exercises"))
+        .chain(["Points"])
+        .collect()
+}
+
+fn counts(Scores { predictions, tasks, exercises, total }: Scores, has_exercises: bool) -> Vec<String> {
+    let scores = [predictions, tasks].into_iter().chain(has_exercises.then_some(exercises));
+    let counts = scores.map(|score| format!("{} of {}", score.right, score.of));
+    counts.chain([format!("{} of {}", total.points, total.points_max)]).collect()
 }
 
 fn answer(part: &Part) -> String {

@@ -59,7 +59,7 @@ pub struct CheckOptions {
 
 pub fn carry_out(command: &LessonCommand) -> Result<ExitCode, Unusable> {
     match command {
-        LessonCommand::List(options) => return options.print(&entries(LESSONS), "title", "about"),
+        LessonCommand::List(options) => return options.print(&entries(LESSONS), "topic", "about"),
         LessonCommand::Show { name, json: false } => print(bundled(name)?.text)?,
         LessonCommand::Show { name, json: true } => {
             output::print_json(&json!({"name": name, "text": bundled(name)?.text}))?
@@ -82,7 +82,10 @@ pub fn bundled(name: &str) -> Result<Bundled, Unusable> {
 pub fn entries(all: &[Bundled]) -> Vec<Value> {
     let entry = |bundled: &Bundled| {
         let lesson = bundled.lesson().expect("every bundled lesson can be read");
-        json!({"name": bundled.name, "title": lesson.title, "about": lesson.about, "minutes": lesson.minutes})
+        json!({
+            "name": bundled.name, "title": lesson.title, "about": lesson.about, "minutes": lesson.minutes,
+            "topic": lesson.heading(), "chapter": lesson.chapter, "builds_on": lesson.builds_on,
+        })
     };
     all.iter().map(entry).collect()
 }

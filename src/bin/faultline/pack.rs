@@ -8,7 +8,7 @@ use faultline::learn::files::name_of;
 use faultline::learn::lesson::{LESSON_BYTES_MAX, Lesson};
 use faultline::learn::scorm::{self, Files, PACKAGE_BYTES_MAX};
 use faultline::scenario::presets;
-use serde_json::json;
+use serde_json::{Value, json};
 use std::io::{self, IsTerminal, Read};
 use std::path::{Path, PathBuf};
 
@@ -20,32 +20,69 @@ pub struct PackOptions {
     /// A lesson of the site, or a file; `-` is standard input.
     #[arg(value_name = "NAME|FILE")]
     lesson: PathBuf,
+    #[command(flatten)]
+    package: PackageOptions,
+}
+
+/// The options that lessons and plans share.
+#[derive(Args)]
+pub struct PackageOptions {
     /// Makes a SCORM 1.2 package, as Moodle and Canvas take it.
     #[arg(long, required = true)]
     scorm: bool,
-    /// The score from which on the course counts the lesson as passed. Without it, the lesson is only completed.
+    /// The score from which on the course counts it as passed. Without a mark, it is only completed.
     #[arg(long, value_name = "PERCENT", value_parser = clap::value_parser!(u8).range(0..=100))]
-    pass_mark: Option<u8>,
+    pub pass_mark: Option<u8>,
     /// The zip file, or `-` for standard output; NAME-scorm.zip if not given.
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
     /// Takes the site in this folder, with its lessons, in place of the program's own.
     #[arg(long, value_name = "DIR")]
-    site: Option<PathBuf>,
-    /// Prints the lesson's name, the file and its size as JSON.
+    pub site: Option<PathBuf>,
+    /// Prints the name, the file and its size as JSON.
     #[arg(long)]
     json: bool,
 }
 
-pub fn pack(options: &PackOptions) -> Result<(), Unusable> {
-    let path = options.lesson.as_path();
-    let name = name_of(&path.file_name().unwrap_or_default().to_string_lossy());
-    let out = options.out.clone().unwrap_or_else(|| scorm::file_name(&name).into());
-    output::check_out(Some(&out), options.json)?;
-    if output::is_standard(&out) && io::stdout().is_terminal() {
-        return Err(output::refused(&out, "a terminal cannot show a zip file; name a file"));
+impl PackageOptions {
+    /// The file to write, if it can be written.
+    pub fn out(&self, name: &str) -> Result<PathBuf, Unusable> {
+        let out = self.out.clone().unwrap_or_else(|| scorm::file_name(name).into());
+        output::check_out(Some(&out), self.json)?;
+        if output::is_standard(&out) && io::stdout().is_terminal() {
+            return Err(output::refused(&out, "a terminal cannot show a zip file; name a file"));
+        }
+        Ok(out)
     }
 
+    /// Writes the package, and says so. `about` has the fields of the JSON output that name its content.
+    pub fn save(&self, out: &Path, zip: &[u8], mut about: Value) -> Result<(), Unusable> {
+        output::check_not_input(out)?;
+        output::write(out, zip)?;
+        let file = out.display().to_string();
+        if self.json {
+            (about["file"], about["bytes"]) = (file.into(), zip.len().into());
+            return output::print_json(&about);
+        }
+        let megabytes = zip.len() as f64 / 1e6;
+        output::print_beside(
+            Some(out),
+            &format!("{file}: {megabytes:.1} MB. Upload it to your course as a SCORM package.\n"),
+        )
+    }
+}
+
+/// Reads the text of the lesson at a path. The error is its first mistake.
+pub fn parsed(path: &Path, text: &str) -> Result<Lesson, Unusable> {
+    Lesson::parse(text).map_err(|mut mistakes| Unusable::Lesson {
+        path: path.to_path_buf(),
+        mistake: Box::new(mistakes.swap_remove(0)),
+    })
+}
+
+pub fn pack(PackOptions { lesson: path, package: options }: &PackOptions) -> Result<(), Unusable> {
+    let name = name_of(&path.file_name().unwrap_or_default().to_string_lossy());
+    let out = options.out(&name)?;
     let mut site = site::files(options.site.as_deref())?;
     let is_file = path.as_os_str() != name.as_str() || path.is_file();
     let text = match &options.site {
@@ -53,33 +90,18 @@ pub fn pack(options: &PackOptions) -> Result<(), Unusable> {
         Some(folder) => input::text_up_to(&folder.join(scorm::lesson_path(&name)), LESSON_BYTES_MAX)?,
         None => lesson::bundled(&name)?.text.to_string(),
     };
-    let lesson = Lesson::parse(&text).map_err(|mut mistakes| Unusable::Lesson {
-        path: path.to_path_buf(),
-        mistake: Box::new(mistakes.swap_remove(0)),
-    })?;
+    let lesson = parsed(path, &text)?;
     if is_file {
         site.append(&mut files_near(path, &lesson)?);
     }
     site.insert(scorm::lesson_path(&name), text.into_bytes());
     let zip = scorm::pack_with_pass_mark(&name, &lesson, site, options.pass_mark)
         .map_err(|error| Unusable::Site(format!("{}: {error}", path.display())))?;
-    output::check_not_input(&out)?;
-    output::write(&out, &zip)?;
-    let file = out.display().to_string();
-    if options.json {
-        return output::print_json(
-            &json!({ "lesson": name, "title": lesson.title, "file": file, "bytes": zip.len() }),
-        );
-    }
-    let megabytes = zip.len() as f64 / 1e6;
-    output::print_beside(
-        Some(&out),
-        &format!("{file}: {megabytes:.1} MB. Upload it to your course as a SCORM package.\n"),
-    )
+    options.save(&out, &zip, json!({ "lesson": name, "title": lesson.title }))
 }
 
 /// The scenarios and images of a lesson's file, found as `lesson check` finds them, by their paths in a site.
-fn files_near(path: &Path, lesson: &Lesson) -> Result<Files, Unusable> {
+pub fn files_near(path: &Path, lesson: &Lesson) -> Result<Files, Unusable> {
     let (named, mut files) = (lesson.files(), Files::new());
     for name in named.scenarios.into_iter().filter(|name| presets::find(name).is_none()) {
         let places = ["", "../scenarios/"].map(|folder| path.with_file_name(format!("{folder}{name}.json")));

@@ -13,7 +13,7 @@ macro_rules! pair {
 }
 
 /// The name and the text of each.
-const QUESTIONS: &[(&str, &str)] = faultline_content::interviews!(pair);
+pub const QUESTIONS: &[(&str, &str)] = faultline_content::interviews!(pair);
 
 /// Their earlier editions, with names such as `payment-1`.
 const FORMER: &[(&str, &str)] = faultline_content::former_interviews!(pair);

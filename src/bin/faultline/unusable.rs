@@ -23,6 +23,8 @@ pub enum Unusable {
     #[error("{unknown}")]
     NoSuchLesson { unknown: Box<UnknownName> },
     #[error("{name}: {problem}")]
+    StudyPlan { name: String, problem: String },
+    #[error("{name}: {problem}")]
     Incident { name: String, problem: String },
     #[error("{}: {mistake}", path.display())]
     Lesson { path: PathBuf, mistake: Box<Mistake> },

@@ -7,6 +7,7 @@ use faultline_report::run_report::RunReport;
 use faultline_session::link::ShareLink;
 use faultline_test_runs::{run, scenario};
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 
 /// The report, and every sentence. The rows `a` and `z` begin with 100.
 fn played(design: &Value, steps: Value) -> (Value, String) {
@@ -176,4 +177,43 @@ fn a_transaction_that_needs_a_second_shard_is_refused_and_its_other_steps_are_sk
         answers.as_array().expect("a list")[2..],
         [json!({"error": "cross_shard"}), json!({"skipped": true}), json!({"value": 100})]
     );
+}
+
+#[test]
+fn in_textbook_two_phase_commit_all_shards_block_until_the_coordinator_is_back() {
+    let (design, coordinator) = (two_shards("textbook_two_phase"), "db-query-proxy-1");
+    let after = json!([{"wait_ms": 10_000}, {"say": "back"}, {"lift": "all"}, {"wait_ms": 5_000}]);
+    let (mut endings, mut blocked) = (Vec::new(), BTreeSet::new());
+    for moments in 0..30 {
+        let (report, told) = played(&design, interrupted(coordinator, moments, after.clone()));
+        let rows = json!([report["script"]["rows"]["a"], report["script"]["rows"]["z"]]);
+        assert_eq!(
+            told.contains("writes “commit” to its log"),
+            rows == json!([90, 110]),
+            "the log decides: {told}"
+        );
+        if report["transactions"]["in_doubt"] == 2 {
+            assert!(report["transactions"]["in_doubt_ms_max"].as_f64() > Some(10_000.0), "{told}");
+            blocked.insert(rows.to_string());
+        }
+        endings.push(rows);
+    }
+    endings.dedup();
+    assert_eq!(endings, [json!([100, 100]), json!([90, 110])]);
+    assert_eq!(blocked.len(), 2, "shards in doubt cannot tell the two outcomes apart");
+}
+
+#[test]
+fn paxos_ballots_are_numbered_from_one_and_a_promise_reports_what_was_accepted() {
+    let design = ring(json!({"nodes": 3, "versions": "compare_and_set"}));
+    let (_, told) = played(&design, json!([["ada", "write", "a", 1], ["bob", "write", "a", 2]]));
+    for sentence in [
+        "begins ballot #1",
+        "to accept 1 in ballot #1",
+        "reports its last value, 1. It accepted that value in ballot #1",
+        "to accept 2 in ballot #2",
+        "so its value is chosen",
+    ] {
+        assert!(told.contains(sentence), "{sentence}: {told}");
+    }
 }

@@ -174,6 +174,7 @@ fn transactions(plan: &Plan, sql: &SqlSection) -> Option<Transactions> {
             AcrossShardsMode::Refused => AcrossShards::Refused,
             AcrossShardsMode::BestEffort => AcrossShards::BestEffort,
             AcrossShardsMode::TwoPhase => AcrossShards::TwoPhase,
+            AcrossShardsMode::TextbookTwoPhase => AcrossShards::TextbookTwoPhase,
         },
         deadlock_timeout: ms(if outlasts_step {
             SCRIPTED_DEADLOCK_TIMEOUT_MS

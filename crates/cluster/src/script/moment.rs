@@ -40,6 +40,8 @@ pub struct NodeState {
     pub holdings: Vec<Holding>,
     pub locks: Vec<Lock>,
     pub raft: Option<Server>,
+    /// Of a Paxos acceptor, for each watched key: the ballots that it has promised and accepted.
+    pub ballots: Vec<(KeyId, (u64, u64))>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -111,6 +113,10 @@ pub enum Happening {
     },
     /// A shard has prepared, and has heard no decision in time.
     InDoubt {
+        node: NodeId,
+    },
+    /// The coordinator of a two-phase commit has logged its decision to commit.
+    Decided {
         node: NodeId,
     },
     /// The wait of a step is over.

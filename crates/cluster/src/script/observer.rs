@@ -18,7 +18,8 @@ use faultline_engine::{NodeId, SimDuration, World};
 use faultline_front::message::FrontEvent;
 use faultline_sql::event::SqlEvent;
 use faultline_workload::client_event::ClientEvent;
-use faultline_workload::operation::{KeyId, Number};
+use faultline_workload::operation::{KeyId, Number, OperationId};
+use faultline_workload::transaction::TransactionId;
 use std::rc::Rc;
 
 /// Replies of replicas that are remembered until an answer rests on them.
@@ -255,6 +256,9 @@ impl Observer {
                 }
                 Happening::Answered { client: node, answer }
             }
+            Output::Sql(SqlEvent::Decided { node, transaction }) if self.has_prepared(transaction) => {
+                Happening::Decided { node }
+            }
             Output::Sql(SqlEvent::Promoted { node, .. }) => Happening::Promoted { node },
             Output::Sql(SqlEvent::Degraded { node, .. }) => Happening::Degraded { node },
             Output::Front(FrontEvent::Out { balancer, backend, .. }) => {
@@ -266,6 +270,15 @@ impl Observer {
             _ => return,
         };
         self.happenings.push(happening);
+    }
+
+    /// Whether a transaction is one of the script's, and has prepared a watched row.
+    fn has_prepared(&self, transaction: TransactionId) -> bool {
+        let mut held = self.nodes.iter().flat_map(|node| &node.holdings);
+        held.any(|held| {
+            held.keeping == Keeping::Prepared
+                && held.value.write.client() == OperationId(transaction.0).client()
+        })
     }
 
     fn state_of(&self, simulation: &Simulation, node: NodeId) -> NodeState {
@@ -285,6 +298,11 @@ impl Observer {
             holdings: focus.keys.iter().flat_map(|key| holdings::of_node(view, node, *key)).collect(),
             locks: running.map(|node| node.locks(&focus.keys)).unwrap_or_default(),
             raft: consensus::server(view, node, focus),
+            ballots: focus
+                .keys
+                .iter()
+                .filter_map(|key| Some((*key, view.node(node).ballots(*key)?)))
+                .collect(),
         }
     }
 

@@ -40,7 +40,7 @@ impl DescribeMessage for FrontMessage {
             _ => return None,
         };
         let values = cell.map(|cell| Value::of(&cell.content, false).unwrap_or_default());
-        Some(Cargo { purpose, key, operation: Some(id), values: values.into_iter().collect() })
+        Some(Cargo { purpose, key, operation: Some(id), values: values.into_iter().collect(), ballot: None })
     }
 }
 

@@ -3,6 +3,7 @@
 use super::{Figure, FigureError};
 use faultline_scenario::Scenario;
 use faultline_scenario::error::UnknownName;
+use faultline_scenario::fault::FaultSpec;
 use faultline_scenario::parse::from_tree;
 use faultline_scenario::script::{Action, Lifted, Script, Step, verb_names};
 use faultline_scenario::validate::validate;
@@ -85,6 +86,8 @@ impl Figure {
             _ if let Some(client) = step.client().filter(|client| !clients.contains(client)) => {
                 unknown("client", client, names(&clients))
             }
+            // Every figure by hand offers to let a Raft server's timer run out.
+            Action::Do { fault, .. } if matches!(**fault, FaultSpec::ElectionTimeout { .. }) => None,
             Action::Do { fault, .. } if !self.offers_fault(fault) => {
                 unknown("fault", &fault.name(), self.faults.clone())
             }

@@ -32,20 +32,51 @@ pub struct Student {
 impl Book {
     pub fn new(mut sheets: Vec<Sheet>) -> Book {
         for place in 0..sheets.len() {
-            let notes = copies(place, &sheets);
+            let mut notes = copies(place, &sheets);
+            notes.extend(other_plan(&sheets[place], &sheets));
             sheets[place].notes.extend(notes);
         }
         name_lessons_alike(&mut sheets);
         let mut missed = BTreeMap::new();
         for sheet in sheets.iter().filter(|sheet| sheet.is_graded()) {
             let nothing = |score| Score { right: 0, points: 0.0, ..score };
-            let Scores { predictions, tasks, .. } = sheet.scores();
-            missed.entry(sheet.lesson.clone()).or_insert(Scores::new(nothing(predictions), nothing(tasks)));
+            let Scores { predictions, tasks, exercises, .. } = sheet.scores();
+            missed.entry(sheet.lesson.clone()).or_insert(Scores::new(
+                nothing(predictions),
+                nothing(tasks),
+                nothing(exercises),
+            ));
         }
         let mut students: Vec<Student> =
             by_student(&sheets).iter().map(|own| student(own, &sheets, &missed)).collect();
         students.sort_by_key(|student| folded(&student.name));
         Book { sheets, lessons: missed.into_keys().collect(), students }
+    }
+
+    /// Whether any sheet has exercises, as those of plans do.
+    pub fn has_exercises(&self) -> bool {
+        self.sheets.iter().any(|sheet| sheet.scores().exercises.of > 0)
+    }
+
+    /// The sections of all plans, each with the index of its plan in [`Book::lessons`].
+    pub fn sections(&self) -> Vec<(usize, &str)> {
+        let mut all = Vec::new();
+        for (index, plan) in self.lessons.iter().enumerate() {
+            for (heading, _) in
+                self.sheets.iter().filter(|sheet| sheet.lesson == *plan).flat_map(|sheet| &sheet.sections)
+            {
+                if !all.contains(&(index, heading.as_str())) {
+                    all.push((index, heading.as_str()));
+                }
+            }
+        }
+        all
+    }
+
+    /// A student's score in one of [`Book::sections`].
+    pub fn score_in(&self, student: &Student, (plan, heading): (usize, &str)) -> Option<Score> {
+        let sections = &self.sheets[student.counted[plan]?].sections;
+        sections.iter().find(|(other, _)| other == heading).map(|(_, score)| *score)
     }
 
     /// Whether the teacher has given points to any written answer.
@@ -97,6 +128,17 @@ fn copies(place: usize, sheets: &[Sheet]) -> Vec<String> {
     let mut notes: Vec<String> = found.by_ref().take(COPIES_NAMED_MAX).collect();
     notes.extend(found.next().map(|_| "and more files are like it".to_string()));
     notes
+}
+
+/// Warns of a submission whose plan is not that of most others with its name. A student can edit a plan.
+fn other_plan(sheet: &Sheet, sheets: &[Sheet]) -> Option<String> {
+    let asks = |sheet: &Sheet| sheet.traits.as_ref()?.plan_asks;
+    let own = asks(sheet)?;
+    let all: Vec<u64> = sheets.iter().filter(|other| other.lesson == sheet.lesson).filter_map(asks).collect();
+    let alike = all.iter().filter(|other| **other == own).count();
+    (2 * alike <= all.len()).then(|| {
+        "its plan has other lessons or exercises than that of other files; add your plan's file to grade all by it".to_string()
+    })
 }
 
 /// A student who opened the lesson as `quorums (1).md` hands it in under that name. It must not count as one more lesson,
@@ -173,8 +215,8 @@ fn student(places: &[usize], sheets: &[Sheet], missed: &BTreeMap<String, Scores>
         counted.push(best.map(|(place, _)| place));
         scores.push(best.map_or(*nothing, |(_, sheet)| sheet.scores()));
     }
-    let predictions = scores.iter().map(|scores| scores.predictions).sum();
-    let scores = Scores::new(predictions, scores.iter().map(|scores| scores.tasks).sum());
+    let sum = |of: fn(&Scores) -> Score| scores.iter().map(of).sum();
+    let scores = Scores::new(sum(|one| one.predictions), sum(|one| one.tasks), sum(|one| one.exercises));
     Student { name, id, counted, scores, notes }
 }
 

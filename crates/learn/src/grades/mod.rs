@@ -14,6 +14,7 @@
 
 pub mod book;
 pub mod job;
+mod plan_sheet;
 pub mod sheet;
 pub mod shelf;
 pub mod tables;
@@ -30,5 +31,5 @@ pub fn is_hidden(name: &str) -> bool {
 
 /// Whether a text in a folder was meant as a hand-in, however damaged it is.
 pub fn is_hand_in(text: &str) -> bool {
-    text.contains("\"hand_in\"")
+    text.contains("\"hand_in\"") || crate::plan::submission::is_submission(text)
 }

@@ -1,8 +1,10 @@
 //! One file that was handed in, and what came of it.
 
+use super::plan_sheet;
 use super::shelf::{Marked, Shelf};
 use crate::grading::{Part, PartKind, Refusal};
 use crate::hand_in::{HandIn, STUDENT_CHARS_MAX, field_in, printable, seed_of};
+use crate::plan::submission::{Submission, is_submission};
 use crate::score::Score;
 use faultline_engine::SimTime;
 use faultline_engine::random::bytes_hash;
@@ -24,6 +26,8 @@ pub struct Sheet {
     /// The file of the lesson that graded it.
     pub graded_by: String,
     pub parts: Vec<Part>,
+    /// Of a plan with points in several sections: the heading and the score of each.
+    pub sections: Vec<(String, Score)>,
     /// The reason why it has no grade.
     pub problem: Option<String>,
     /// Whether the right file of its lesson would end that problem.
@@ -46,21 +50,27 @@ pub(super) struct Traits {
     pub moves: Vec<u64>,
     /// A hash of each written answer that is too long to be the same by chance.
     pub written: Vec<u64>,
+    /// Of a plan's submission: [`Plan::asks`](crate::plan::Plan::asks) of its own plan, if that graded it.
+    pub plan_asks: Option<u64>,
 }
 
 impl Sheet {
     /// Grades the text of a file. It runs all that the hand-in holds.
     pub fn of(file: &str, text: &str, shelf: &Shelf) -> Sheet {
-        let hand_in = match HandIn::parse(text) {
-            Ok(hand_in) => hand_in,
-            Err(error) => return Sheet::refused(file, text, &error.to_string()),
+        let sheet = match is_submission(text) {
+            true => Submission::parse(text).map(|submission| plan_sheet::grade(file, &submission, shelf)),
+            false => HandIn::parse(text).map(|hand_in| Sheet::of_hand_in(file, &hand_in, shelf)),
         };
+        sheet.unwrap_or_else(|error| Sheet::refused(file, text, &error.to_string()))
+    }
+
+    pub(super) fn of_hand_in(file: &str, hand_in: &HandIn, shelf: &Shelf) -> Sheet {
         let mut sheet = Sheet {
             file: printable(file),
             student: printable(&hand_in.student),
             student_id: printable(&hand_in.student_id),
             lesson: printable(&hand_in.lesson),
-            traits: Some(Traits::of(&hand_in)),
+            traits: Some(Traits::of(hand_in)),
             ..Sheet::default()
         };
         sheet.notes.extend(
@@ -69,7 +79,7 @@ impl Sheet {
         sheet.notes.extend(hand_in.first_saved_as.iter().map(|name| {
             format!("this work was first saved under the name {:.STUDENT_CHARS_MAX$}", printable(name))
         }));
-        match shelf.grade(&hand_in) {
+        match shelf.grade(hand_in) {
             Ok(Marked { grade, by, asks_the_same }) => {
                 sheet.is_proven = asks_the_same && grade.is_proven();
                 sheet.notes.extend(grade.other_behaviour.map(|behaviour| behaviour.to_string()));
@@ -94,6 +104,7 @@ impl Sheet {
         let [student, student_id, lesson] =
             ["student", "student_id", "lesson"].map(|name| field_in(text, name).unwrap_or_default());
         let problem = Some(printable(problem));
+        let lesson = if is_submission(text) { field_in(text, "name").unwrap_or_default() } else { lesson };
         // A file that was renamed in an editor still has the seed of its first owner.
         let seed = parse_tree(text).ok().and_then(|tree| tree["hand_in"]["seed"].as_u64());
         let traits = seed.map(|seed| Traits {
@@ -102,6 +113,7 @@ impl Sheet {
             seed_of_name: seed_of(&student),
             moves: Vec::new(),
             written: Vec::new(),
+            plan_asks: None,
         });
         Sheet { file: printable(file), student, student_id, lesson, problem, traits, ..Sheet::default() }
     }
@@ -120,7 +132,7 @@ impl Sheet {
             let parts = self.parts.iter().filter(|part| part.kind == kind);
             parts.map(|part| Score::of_part(part.weight, part.is_right == Some(true))).sum()
         };
-        Scores::new(of(PartKind::Prediction), of(PartKind::Task))
+        Scores::new(of(PartKind::Prediction), of(PartKind::Task), of(PartKind::Exercise))
     }
 
     /// The free-text questions that have an answer.
@@ -173,17 +185,18 @@ impl Marks {
     }
 }
 
-/// Predictions and tasks, apart and together.
+/// Predictions, tasks and exercises, apart and together.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
 pub struct Scores {
     pub predictions: Score,
     pub tasks: Score,
+    pub exercises: Score,
     pub total: Score,
 }
 
 impl Scores {
-    pub(super) fn new(predictions: Score, tasks: Score) -> Scores {
-        Scores { predictions, tasks, total: [predictions, tasks].into_iter().sum() }
+    pub(super) fn new(predictions: Score, tasks: Score, exercises: Score) -> Scores {
+        Scores { predictions, tasks, exercises, total: [predictions, tasks, exercises].into_iter().sum() }
     }
 }
 
@@ -205,6 +218,7 @@ impl Traits {
             seed: hand_in.seed,
             seed_of_name: seed_of(&hand_in.student),
             moves: moves.collect(),
+            plan_asks: None,
         }
     }
 }

@@ -7,6 +7,7 @@ use crate::grading::{Grade, Refusal, grade};
 use crate::hand_in::HandIn;
 use crate::lesson::Lesson;
 use crate::lessons::LESSONS;
+use crate::plan::Plan;
 use faultline_content::presets::{self, PRESETS};
 use faultline_report::run_report::hash_digits;
 use faultline_scenario::error::UnknownName;
@@ -48,6 +49,8 @@ impl Source {
 /// The lessons that hand-ins are graded by.
 pub struct Shelf {
     versions: Vec<(Source, Lesson)>,
+    /// The plans that the teacher gave, with their files.
+    plans: Vec<(String, Plan)>,
 }
 
 /// A grade, and what it was made with.
@@ -59,8 +62,10 @@ pub struct Marked<'a> {
 }
 
 impl Shelf {
-    /// A shelf with those of these lessons that can be read, and then the program's.
+    /// A shelf with those of these lessons and plans that can be read, and then the program's lessons.
     pub fn new(sources: Vec<Source>) -> Shelf {
+        let plan = |source: &Source| Some((source.file.clone(), Plan::parse(&source.text).ok()?));
+        let plans = sources.iter().filter_map(plan).collect();
         let read = |source: Source| Lesson::parse(&source.text).ok().map(|lesson| (source, lesson));
         let mut versions: Vec<(Source, Lesson)> = sources.into_iter().filter_map(read).collect();
         for bundled in LESSONS {
@@ -71,7 +76,38 @@ impl Shelf {
                 versions.push((source.clone(), lesson));
             }
         }
-        Shelf { versions }
+        Shelf { versions, plans }
+    }
+
+    /// The teacher's version of a student's plan, and its file: the one that asks the same, or else the one that has most of it.
+    pub(super) fn plan(&self, of_student: &Plan) -> Option<(&str, &Plan)> {
+        let graded = of_student.graded_names();
+        let versions = self.plans.iter().filter(|(_, plan)| plan.name == of_student.name);
+        let fit = |(file, plan): &&(String, Plan)| {
+            let own = plan.graded_names();
+            (plan.asks() == of_student.asks(), own.intersection(&graded).count(), own.len(), file.clone())
+        };
+        versions.max_by_key(fit).map(|(file, plan)| (file.as_str(), plan))
+    }
+
+    fn named(&self, name: &str) -> impl Iterator<Item = &Lesson> {
+        self.versions.iter().filter(move |(source, _)| source.name == name).map(|(_, lesson)| lesson)
+    }
+
+    /// The present version of a lesson.
+    pub(super) fn latest(&self, name: &str) -> Option<&Lesson> {
+        self.named(name).next()
+    }
+
+    /// Whether some version of the lesson with this name asks what a hand-in answers.
+    pub(super) fn asks_as(&self, name: &str, hand_in: &HandIn) -> bool {
+        let is_its = |lesson: &Lesson| {
+            Some(hash_digits(lesson.asks)) == hand_in.lesson_asks
+                && self.versions.iter().all(|(_, other)| {
+                    hash_digits(other.hash) != hand_in.lesson_hash || other.asks == lesson.asks
+                })
+        };
+        self.named(name).any(is_its)
     }
 
     /// Grades a hand-in by the version that fits it best.

@@ -24,6 +24,9 @@ const SCORES: [&str; 11] = [
 const MARKS: [&str; 6] =
     ["written_points", "written_points_max", "written_open", "all_points", "all_points_max", "all_percent"];
 
+/// The columns of [`exercises`]. A table has them if a plan with exercises was graded.
+const EXERCISES: [&str; 2] = ["exercises_right", "exercises_of"];
+
 /// A row per file. Scripts read the first columns by their places, so new ones go to the end.
 pub fn files(book: &Book, style: Style) -> String {
     let (judged, all) = (part_names(book, |part| part.is_right.is_some()), part_names(book, |_| true));
@@ -32,6 +35,8 @@ pub fn files(book: &Book, style: Style) -> String {
     let mut head: Vec<String> = names.into_iter().map(String::from).collect();
     head.extend(all.iter().map(|name| format!("{name}_answer")));
     head.extend(MARKS.into_iter().filter(|_| book.has_marks()).map(String::from));
+    let has_exercises = book.has_exercises();
+    head.extend(EXERCISES.into_iter().filter(|_| has_exercises).map(String::from));
     let row = |sheet: &Sheet| {
         let part = |name: &str| sheet.parts.iter().find(|part| part.id == name);
         let if_graded = |cell: String| if sheet.is_graded() { cell } else { String::new() };
@@ -55,6 +60,9 @@ pub fn files(book: &Book, style: Style) -> String {
         if book.has_marks() {
             cells.extend(marks(sheet.written(), sheet.scores(), style).map(if_graded));
         }
+        if has_exercises {
+            cells.extend(exercises(sheet.scores()).map(if_graded));
+        }
         cells
     };
     style.table(&head, book.sheets.iter().map(row))
@@ -65,6 +73,10 @@ pub fn students(book: &Book, style: Style) -> String {
     let names = [&["student", "student_id", "lessons"][..], &SCORES, &["notes"]].concat();
     let mut head: Vec<String> = names.into_iter().map(String::from).chain(book.lessons.clone()).collect();
     head.extend(MARKS.into_iter().filter(|_| book.has_marks()).map(String::from));
+    let has_exercises = book.has_exercises();
+    head.extend(EXERCISES.into_iter().filter(|_| has_exercises).map(String::from));
+    let sections = book.sections();
+    head.extend(sections.iter().map(|(plan, heading)| format!("{}/{heading}", book.lessons[*plan])));
     let rows = book.students.iter().map(|student| {
         let lessons = student.counted.iter().flatten().count();
         let mut cells = vec![student.name.clone(), student.id.clone(), lessons.to_string()];
@@ -75,6 +87,11 @@ pub fn students(book: &Book, style: Style) -> String {
         if book.has_marks() {
             cells.extend(marks(book.marks_of(student), student.scores, style));
         }
+        if has_exercises {
+            cells.extend(exercises(student.scores));
+        }
+        let scores = sections.iter().map(|section| book.score_in(student, *section));
+        cells.extend(scores.map(|score| score.map(|score| style.number(score.points)).unwrap_or_default()));
         cells
     });
     style.table(&head, rows)
@@ -85,7 +102,11 @@ pub fn or_unknown(name: &str) -> String {
     if name.is_empty() { "?" } else { name }.to_string()
 }
 
-fn scores(Scores { predictions, tasks, total }: Scores, style: Style) -> Vec<String> {
+fn exercises(scores: Scores) -> [String; 2] {
+    [scores.exercises.right, scores.exercises.of].map(|count| count.to_string())
+}
+
+fn scores(Scores { predictions, tasks, total, .. }: Scores, style: Style) -> Vec<String> {
     let mut numbers = vec![Some(total.points), Some(total.points_max), total.percent()];
     for score in [predictions, tasks] {
         numbers.extend([score.right.into(), score.of.into(), score.points, score.points_max].map(Some));

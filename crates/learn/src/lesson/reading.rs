@@ -1,6 +1,6 @@
 //! Reads the file of a lesson into its blocks, and gathers what is wrong with it.
 
-use super::{BLOCKS_MAX, Block, CHOICES_MAX, LESSON_BYTES_MAX, Lesson, LiveFigure, inlines};
+use super::{BLOCKS_MAX, Block, CHOICES_MAX, Example, LESSON_BYTES_MAX, Lesson, LiveFigure, inlines};
 use crate::fields::Fields;
 use crate::figure::Figure;
 use crate::front_matter::{FrontMatter, split};
@@ -13,6 +13,7 @@ use crate::score::WEIGHT_MAX;
 use crate::task::{Attempt, Task};
 use crate::text::Inline;
 use faultline_engine::random::bytes_hash;
+use faultline_exercise::{KINDS, Kind};
 use faultline_report::expression::Expression;
 use faultline_scenario::document::read as read_tree;
 use serde::Deserialize;
@@ -62,6 +63,8 @@ struct TaskFields {
     #[serde(default)]
     survives: Option<faultline_search::Attack>,
     #[serde(default)]
+    checklist: Vec<String>,
+    #[serde(default)]
     done: String,
     solution: Attempt,
     #[serde(default)]
@@ -110,25 +113,35 @@ impl Lesson {
         let Writer { blocks, mut mistakes, .. } = writer;
         let opens = mistakes.iter().all(|mistake| matches!(mistake.problem, Problem::Flaw(_)));
         match front {
-            Some(FrontMatter { title, about, minutes, language, answer_sheet, layout, notation })
-                if opens =>
-            {
-                Ok(Lesson {
-                    title,
-                    about,
-                    minutes,
-                    language,
-                    notation,
-                    layout,
-                    has_answer_sheet: answer_sheet.unwrap_or(true),
-                    flaws: mistakes,
-                    blocks,
-                    hash: bytes_hash(text.as_bytes()),
-                    asks,
-                    earlier: &[],
-                    former: None,
-                })
-            }
+            Some(FrontMatter {
+                title,
+                about,
+                topic,
+                chapter,
+                builds_on,
+                minutes,
+                language,
+                answer_sheet,
+                layout,
+                notation,
+            }) if opens => Ok(Lesson {
+                title,
+                about,
+                topic,
+                chapter,
+                builds_on,
+                minutes,
+                language,
+                notation,
+                layout,
+                has_answer_sheet: answer_sheet.unwrap_or(true),
+                flaws: mistakes,
+                blocks,
+                hash: bytes_hash(text.as_bytes()),
+                asks,
+                earlier: &[],
+                former: None,
+            }),
             _ => {
                 mistakes.sort_by_key(|mistake| mistake.line);
                 Err(mistakes)
@@ -168,6 +181,7 @@ impl Writer {
                     "figure" => self.figure(fields, line),
                     "predict" => self.prediction(&fields, line),
                     "question" => self.question(&fields, line),
+                    "worked-example" => self.example(&fields),
                     _ => self.task(&fields, line),
                 })
             }
@@ -312,6 +326,7 @@ impl Writer {
 
     fn task(&mut self, fields: &Fields, line: usize) -> Option<Block> {
         let read: TaskFields = self.tried(fields.read())?;
+        self.check_checklist(&read, fields.line_of("checklist"));
         // Practice is counted apart, so that adding it renames no task.
         let (kind, count) =
             if read.practice { ("practice", &mut self.practice) } else { ("task", &mut self.tasks) };
@@ -341,6 +356,7 @@ impl Writer {
             figure: read.figure.unwrap_or_default(),
             goal: read_line(&read.goal, fields.line_of("goal"), self.notation, &mut self.mistakes),
             reached: read.reached,
+            checklist: read.checklist,
             survives: read.survives.map(Box::new),
             done,
             solution: read.solution,
@@ -348,6 +364,33 @@ impl Writer {
             naive: read.naive,
             line,
         }))
+    }
+
+    /// A checklist has a sentence for each condition of `reached`.
+    fn check_checklist(&mut self, task: &TaskFields, line: usize) {
+        let Some(first) = task.checklist.first() else { return };
+        let conditions = Expression::parse(&task.reached).map_or(0, |reached| reached.condition_count());
+        let problem = match task.checklist.len() {
+            sentences if sentences != conditions => format!(
+                "has {sentences} entries, and `reached` joins {conditions} conditions by `and`; write one entry for each, in the same order"
+            ),
+            _ if first.is_empty() => {
+                "begins with \"\", which joins a condition to the row before it; begin with a sentence"
+                    .to_string()
+            }
+            _ => return,
+        };
+        self.mistakes.push(Problem::field("checklist", problem).at(line));
+    }
+
+    fn example(&mut self, fields: &Fields) -> Option<Block> {
+        let example: Example = self.tried(fields.read())?;
+        if Kind::find(&example.kind).is_none() {
+            let kinds = KINDS.iter().map(|kind| kind.name.to_string()).collect();
+            self.mistakes
+                .push(Problem::unknown("kind of exercise", &example.kind, kinds).at(fields.line_of("kind")));
+        }
+        Some(Block::Example(example))
     }
 
     fn question(&mut self, fields: &Fields, line: usize) -> Option<Block> {
@@ -428,7 +471,7 @@ impl Writer {
                 Block::Task(task) => Some((task.id.as_str(), task.line)),
                 Block::Predict(prediction) => Some((prediction.id.as_str(), prediction.line)),
                 Block::Question(question) => Some((question.id.as_str(), question.line)),
-                Block::Text(_) | Block::Hint(_) => None,
+                Block::Text(_) | Block::Hint(_) | Block::Example(_) => None,
             };
             if let Some((id, line)) = named {
                 if names.contains(&id) {

@@ -39,6 +39,7 @@ fn the_index_lists_them_in_order_as_they_call_themselves() {
     for ((name, lesson), entry) in lessons.iter().zip(index.as_array().into_iter().flatten()) {
         let expected = serde_json::json!({
             "file": format!("{name}.md"), "title": lesson.title, "about": lesson.about, "minutes": lesson.minutes,
+            "topic": lesson.topic, "chapter": lesson.chapter,
         });
         assert_eq!(*entry, expected);
     }
@@ -52,6 +53,7 @@ fn word_count(blocks: &[Block]) -> usize {
             Block::Text(part) => lines(std::slice::from_ref(part), &mut add),
             Block::Hint(part) => lines(part, &mut add),
             Block::Figure(figure) => add(&figure.assumes),
+            Block::Example(_) => {}
             Block::Question(asked) => add(&asked.question),
             Block::Task(task) => [&task.goal, &task.done].into_iter().for_each(|line| add(line)),
             Block::Predict(asked) => {
@@ -69,7 +71,14 @@ fn every_lesson_is_short_and_has_something_to_predict_to_reach_and_to_play_with(
         let heading =
             lesson.blocks.iter().position(|block| matches!(block, Block::Text(Text::Heading { .. })));
         let has_opening = lesson.all_tasks().any(|task| task.is_practice);
-        let (opening, rest) = lesson.blocks.split_at(heading.filter(|_| has_opening).unwrap_or(0));
+        let is_summary = |block: &Block| matches!(block, Block::Text(Text::Heading { text, .. }) if words(text) == "Summary");
+        let (body, summary) = lesson.blocks.split_at(lesson.blocks.iter().position(is_summary).expect(name));
+        assert!(
+            (30..=150).contains(&word_count(summary)),
+            "{name} has {} words in its summary",
+            word_count(summary)
+        );
+        let (opening, rest) = body.split_at(heading.filter(|_| has_opening).unwrap_or(0));
         assert!(word_count(opening) <= 200, "{name} has {} words in its opening", word_count(opening));
         // The heading belongs to the opening too.
         let rest = &rest[usize::from(has_opening)..];
@@ -83,6 +92,42 @@ fn every_lesson_is_short_and_has_something_to_predict_to_reach_and_to_play_with(
         assert!(playground.faults.len() + playground.switches.len() >= 4, "{name} ends without a playground");
         assert!(playground.controls.contains(&Control::Time), "{name}: its playground has no timeline");
     }
+}
+
+#[test]
+fn lessons_stand_in_chapters_build_on_earlier_ones_and_have_written_checklists() {
+    let lessons = every_lesson();
+    let mut chapters: Vec<&str> = lessons.iter().map(|(_, lesson)| lesson.chapter.as_str()).collect();
+    chapters.dedup();
+    assert_eq!((chapters.len(), BTreeSet::from_iter(&chapters).len()), (8, 8), "{chapters:?}");
+    for (place, (name, lesson)) in lessons.iter().enumerate() {
+        assert!(!lesson.topic.is_empty() && !lesson.chapter.is_empty(), "{name}");
+        for earlier in &lesson.builds_on {
+            assert!(lessons[..place].iter().any(|(other, _)| other == earlier), "{name} builds on {earlier}");
+        }
+        for task in lesson.all_tasks().filter(|task| !task.reached.is_empty()) {
+            assert!(!task.checklist.is_empty(), "{name}: {} has no checklist", task.id);
+        }
+    }
+}
+
+#[test]
+fn a_checklist_has_the_authors_sentences_and_a_row_can_hold_several_conditions() {
+    let lesson = |checklist: &str| {
+        Lesson::parse(&format!(
+            "+++\ntitle = 'T'\nabout = 'A'\n+++\n```figure\nid = 'f'\nscenario = 'video-views'\nassumes = 'A.'\n```\n\
+             ```task\ngoal = 'G'\nreached = 'events > 1 and events > 9 and seed == 1'\nchecklist = {checklist}\nsolution = {{}}\n```\n"
+        ))
+    };
+    let read = lesson("['Enough happens', '', 'The seed is 1']").expect("it can be read");
+    let task = read.tasks().next().expect("it has a task");
+    let rows = task.checklist_of(&serde_json::json!({"events": 5, "seed": 1}));
+    assert_eq!(
+        Vec::from_iter(rows.iter().map(|row| (row.sentence, row.holds))),
+        [("Enough happens", false), ("The seed is 1", true)]
+    );
+    let mistakes = lesson("['Too few']").expect_err("a condition has no entry");
+    assert!(mistakes[0].to_string().contains("joins 3 conditions"), "{mistakes:?}");
 }
 
 #[test]
@@ -226,7 +271,7 @@ const TRIED: &[Tried] = &[
     ("lost-updates-and-isolation", "parts.db.database.engine", &["PostgreSQL"], &["MySQL"]),
     ("write-skew-and-deadlock", "parts.db.database.isolation", &[], &["the engine's default", "read uncommitted", "read committed", "repeatable read", "serializable"]),
     ("write-skew-and-deadlock", "parts.app.service.transaction_retries", &[], &["3", "20"]),
-    ("two-phase-commit", "parts.db.database.transactions.across_shards", &["use two-phase commit"], &["are refused", "commit one shard after the other (best effort)"]),
+    ("two-phase-commit", "parts.db.database.transactions.across_shards", &["use two-phase commit", "use textbook two-phase commit (the proxy decides)"], &["are refused", "commit one shard after the other (best effort)"]),
     ("retries-and-metastable-failure", "retries.max", &["1"], &["2", "8"]),
     ("retries-and-metastable-failure", "retries.budget", &["0.1", "0.5"], &["2"]),
     ("retries-and-metastable-failure", "mysql_machine.queue_limit", &["1", "1000"], &["2000"]),

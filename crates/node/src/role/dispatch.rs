@@ -187,6 +187,9 @@ fn on_sql_message(role: &mut Role, from: NodeId, message: SqlMessage, ctx: &mut 
         (Role::QueryProxy(proxy), SqlMessage::Rows { ticket, response, rows }) => {
             proxy.on_rows(ticket, response, &rows, ctx);
         }
+        (Role::QueryProxy(proxy), SqlMessage::Inquire { transaction, .. }) => {
+            proxy.on_inquire(from, transaction, ctx)
+        }
         (Role::QueryProxy(proxy), SqlMessage::Map(map)) => proxy.on_map(map, ctx),
         (Role::QueryProxy(proxy), SqlMessage::Leader { leader, term }) => proxy.on_leader(leader, term, ctx),
         (Role::ShardProxy(proxy), SqlMessage::Query { ticket, request, stamp, remaining }) => {

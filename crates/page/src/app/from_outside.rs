@@ -141,6 +141,8 @@ impl App {
         self.section = match route {
             Route::Learn(_) | Route::First | Route::Anomalies => Section::Learn,
             Route::Start if is_new_here() => Section::Learn,
+            Route::Study(ref path) if path.starts_with("plan") => Section::Learn,
+            Route::Study(_) => Section::Practise,
             Route::Build => Section::Build,
             Route::Practise
             | Route::Challenges
@@ -164,6 +166,10 @@ impl App {
             Route::Learn(path) => {
                 self.show_page(Page::Learn);
                 self.learn = path.into();
+            }
+            Route::Study(path) => {
+                self.show_page(Page::Study);
+                self.study = (path.into(), self.study.1.wrapping_add(1));
             }
             Route::Walkthrough(path) => {
                 self.show_page(Page::Walkthrough);

@@ -270,6 +270,7 @@ pub enum Page {
     OnCall,
     Interview,
     Learn,
+    Study,
     Walkthrough,
     Challenges,
     Practise,
@@ -345,6 +346,8 @@ pub struct App {
     is_interviewed: bool,
     /// Which lesson the address names.
     learn: AttrValue,
+    /// The address of a plan or an exercise, and how many such addresses were opened.
+    study: (AttrValue, u32),
     /// What stands behind `#/walkthrough/`.
     walkthrough: AttrValue,
     /// The link that requests are sent by hand in, and how many such addresses were opened.
@@ -419,6 +422,7 @@ impl Component for App {
             interview: AttrValue::default(),
             is_interviewed: false,
             learn: AttrValue::default(),
+            study: Default::default(),
             walkthrough: AttrValue::default(),
             by_hand: Default::default(),
             challenge: None,

@@ -25,7 +25,9 @@ impl App {
             (Popup::Menu, _) => {
                 later!(panels, MainMenu { has_run: run.is_some(), theme: self.theme, anchor, send })
             }
-            (Popup::Shortcuts, _) => later!(panels, Shortcuts { send }),
+            (Popup::Shortcuts, _) => {
+                later!(panels, Shortcuts { has_run: self.page == super::Page::Playground, send })
+            }
             (Popup::Languages, _) => later!(panels, Languages { send }),
             (Popup::ByHand(what, text), _) => {
                 later!(panels, ByHand { what: *what, text: text.clone(), send })

@@ -2,7 +2,6 @@
 
 use super::{App, Clip, Then};
 use crate::download::download;
-use crate::route;
 use crate::script::Script;
 use faultline_texts::text;
 
@@ -36,15 +35,8 @@ impl App {
 
     /// The shared run, as code for the HTML of another page.
     pub(super) fn copy_embed_code(&mut self) -> bool {
-        let address = route::address();
-        let (page, link) = address.split_once('#').unwrap_or((&address, ""));
-        let folder = page.rfind('/').map_or(page, |end| &page[..=end]);
-        let title =
-            self.player.run.as_ref().map_or(String::new(), |run| run.layout.title.replace('"', "&quot;"));
-        let code = format!(
-            "<iframe src=\"{folder}embed.html#{link}\" title=\"{title}\" width=\"100%\" height=\"640\" loading=\"lazy\" style=\"border: 0\"></iframe>"
-        );
-        self.copy(Clip::EmbedCode, code);
+        let title = self.player.run.as_ref().map_or("", |run| &run.layout.title);
+        self.copy(Clip::EmbedCode, crate::presenter::iframe(title, 640));
         false
     }
 }

@@ -37,6 +37,7 @@ impl App {
                     (Page::Interview, _) => self.interview(),
                     (Page::First, _) => later!(first, FirstPage {}),
                     (Page::Learn, _) => later!(learn, LearnPage { path: self.learn.clone(), files: self.files }),
+                    (Page::Study, _) => crate::study::page(self.study.0.clone(), self.study.1),
                     (Page::Walkthrough, _) => later!(learn, WalkthroughPage { path: self.walkthrough.clone() }),
                     (Page::ByHand, _) => later!(by_hand, ByHandPage { link: self.by_hand.0.clone(), visit: self.by_hand.1 }),
                     (Page::Anomalies, _) => later!(by_hand, AnomaliesPage {}),

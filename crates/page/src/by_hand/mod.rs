@@ -20,7 +20,7 @@ use crate::shared::Shared;
 use crate::size_watch::SizeWatch;
 use crate::view::View;
 use crate::worker_link::WorkerLink;
-use crate::{gallery, instance, route};
+use crate::{gallery, instance, presenter, route};
 use faultline_by_hand::edit;
 use faultline_by_hand::fitting::Fitted;
 use faultline_by_hand::playback::{Place, Playback};
@@ -78,7 +78,12 @@ pub struct FollowedWrite {
 
 impl View for ByHandPage {
     fn view(&self) -> Html {
-        html! { <main class="hand-page"><ByHand key={self.visit} source={Source::Link(self.link.clone())} /></main> }
+        html! {
+            <main class={classes!("hand-page", presenter::PRESENTABLE)} data-alone="">
+                { presenter::way_out() }
+                <ByHand key={self.visit} source={Source::Link(self.link.clone())} />
+            </main>
+        }
     }
 }
 
@@ -471,7 +476,9 @@ impl ByHand {
         let has_changed = element.client_width() != self.size.0;
         if has_changed {
             let height = web_sys::window().and_then(|window| window.inner_height().ok()?.as_f64());
-            self.size = (element.client_width(), height.unwrap_or(720.0) as i32);
+            // A figure that is shown large is magnified.
+            let zoom = element.get_bounding_client_rect().width() / f64::from(element.client_width().max(1));
+            self.size = (element.client_width(), (height.unwrap_or(720.0) / zoom.max(1.0)).round() as i32);
             self.lay_out();
         }
         has_changed
@@ -511,6 +518,7 @@ impl ByHand {
             scenario: json_of(now),
             changes,
             steps,
+            titles: view::titles(open),
         });
         self.is_reported = true;
         match &props.on_still {

@@ -66,6 +66,13 @@ impl ByHand {
         html! { <button {disabled} {onclick}>{ words.into() }</button> }
     }
 
+    /// One of several buttons with the same words. Its accessible name adds what it acts on.
+    fn button_for(&self, words: &'static str, subject: &str, action: Option<Action>) -> Html {
+        let disabled = action.is_none();
+        let onclick = action.map(|action| self.send.reform(move |_: MouseEvent| Act::Do(action.clone())));
+        html! { <button {disabled} {onclick} aria-label={format!("{words}: {subject}")}>{ words }</button> }
+    }
+
     /// A list whose entries are told apart by their index.
     fn choice(
         &self,
@@ -171,8 +178,9 @@ impl ByHand {
                 Verb::Read | Verb::Range(_) => (text!("hand.read"), Some(Verb::Read)),
             };
             let request = verb.zip(keys.get(self.key).or(keys.first())).filter(|_| !waits);
-            self.button(
+            self.button_for(
                 words,
+                &node.title,
                 request.map(|(verb, key)| Action::Send(Request::new(label.clone(), verb, (*key).clone()))),
             )
         };
@@ -229,19 +237,20 @@ impl ByHand {
         let lines = open.playback.designs.iter().flat_map(|design| {
             let all = &design.scenes[design.scene_at(open.place)].messages;
             let line = move |(index, message): (usize, &Message)| {
-                let named = || edit::selector(design, all, index);
-                let buttons = match message.state {
-                    MessageState::Travels => [self.button(text!("hand.hold"), Some(Action::Hold(named()))), self.button(text!("hand.lose"), Some(Action::Lose(named())))],
-                    MessageState::Held => [self.button(text!("hand.deliver"), Some(Action::Deliver(named()))), self.button(text!("hand.lose"), Some(Action::Lose(named())))],
-                    MessageState::Queued => [html! { <span class="quiet">{ text!("hand.is-queued") }</span> }, Html::default()],
-                    MessageState::Cut => [html! { <span class="quiet">{ text!("hand.is-cut") }</span> }, Html::default()],
-                    MessageState::Lost => return None,
-                };
                 let values: Vec<&str> = message.chips.iter().map(|chip| chip.text.as_str()).collect();
                 let has_other_keys = all.iter().any(|other| other.key != message.key);
                 let label = if has_other_keys { format!("{} {}", message.label, message.key) } else { message.label.clone() };
                 let (before, what) = if values.is_empty() { (String::new(), label) } else { (label + " ", values.join(", ")) };
                 let way = text!("hand.way", from = design.nodes[message.from].title, to = design.nodes[message.to].title);
+                let subject = if is_several { format!("{before}{what} {way} ({})", design.name) } else { format!("{before}{what} {way}") };
+                let named = || edit::selector(design, all, index);
+                let buttons = match message.state {
+                    MessageState::Travels => [self.button_for(text!("hand.hold"), &subject, Some(Action::Hold(named()))), self.button_for(text!("hand.lose"), &subject, Some(Action::Lose(named())))],
+                    MessageState::Held => [self.button_for(text!("hand.deliver"), &subject, Some(Action::Deliver(named()))), self.button_for(text!("hand.lose"), &subject, Some(Action::Lose(named())))],
+                    MessageState::Queued => [html! { <span class="quiet">{ text!("hand.is-queued") }</span> }, Html::default()],
+                    MessageState::Cut => [html! { <span class="quiet">{ text!("hand.is-cut") }</span> }, Html::default()],
+                    MessageState::Lost => return None,
+                };
                 Some(html! { <li><span>{ before }<b class={hue(message.hue)}>{ what }</b>{ " " }{ way }if is_several { <span class="quiet">{ format!(" ({})", design.name) }</span> }</span>{ for buttons }</li> })
             };
             all.iter().enumerate().take(MESSAGES_SHOWN).filter_map(line)

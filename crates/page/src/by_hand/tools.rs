@@ -66,6 +66,7 @@ impl ByHand {
                 </details>
                 <button aria-expanded={self.shows_settings.to_string()} onclick={self.send.reform(|_| Act::ShowSettings)}>{ text!("design.title") }</button>
                 { self.undo_and_start_over() }
+                { crate::presenter::button() }
                 <button onclick={save}>{ text!("hand.save") }</button>
             </div>
         }

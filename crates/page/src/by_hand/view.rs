@@ -47,6 +47,7 @@ impl ByHand {
                         </figcaption>
                     }
                 </figure>
+                if let (Source::Link(_), Some(scenario)) = (source, self.scenario()) { { crate::presenter::embed_code(&scenario.title) } }
             </div>
         }
     }
@@ -132,8 +133,8 @@ impl ByHand {
         html! {
             <div class="hand-foot">
                 <div class="hand-steps" role="group" aria-label={text!("hand.steps")}>
-                    <button aria-disabled={off(back)} onclick={go(back)}>{ text!("hand.back") }</button>
-                    <button ref={self.next_button.clone()} class="primary" aria-disabled={off(next)} onclick={go(next)}>{ text!("hand.next") }</button>
+                    <button data-key="back" aria-disabled={off(back)} onclick={go(back)}>{ text!("hand.back") }</button>
+                    <button ref={self.next_button.clone()} class="primary" data-key="next" aria-disabled={off(next)} onclick={go(next)}>{ text!("hand.next") }</button>
                     <button class="plain" aria-disabled={off(next)} aria-label={text!("hand.finish")} title={text!("hand.finish")}
                         onclick={go(next.map(|_| playback.end_of_step(open.place)))}>{ icon("end") }</button>
                     <span class="quiet">{ text!("hand.place", number, all = open.places.len()) }</span>
@@ -152,17 +153,7 @@ impl ByHand {
     /// The steps as a list, where nobody can go through them. Before the first step it has no captions, which would give a prediction away.
     fn story(&self, open: &Open) -> Html {
         let steps = open.scenario.as_deref().map_or(&[][..], steps_of);
-        let targets = open.playback.designs.iter().rev().flat_map(|design| &design.targets);
-        let clients = open
-            .playback
-            .designs
-            .iter()
-            .flat_map(|design| &design.nodes)
-            .filter(|node| node.hue.is_some() && node.name.parse::<u32>().is_err());
-        let names = targets
-            .map(|target| (&target.name, &target.title))
-            .chain(clients.map(|client| (&client.name, &client.title)));
-        let titles = Titles::from_iter(names.map(|(name, title)| (name.clone(), title.clone())));
+        let titles = titles(open);
         let line = |(index, step): (usize, &Step)| {
             let words = if index < open.place.steps_sent && !step.say.is_empty() {
                 captioned(&step.say, open.playback.designs.first()?)
@@ -176,6 +167,21 @@ impl ByHand {
         let lines: Vec<Html> = steps.iter().enumerate().filter_map(line).collect();
         html! { if !lines.is_empty() { <ol class="hand-story">{ for lines }</ol> } }
     }
+}
+
+/// What the pictures call nodes and clients.
+pub(super) fn titles(open: &Open) -> Titles {
+    let targets = open.playback.designs.iter().rev().flat_map(|design| &design.targets);
+    let clients = open
+        .playback
+        .designs
+        .iter()
+        .flat_map(|design| &design.nodes)
+        .filter(|node| node.hue.is_some() && node.name.parse::<u32>().is_err());
+    let names = targets
+        .map(|target| (&target.name, &target.title))
+        .chain(clients.map(|client| (&client.name, &client.title)));
+    Titles::from_iter(names.map(|(name, title)| (name.clone(), title.clone())))
 }
 
 fn neighbours(open: &Open) -> (Option<Place>, Option<Place>) {

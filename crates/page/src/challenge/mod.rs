@@ -6,7 +6,7 @@
 
 mod list;
 mod panel;
-mod won;
+pub mod won;
 
 use super::app::Message;
 use super::board::keeping::kept;

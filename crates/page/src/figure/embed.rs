@@ -2,7 +2,7 @@
 //!
 //! - a share link: that very run;
 //! - `/s/primary-crash`: a scenario of the site;
-//! - `/learn/quorums`: a whole lesson, which [`framed`] draws;
+//! - `/learn/…`, `/plan/…`, `/exercise/…`, `/by-hand/…`: that page, which [`framed`] draws;
 //! - `{"scenario": "primary-crash", "show": ["picture"]}`: a figure as data, as lessons have them, percent-encoded.
 
 use super::{LiveFigure, Props};
@@ -20,9 +20,12 @@ use web_sys::Element;
 pub fn start(root: Element) {
     follow_system_theme();
     if let Some(window) = web_sys::window() {
-        // Another address in the same frame is another figure.
+        // Another address in the same frame is another figure. A plan has several addresses.
         let location = window.location();
-        EventListener::new(&window, "hashchange", move |_| drop(location.reload())).forget();
+        EventListener::new(&window, "hashchange", move |_| {
+            drop((!framed::has_plan()).then(|| location.reload()))
+        })
+        .forget();
     }
     if framed::start(&root) {
         return;

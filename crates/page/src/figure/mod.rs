@@ -35,6 +35,7 @@ use faultline_scenario::{Scenario, document, parse};
 use faultline_session::command::{Command, LoggedCommand};
 use faultline_session::frame::{FaultFrame, Frame, Layout};
 use faultline_session::protocol::{FromWorker, Standing, ToWorker};
+use faultline_session::titles::Titles;
 use faultline_sweep::path::resolve;
 use faultline_texts::text;
 use gloo::events::EventListener;
@@ -105,6 +106,8 @@ pub struct Came {
     pub changes: BTreeMap<String, Value>,
     /// The steps of a figure by hand, unless they are its own.
     pub steps: Option<Vec<Step>>,
+    /// What the picture calls the nodes.
+    pub titles: Titles,
 }
 
 /// What can happen to a figure.
@@ -389,6 +392,12 @@ impl WithTraffic {
                     scenario: self.design.running_text.to_string(),
                     changes,
                     steps: None,
+                    titles: self
+                        .player
+                        .run
+                        .as_ref()
+                        .map(|run| Titles::of(&run.layout, None))
+                        .unwrap_or_default(),
                 });
                 if let Some(on_still) = &props.on_still {
                     self.player.stop();

@@ -187,8 +187,9 @@ impl WithTraffic {
             <div class="live-controls">
                 <div class="transport" role="group" aria-label={text!("figure.controls")}>
                     if has(Control::Play) {
-                        <button class="play" onclick={asks(|| Message::PlayOrPause)}>{ icon(sign) }<span>{ words }</span></button>
-                        { small("restart", text!("figure.restart").to_string(), || Message::Send(ToWorker::Restart { seed: None })) }
+                        <button class="play" data-key="next" onclick={asks(|| Message::PlayOrPause)}>{ icon(sign) }<span>{ words }</span></button>
+                        <button class="plain" data-key="back" aria-label={text!("figure.restart")} title={text!("figure.restart")}
+                            onclick={asks(|| Message::Send(ToWorker::Restart { seed: None }))}>{ icon("restart") }</button>
                     }
                     if has(Control::Step) { { small("step", text!("figure.step").to_string(), || Message::StepEvent) } }
                     if has(Control::End) && !moment.is_finished {

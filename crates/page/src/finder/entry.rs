@@ -3,6 +3,7 @@
 use crate::faults::Kind;
 use crate::gallery;
 use crate::site;
+use faultline_exercise::KINDS;
 use faultline_scenario::document::parse_tree;
 use faultline_texts::text;
 use serde_json::Value;
@@ -133,6 +134,8 @@ pub fn pages(has_run: bool) -> Vec<Entry> {
         page(text!("header.practise"), "/practise"),
         page(text!("gallery.challenges"), "/challenges"),
         page(text!("header.learn"), "/learn"),
+        page(text!("plan.title"), "/plan"),
+        page(text!("exercises.title"), "/exercise"),
         page(text!("anomalies.title"), "/isolation"),
         page(text!("teach.link"), "/learn/for-teachers"),
         page(text!("on_call.title"), "/on-call"),
@@ -158,12 +161,6 @@ pub fn pages(has_run: bool) -> Vec<Entry> {
 
 /// What the site lists. A list that cannot be read is left out: the others are found all the same.
 pub async fn read() -> Vec<Entry> {
-    let named = |folder: &'static str| {
-        move |entry: &Value| {
-            let name = entry["name"].as_str().or(entry["file"].as_str()).unwrap_or_default();
-            To::Page(format!("/{folder}/{}", name.trim_end_matches(".md")))
-        }
-    };
     let names = gallery::read_index().await.unwrap_or_default();
     let cards = gallery::read_cards(names).await.unwrap_or_default();
     let mut entries: Vec<Entry> = cards
@@ -177,31 +174,34 @@ pub async fn read() -> Vec<Entry> {
             to: To::Page(format!("/s/{}", card.name)),
         })
         .collect();
-    for entry in listed("static/lessons/index.json").await {
-        entries.push(Entry::listed(
-            text!("finder.lesson"),
-            &entry,
-            ["title", "about", "file"],
-            named("learn"),
-        ));
-    }
-    for entry in listed("static/walkthroughs/index.json").await {
-        entries.push(Entry::listed(
-            text!("finder.walkthrough"),
-            &entry,
-            ["title", "about", "file"],
-            named("walkthrough"),
-        ));
+    for (folder, kind, section) in [
+        ("lessons", text!("finder.lesson"), "learn"),
+        ("walkthroughs", text!("finder.walkthrough"), "walkthrough"),
+        ("plans", text!("finder.plan"), "plan"),
+        ("challenges", text!("finder.challenge"), "challenge"),
+    ] {
+        for value in listed(&format!("static/{folder}/index.json")).await {
+            let name = value["name"].as_str().or(value["file"].as_str()).unwrap_or_default();
+            let name = name.trim_end_matches(".md").trim_end_matches(".json");
+            let mut entry = Entry::listed(kind, &value, ["title", "about", "chapter"], |_| {
+                To::Page(format!("/{section}/{name}"))
+            });
+            entry.also = format!("{} {name} {}", entry.also, entry.title);
+            if let Some(topic) = value["topic"].as_str().filter(|topic| !topic.is_empty()) {
+                entry.title = topic.to_string();
+            }
+            entries.push(entry);
+        }
     }
     entries.extend(listed("static/topics.json").await.iter().map(Entry::topic));
-    for entry in listed("static/challenges/index.json").await {
-        entries.push(Entry::listed(
-            text!("finder.challenge"),
-            &entry,
-            ["title", "about", "name"],
-            named("challenge"),
-        ));
-    }
+    entries.extend(KINDS.iter().map(|kind| Entry {
+        kind: text!("finder.exercise"),
+        title: (kind.title)().to_string(),
+        about: (kind.rule)().to_string(),
+        also: kind.name.replace('-', " "),
+        terms: Vec::new(),
+        to: To::Page(format!("/exercise/{}", kind.name)),
+    }));
     for entry in listed("static/glossary.json").await {
         let glossary = |_: &Value| To::Page("/learn/glossary".to_string());
         entries.push(Entry::listed(text!("finder.word"), &entry, ["term", "means", "also"], glossary));

@@ -59,6 +59,13 @@ impl First {
                     }
                     if is_told && self.step == data.steps.len() {
                         <a class="button next" href={format!("#/learn/{NEXT_LESSON}")}>{ text!("first.learn") }</a>
+                        <nav class="came-for" aria-labelledby="came-for">
+                            <b id="came-for">{ text!("plan.came-for") }</b>
+                            <a class="button" href="#/plan/exam-in-three-days">{ text!("first.for-exam") }</a>
+                            <a class="button" href="#/plan/interview-tomorrow">{ text!("first.for-tomorrow") }</a>
+                            <a class="button" href="#/plan/interview-in-a-week">{ text!("first.for-week") }</a>
+                            <a class="button" href="#/plan/course-of-twelve-weeks">{ text!("first.for-course") }</a>
+                        </nav>
                         <a class="skip" href="#/walkthrough/count-video-views">{ text!("first.walkthrough") }</a>
                     } else { { skip } }
                 </div>

@@ -24,7 +24,8 @@ pub fn solution(task: &Task, design: &Design, run: Option<&Came>) -> Html {
     if let Some(run) = run {
         design.change(Change::Opened { running: run.scenario.clone(), as_opened: run.scenario.clone() });
     }
-    let way = |title: &'static str, attempt: &Attempt| html! { <p><b>{ title }</b>{ " " }{ steps(attempt, &design).join("; ") }</p> };
+    let titles = run.map(|run| run.titles.clone()).unwrap_or_default();
+    let way = |title: &'static str, attempt: &Attempt| html! { <p><b>{ title }</b>{ " " }{ titles.put_into(&steps(attempt, &design).join("; ")) }</p> };
     html! {
         <>
             { way(text!("print.solution"), &task.solution) }

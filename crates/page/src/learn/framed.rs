@@ -1,4 +1,4 @@
-//! A lesson in a frame: of somebody's page (`embed.html#/learn/quorums`), or of a course that has it as a SCORM package.
+//! A lesson or a plan in a frame: of somebody's page (`embed.html#/learn/quorums`), or of a course that has it as a SCORM package.
 //!
 //! The page's root carries what is told. `data-progress` is written here, and `embed.js` and `scorm.js` pass it on. `data-course`
 //! is written by `scorm.js`, and says whether the course hears it.
@@ -6,33 +6,58 @@
 use super::open::Open;
 use super::progress::Achieved;
 use super::state::Learn;
+use crate::by_hand::ByHandPage;
+use crate::later::later;
 use crate::route::Route;
+use crate::{plan, study};
 use faultline_texts::text;
 use gloo::events::EventListener;
 use serde_json::json;
 use web_sys::Element;
 use yew::prelude::*;
 
-/// Draws the lesson that the package or the address names. False if neither names one.
+/// Draws the lesson, plan, exercise or run by hand that the package or the address names. False if neither names one.
 pub fn start(app: &Element) -> bool {
-    let name = match (attribute("data-lesson"), Route::current()) {
-        (Some(name), _) | (None, Route::Learn(name)) if !name.is_empty() => name,
+    let home = match (attribute("data-lesson"), attribute("data-plan"), Route::current()) {
+        (Some(name), ..) => Route::Learn(name),
+        (_, Some(name), _) => Route::Study(format!("plan/{name}")),
+        (.., Route::Learn(name)) if name.is_empty() => return false,
+        (.., route @ (Route::Learn(_) | Route::Study(_) | Route::ByHand(_))) => route,
         _ => return false,
     };
-    // A lesson brings the heading and the main part that embed.html has for a figure.
+    if let Route::Study(path) = &home
+        && let Some(id) = path.strip_prefix("plan/").and_then(|rest| rest.split('/').next())
+    {
+        let _ = root().map(|root| root.set_attribute("data-plan", id));
+        plan::report_to_frame(id.to_string());
+    }
+    // These pages bring the heading and the main part that embed.html has for a figure.
     if let Some(main) = app.parent_element() {
         let _ = main.replace_with_with_node_1(app);
     }
-    yew::Renderer::<Framed>::with_root_and_props(app.clone(), Props { name: name.into() }).render();
+    yew::Renderer::<Framed>::with_root_and_props(app.clone(), Props { home }).render();
     true
 }
 
-/// Tells how far the reader has come, if that has changed.
+/// Whether the frame holds a plan. Its lessons and exercises then open within the frame.
+pub fn has_plan() -> bool {
+    attribute("data-plan").is_some()
+}
+
+/// Tells how far the reader of a lesson has come.
 pub fn tell(open: &Open) {
+    if has_plan() {
+        plan::report_progress()
+    } else {
+        report("lesson", &open.name, open.progress.achieved(&open.lesson))
+    }
+}
+
+/// Writes `data-progress` if it has changed. `kind` is `lesson` or `plan`.
+pub fn report(kind: &str, name: &str, Achieved { done, parts, score }: Achieved) {
     let Some(root) = root().filter(|root| root.has_attribute("data-page")) else { return };
-    let Achieved { done, parts, score } = open.progress.achieved(&open.lesson);
     let told = json!({
-        "lesson": open.name,
+        kind: name,
         "done": done,
         "parts": parts,
         "is_complete": done >= parts,
@@ -48,11 +73,12 @@ pub fn tell(open: &Open) {
 
 #[derive(Properties, PartialEq)]
 struct Props {
-    name: AttrValue,
+    /// What the frame shows at first.
+    home: Route,
 }
 
 struct Framed {
-    _hears_course: Option<EventListener>,
+    _listeners: Vec<EventListener>,
 }
 
 impl Component for Framed {
@@ -60,12 +86,11 @@ impl Component for Framed {
     type Properties = Props;
 
     fn create(context: &Context<Self>) -> Framed {
-        let link = context.link().clone();
-        let hear = move |_: &Event| link.send_message(());
-        Framed {
-            _hears_course: web_sys::window()
-                .map(|window| EventListener::new(&window, "faultline-course", hear)),
-        }
+        let listen = |event: &'static str| {
+            let link = context.link().clone();
+            Some(EventListener::new(&web_sys::window()?.into(), event, move |_| link.send_message(())))
+        };
+        Framed { _listeners: ["faultline-course", "hashchange"].into_iter().filter_map(listen).collect() }
     }
 
     fn view(&self, context: &Context<Self>) -> Html {
@@ -76,10 +101,22 @@ impl Component for Framed {
             "refused" => ("alert", text!("course.refused")),
             _ => ("alert", text!("course.missing")),
         });
+        let route = match Route::current() {
+            route @ (Route::Learn(_) | Route::Study(_)) if has_plan() => route,
+            _ => context.props().home.clone(),
+        };
         html! {
             <>
                 if let Some((role, words)) = course { <p class="course" {role}>{ words }</p> }
-                <Learn path={context.props().name.clone()} />
+                if let Some(plan) = attribute("data-plan").filter(|_| matches!(route, Route::Learn(_))) {
+                    <p class="course"><a href={format!("#/plan/{plan}")}>{ text!("plan.back") }</a></p>
+                }
+                { match route {
+                    Route::Study(path) => study::page(path.into(), 0),
+                    Route::ByHand(link) => later!(by_hand, ByHandPage { link: link.into(), visit: 0 }),
+                    Route::Learn(path) => html! { <Learn {path} /> },
+                    _ => Html::default(),
+                } }
             </>
         }
     }

@@ -1,5 +1,6 @@
 //! The page as a whole, and a lesson on it: its text with everything that lives in it, then the ways on.
 
+use super::alone;
 use super::glossary::meaning;
 use super::hand_in::hand_in;
 use super::open::{Live, Open};
@@ -9,16 +10,20 @@ use super::state::{Entry, Explained, Learn, Message, Place, Reading, TITLE};
 use super::task::{task, task_in_sight};
 use super::words::{line, part};
 use crate::dialog::Dialog;
+use crate::exercise::{LessonExercises, WorkedExample};
 use crate::figure::LiveFigure;
 use crate::gallery;
 use crate::icon::icon;
 use crate::later::later;
+use crate::presenter;
 use crate::progress_file::ProgressFile;
+use faultline_exercise::KINDS;
 use faultline_learn::claim::{Claim, Verdict};
-use faultline_learn::lesson::{Block, LiveFigure as Written};
+use faultline_learn::lesson::{Block, Example, Lesson, LiveFigure as Written};
 use faultline_learn::mistake::Mistake;
+use faultline_learn::plan::{Item, Work};
 use faultline_learn::text::words;
-use faultline_texts::text;
+use faultline_texts::{language, text};
 use yew::prelude::*;
 
 impl Learn {
@@ -46,6 +51,9 @@ impl Learn {
         if let Some(sheet) = self.sheet {
             return later!(print, LessonSheet { name: open.name.clone(), lesson: lesson.clone(), sheet });
         }
+        if let Some(id) = &self.alone {
+            return self.figure_alone(open, id);
+        }
         let place = entries.iter().position(|entry| entry.name() == open.name);
         // What explains a run would give the answer away, until somebody has said what they expect.
         let mut waits = false;
@@ -70,18 +78,19 @@ impl Learn {
             Some((place, self.block(open, place, block), hint))
         });
         html! {
-            <main class="lesson" lang={lesson.language.clone()} key={format!("{} {}", open.name, self.round)}>
+            <main class="lesson" lang={lesson.language.clone().unwrap_or("en".to_string())} key={format!("{} {}", open.name, self.round)}>
                 <div class="lesson-head">
-                    <p class="where">
+                    <p class="where" lang={language()}>
                         <a href="#/learn">{ text!("learn.all") }</a>
-                        if let Some(place) = place {
-                            <span>{ text!("learn.place", number = (place + 1), lessons = entries.len()) }</span>
+                        if let Some(entry) = place.map(|place| &entries[place]).filter(|entry| !entry.chapter.is_empty()) {
+                            <span>{ entry.chapter.clone() }</span>
                         }
                         <span>{ text!("learn.minutes", minutes = lesson.minutes) }</span>
                         <span class="to-print"><a href={Sheet::Work.address(&open.name)}>{ text!("print.as_worksheet") }</a></span>
                     </p>
-                    <h1 id={TITLE} tabindex="-1">{ lesson.title.clone() }</h1>
-                    <p class="about">{ lesson.about.clone() }</p>
+                    <h1 id={TITLE} tabindex="-1">{ lesson.heading().to_string() }</h1>
+                    <p class="about">if !lesson.topic.is_empty() { <b>{ lesson.title.clone() }</b> }{ lesson.about.clone() }</p>
+                    { builds_on(lesson, entries) }
                 </div>
                 // In a list of their own, by their keys: figures go on when a text comes before them.
                 <>{ for blocks.map(|(place, block, hint)| html! {
@@ -90,8 +99,11 @@ impl Learn {
                         if hint { <p class="kind">{ icon("predict") }{ text!("learn.first_answer") }</p> }
                     </>
                 }) }</>
+                if KINDS.iter().any(|kind| kind.lesson == open.name) {
+                    <section class="lesson-exercises" lang={language()}>{ later!(study, LessonExercises { lesson: open.name.clone() }) }</section>
+                }
                 { self.end(open) }
-                { neighbours(entries, place) }
+                { self.neighbours(open, entries, place) }
             </main>
         }
     }
@@ -118,6 +130,7 @@ impl Learn {
                 task(open, asked, !is_below, send)
             }
             Block::Question(asked) => super::question::question(open, asked, send),
+            Block::Example(example) => worked_example(example),
             Block::Hint(parts) => html! {
                 <details class="to-think">
                     <summary>{ text!("learn.hint") }</summary>
@@ -134,11 +147,15 @@ impl Learn {
         let assumes = text!("learn.assumes", number = (number + 1));
         let attempt = open.progress.attempts.shown(&live.id).cloned();
         html! {
-            <div id={element_id(&live.id)} tabindex="-1">
+            <div id={element_id(&live.id)} class={presenter::PRESENTABLE} tabindex="-1">
+                { presenter::way_out() }
                 { for task_in_sight(open, &live.id, &self.send) }
                 <LiveFigure figure={live.figure.clone()} {waits_for} on_report={live.hears.clone()} reports_on_the_way={true}
                     {attempt} on_attempt={live.hears_attempt.clone()}>
-                    <p class="assumes"><b>{ assumes }</b>{ " " }{ line(&written.assumes, &self.send) }</p>
+                    <p class="assumes">
+                        <b>{ assumes }</b>{ " " }{ line(&written.assumes, &self.send) }{ " " }
+                        <a class="to-alone" href={alone::address(&open.name, &live.id)}>{ text!("learn.figure-alone", number = (number + 1)) }</a>
+                    </p>
                 </LiveFigure>
             </div>
         }
@@ -149,6 +166,7 @@ impl Learn {
         let progress = &open.progress;
         let judged = progress.predictions.values().filter_map(|answered| answered.graded);
         let right = judged.filter(|judged| judged.is_right).count();
+        let unchecked = progress.predictions.values().filter(|answered| answered.graded.is_none()).count();
         let count = |number: usize| number.to_string();
         let sum = text!(
             "learn.sum",
@@ -161,8 +179,9 @@ impl Learn {
             <>
                 if progress.parts > 0 {
                     <section class="sum">
-                        <p>{ sum }{ " " }{ progress.points(&open.lesson) }</p>
-                        if progress.predictions.values().any(|answered| answered.graded.is_none()) { <p>{ text!("learn.unchecked") }</p> }
+                        // A prediction that waits for its run would read as a wrong one.
+                        if unchecked > 0 { <p>{ text!("learn.unchecked", count = unchecked) }</p> }
+                        else { <p>{ sum }{ " " }{ progress.points(&open.lesson) }</p> }
                         if !open.is_kept { <p role="alert">{ text!("learn.not_kept") }</p> }
                         if self.asks_to_forget {
                             <p role="alert">{ text!("learn.really_anew") }</p>
@@ -244,23 +263,48 @@ pub fn element_id(figure: &str) -> String {
     format!("figure-{figure}")
 }
 
-fn neighbours(entries: &[Entry], place: Option<usize>) -> Html {
-    let before = place.and_then(|place| entries.get(place.checked_sub(1)?));
-    let after = place.and_then(|place| entries.get(place + 1));
-    let link = |class: &'static str, words: String, entry: &Entry| {
+impl Learn {
+    /// The way back is the lesson before. The way on follows the reader's plan, if that has this lesson.
+    fn neighbours(&self, open: &Open, entries: &[Entry], place: Option<usize>) -> Html {
+        let before = place.and_then(|place| entries.get(place.checked_sub(1)?));
+        let after = place.and_then(|place| entries.get(place + 1));
+        let link = |class: &'static str, words: &'static str, entry: &Entry| {
+            html! {
+                <a {class} href={format!("#/learn/{}", entry.name())}>
+                    <small>{ words }</small><b>{ entry.heading().to_string() }</b><span>{ entry.about.clone() }</span>
+                </a>
+            }
+        };
+        let in_plan = self.plan.as_ref().and_then(|plan| {
+            let is_this = |item: &Item| matches!(&item.work, Work::Lesson(name) if *name == open.name);
+            Some(plan.way_on(plan.plan.items().position(is_this)?))
+        });
         html! {
-            <a {class} href={format!("#/learn/{}", entry.name())}>
-                <small>{ words }</small><b>{ entry.title.clone() }</b><span>{ entry.about.clone() }</span>
-            </a>
+            <nav class="neighbours wide" lang={language()} aria-label={text!("learn.lessons")}>
+                if let Some(entry) = before { { link("before", text!("learn.before"), entry) } }
+                if let Some(way_on) = in_plan { { way_on } }
+                else if let Some(entry) = after { { link("after", text!("learn.after"), entry) } }
+                else { <a class="after" href="#/learn"><small>{ text!("learn.end") }</small><b>{ text!("learn.all") }</b></a> }
+            </nav>
         }
+    }
+}
+
+fn builds_on(lesson: &Lesson, entries: &[Entry]) -> Html {
+    let link = |name: &String| {
+        let title = entries.iter().find(|entry| entry.name() == name).map_or(name.as_str(), Entry::heading);
+        html! { <a href={format!("#/learn/{name}")}>{ title.to_string() }</a> }
     };
     html! {
-        <nav class="neighbours wide" aria-label={text!("learn.lessons")}>
-            if let Some(entry) = before { { link("before", text!("learn.before").to_string(), entry) } }
-            if let Some(entry) = after { { link("after", text!("learn.after").to_string(), entry) } }
-            else { <a class="after" href="#/learn"><small>{ text!("learn.end") }</small><b>{ text!("learn.all") }</b></a> }
-        </nav>
+        if !lesson.builds_on.is_empty() {
+            <p class="builds-on" lang={language()}>{ text!("learn.builds-on") }{ for lesson.builds_on.iter().map(link) }</p>
+        }
     }
+}
+
+/// A generated exercise with its solution.
+pub fn worked_example(example: &Example) -> Html {
+    later!(study, WorkedExample { example: example.clone() })
 }
 
 fn failed(why: Html) -> Html {

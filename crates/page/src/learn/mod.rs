@@ -1,11 +1,13 @@
-//! Lessons: the path of them as a map (`#/learn`), each as a page to read and to break things on (`#/learn/quorums`),
+//! Lessons: their chapters (`#/learn`), each as a page to read and to break things on (`#/learn/quorums`),
 //! and the words that they use (`#/learn/glossary`).
 //!
 //! What a lesson is stands in [`learn`](faultline_learn). The page reads the site's files: whoever adds one adds a lesson.
 //! [`state`] is what the page knows and what can happen to it; [`open`] is one lesson with what its reader has done of
-//! it, and [`progress`] what is kept of that. [`way`] draws the map, [`lesson`] a lesson, out of [`words`], [`prediction`]s,
-//! [`task`]s and live figures; [`hand_in`] runs for a teacher once more what was done, and [`handed_in`] shows it to them.
+//! it, and [`progress`] what is kept of that. [`way`] draws the chapters, [`lesson`] a lesson, out of [`words`], [`prediction`]s,
+//! [`task`]s and live figures; [`alone`] shows one figure by itself. [`hand_in`] saves the work, [`replay`] runs it once more for that, and
+//! [`handed_in`] shows it to a teacher.
 
+mod alone;
 mod answers;
 mod formula;
 pub mod framed;
@@ -15,8 +17,9 @@ mod handed_in;
 mod lesson;
 mod open;
 mod prediction;
-mod progress;
+pub mod progress;
 mod question;
+pub mod replay;
 mod sheet;
 mod state;
 mod task;
@@ -30,7 +33,8 @@ use yew::prelude::*;
 
 pub use glossary::meaning;
 pub use handed_in::panel as hand_in_panel;
-pub use state::{Entry, Explained, GLOSSARY, Message, read_entries, read_index};
+pub use state::{Entry, Explained, GLOSSARY, Message, chapters, read_entries, read_index, read_lesson};
+pub use way::duration;
 pub use words::{line, measured, part};
 
 /// All of it. `path` is what stands behind `#/learn/`.

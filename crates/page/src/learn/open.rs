@@ -1,14 +1,14 @@
 //! A lesson that is open: its figures with what came of their runs, and what its reader has done of it.
 
 use super::hand_in::HandingIn;
-use super::progress::{Answered, Judged, Progress, Reached};
+use super::progress::{Answered, Judged, Progress, Reached, fits};
 use super::state::Message;
 use crate::figure::Came;
 use crate::gallery::Card;
 use faultline_engine::SimDuration;
 use faultline_learn::figure::{Control, Figure};
 use faultline_learn::lesson::Lesson;
-use faultline_learn::prediction::{Ask, Predicted, Prediction};
+use faultline_learn::prediction::{Predicted, Prediction};
 use faultline_learn::task::Attempt;
 use faultline_scenario::{self as scenario, document::parse_tree};
 use faultline_search::{Finding, Quest};
@@ -76,16 +76,7 @@ impl Open {
             hears_attempt: send.reform(move |attempt| Message::Attempted { figure: place, attempt }),
             run: None,
         };
-        let mut progress = Progress::of(name);
-        progress.parts = lesson.predictions().count() + lesson.tasks().count() + lesson.questions().count();
-        // The lesson may have been another one when they were made.
-        progress.predictions.retain(|id, answered| {
-            lesson
-                .predictions()
-                .any(|prediction| prediction.id == *id && fits(prediction, answered.predicted))
-        });
-        progress.tasks.retain(|id, _| lesson.tasks().any(|task| task.id == *id));
-        progress.answers.retain(|id, _| lesson.questions().any(|question| question.id == *id));
+        let mut progress = Progress::in_lesson(name, &lesson);
         progress.show_solutions(&lesson);
         Open {
             name: name.to_string(),
@@ -235,14 +226,5 @@ fn is_at_end(standing: &Standing, end_ns: Option<u64>) -> bool {
     match end_ns {
         Some(end_ns) if standing.time_ns >= end_ns => standing.time_ns == end_ns,
         _ => standing.is_over,
-    }
-}
-
-/// Whether somebody can have predicted this.
-fn fits(prediction: &Prediction, predicted: Predicted) -> bool {
-    match (&prediction.ask, predicted) {
-        (Ask::Choice(choices), Predicted::Choice(place)) => (1..=choices.len() as u32).contains(&place),
-        (Ask::Number { .. }, Predicted::Number(_)) => true,
-        _ => false,
     }
 }

@@ -2,20 +2,18 @@
 //!
 //! Each lesson has an entry of its own, so that it can be seen and deleted by itself. What cannot be read is not there.
 
+use crate::{exercise, plan, storage};
 use faultline_learn::attempts::Attempts;
 use faultline_learn::lesson::Lesson;
-use faultline_learn::prediction::Predicted;
+use faultline_learn::prediction::{Ask, Predicted, Prediction};
 use faultline_learn::score::Score;
 use faultline_learn::task::{Attempt, Task};
-use faultline_scenario::document::{parse_tree, read};
 use faultline_scenario::script::Step;
 use faultline_session::command::LoggedCommand;
 use faultline_texts::text;
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;
-use web_sys::Storage;
 
 /// The name of an entry: this, and that of the lesson.
 const LESSON: &str = "faultline-lesson-";
@@ -23,8 +21,8 @@ const LESSON: &str = "faultline-lesson-";
 const STUDENT: &str = "faultline-student";
 /// The student number or e-mail address on hand-ins.
 const STUDENT_ID: &str = "faultline-student-id";
-/// Largest entry. A lesson takes some hundred bytes and its written answers; what is larger is not kept.
-const PROGRESS_BYTES_MAX: usize = 256 << 10;
+/// The name of the lesson that was opened last.
+const LAST_LESSON: &str = "faultline-last-lesson";
 
 /// What somebody has done of a lesson.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -105,16 +103,26 @@ impl Reached {
 impl Progress {
     /// Of a lesson, by its name.
     pub fn of(lesson: &str) -> Progress {
-        kept(&format!("{LESSON}{lesson}")).and_then(|text| parsed(&text)).unwrap_or_default()
+        storage::read(&format!("{LESSON}{lesson}")).unwrap_or_default()
+    }
+
+    /// The same, without answers to parts that the lesson no longer has.
+    pub fn in_lesson(name: &str, lesson: &Lesson) -> Progress {
+        let mut progress = Progress::of(name);
+        progress.parts = lesson.predictions().count() + lesson.tasks().count() + lesson.questions().count();
+        progress.predictions.retain(|id, answered| {
+            lesson
+                .predictions()
+                .any(|prediction| prediction.id == *id && fits(prediction, answered.predicted))
+        });
+        progress.tasks.retain(|id, _| lesson.tasks().any(|task| task.id == *id));
+        progress.answers.retain(|id, _| lesson.questions().any(|question| question.id == *id));
+        progress
     }
 
     /// For the next visit. False where the browser does not let us, or it is too large.
     pub fn keep(&self, lesson: &str) -> bool {
-        let Some(text) = serde_json::to_string(self).ok().filter(|text| text.len() <= PROGRESS_BYTES_MAX)
-        else {
-            return false;
-        };
-        storage().is_some_and(|storage| storage.set_item(&format!("{LESSON}{lesson}"), &text).is_ok())
+        storage::write(&format!("{LESSON}{lesson}"), self)
     }
 
     /// Predictions that were held against a run, tasks that were reached, and questions that were answered.
@@ -190,48 +198,46 @@ impl Progress {
 
 /// Deletes what is kept of a lesson.
 pub fn forget(lesson: &str) {
-    if let Some(storage) = storage() {
-        let _ = storage.remove_item(&format!("{LESSON}{lesson}"));
-    }
+    storage::remove(&format!("{LESSON}{lesson}"));
 }
 
-/// Deletes what is kept of all lessons, those included that are no longer there, and the name on hand-ins.
+/// Deletes the progress in all lessons, plans and exercises, and the name on hand-ins.
 pub fn forget_all() {
-    let Some(storage) = storage() else { return };
-    let count = storage.length().unwrap_or(0);
-    let names: Vec<String> = (0..count).filter_map(|number| storage.key(number).ok().flatten()).collect();
-    for name in names.iter().filter(|name| name.starts_with(LESSON) || name.starts_with(STUDENT)) {
-        let _ = storage.remove_item(name);
-    }
+    storage::remove_all(&[LESSON, LAST_LESSON, STUDENT, exercise::LOG, plan::PROGRESS, plan::FOLLOWING]);
+}
+
+pub fn last_lesson() -> Option<String> {
+    storage::read_text(LAST_LESSON)
+}
+
+pub fn keep_last_lesson(name: &str) {
+    storage::write_text(LAST_LESSON, name);
 }
 
 /// The name that stood on the last hand-in.
 pub fn student() -> String {
-    kept(STUDENT).unwrap_or_default()
+    storage::read_text(STUDENT).unwrap_or_default()
 }
 
 /// The student number or e-mail address that stood on it.
 pub fn student_id() -> String {
-    kept(STUDENT_ID).unwrap_or_default()
+    storage::read_text(STUDENT_ID).unwrap_or_default()
 }
 
 pub fn keep_student(name: &str, id: &str) {
-    if let Some(storage) = storage() {
-        let _ = storage.set_item(STUDENT, name);
-        let _ =
-            if id.is_empty() { storage.remove_item(STUDENT_ID) } else { storage.set_item(STUDENT_ID, id) };
+    storage::write_text(STUDENT, name);
+    if id.is_empty() {
+        storage::remove(STUDENT_ID);
+    } else {
+        storage::write_text(STUDENT_ID, id);
     }
 }
 
-fn kept(name: &str) -> Option<String> {
-    storage()?.get_item(name).ok().flatten().filter(|text| text.len() <= PROGRESS_BYTES_MAX)
-}
-
-fn parsed<T: DeserializeOwned>(text: &str) -> Option<T> {
-    read(&parse_tree(text).ok()?).ok()
-}
-
-/// Some browsers lock it away.
-fn storage() -> Option<Storage> {
-    web_sys::window()?.local_storage().ok().flatten()
+/// Whether somebody can have predicted this.
+pub fn fits(prediction: &Prediction, predicted: Predicted) -> bool {
+    match (&prediction.ask, predicted) {
+        (Ask::Choice(choices), Predicted::Choice(place)) => (1..=choices.len() as u32).contains(&place),
+        (Ask::Number { .. }, Predicted::Number(_)) => true,
+        _ => false,
+    }
 }

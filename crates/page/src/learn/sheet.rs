@@ -120,12 +120,12 @@ impl Component for Printed {
         };
         html! {
             <Paper {ways} {waits}>
-                <article class="lesson" lang={lesson.language.clone()}>
+                <article class="lesson" lang={lesson.language.clone().unwrap_or("en".to_string())}>
                     <div class="lesson-head">
                         if self.has_answers { <p class="for-teacher">{ text!("print.answers") }</p> }
                         else { <p class="blanks">{ text!("print.name") }<span />{ text!("print.date") }<span /></p> }
-                        <h1>{ lesson.title.clone() }</h1>
-                        <p class="about">{ lesson.about.clone() }</p>
+                        <h1>{ lesson.heading().to_string() }</h1>
+                        <p class="about">if !lesson.topic.is_empty() { <b>{ lesson.title.clone() }</b> }{ lesson.about.clone() }</p>
                         <p class="where">{ text!("print.address", address) }</p>
                     </div>
                     { self.blocks() }
@@ -150,6 +150,7 @@ impl Printed {
                 Block::Text(_) if hides => return Html::default(),
                 Block::Text(text) => return part(text, &Callback::noop()),
                 Block::Figure(written) => return self.figure(written),
+                Block::Example(example) => return super::lesson::worked_example(example),
                 Block::Hint(parts) => {
                     let parts = parts.iter().map(|text| part(text, &Callback::noop()));
                     return html! { if self.has_answers { <div class="to-think"><b>{ text!("learn.hint") }</b>{ for parts }</div> } };

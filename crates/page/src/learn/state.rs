@@ -1,13 +1,14 @@
 //! What the page knows, and everything that can happen to it.
 
-use super::hand_in::{Job, Rerun};
 use super::lesson::element_id;
 use super::open::Open;
 use super::progress;
+use super::replay::Replayed;
 use super::sheet::Sheet;
 use crate::dialog::Anchor;
 use crate::figure::Came;
 use crate::gallery::{self, Card};
+use crate::plan::{self, OpenPlan};
 use crate::site;
 use faultline_learn::claim::Claim;
 use faultline_learn::glossary::Glossary;
@@ -26,6 +27,8 @@ use web_sys::{HtmlElement, ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;
 
 pub const FOLDER: &str = "static/lessons";
+/// What stands between the name of a lesson and the id of a figure in the figure's address.
+pub const FIGURE: &str = "/figure/";
 pub const GLOSSARY: &str = "static/glossary.json";
 
 /// Everything that can happen to the page.
@@ -33,6 +36,8 @@ pub enum Message {
     /// The words of the interface and the list of lessons are there.
     Listed(Result<Vec<Entry>, String>),
     GlossaryRead(Result<Glossary, String>),
+    /// The plan that the reader follows.
+    PlanRead(Option<Rc<OpenPlan>>),
     LessonRead {
         name: String,
         text: Result<String, String>,
@@ -79,9 +84,8 @@ pub enum Message {
     StudentId(String),
     /// Saves what was done, to be handed in.
     Save,
-    /// What has to run for it, or why it cannot.
-    Planned(Result<Vec<Job>, String>),
-    Rerun(Rerun),
+    /// The hand-in of the lesson with this name is made, or could not be.
+    Replayed(String, Box<Result<Replayed, String>>),
     /// Every figure runs with the seed of the student.
     TakeSeed,
 
@@ -92,19 +96,43 @@ pub enum Message {
     ForgetAll,
 }
 
-/// A lesson as the site's index lists it.
+/// An entry of the `index.json` of a folder of content.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Entry {
+    #[serde(alias = "name")]
     file: String,
     pub title: String,
     pub about: String,
+    #[serde(default)]
     pub minutes: u32,
+    #[serde(default)]
+    pub topic: String,
+    #[serde(default)]
+    pub chapter: String,
 }
 
 impl Entry {
     pub fn name(&self) -> &str {
-        self.file.strip_suffix(".md").unwrap_or(&self.file)
+        self.file.trim_end_matches(".md").trim_end_matches(".json")
     }
+
+    /// Its first line: the topic, or else the title.
+    pub fn heading(&self) -> &str {
+        if self.topic.is_empty() { &self.title } else { &self.topic }
+    }
+}
+
+/// Lessons by chapter, in the order in which the chapters first appear. Lessons without a chapter get one.
+pub fn chapters(entries: &[Entry]) -> Vec<(&str, Vec<&Entry>)> {
+    let mut chapters: Vec<(&str, Vec<&Entry>)> = Vec::new();
+    for entry in entries {
+        let title = if entry.chapter.is_empty() { text!("learn.more-lessons") } else { &entry.chapter };
+        match chapters.iter_mut().find(|(known, _)| *known == title) {
+            Some((_, lessons)) => lessons.push(entry),
+            None => chapters.push((title, vec![entry])),
+        }
+    }
+    chapters
 }
 
 /// What a card explains.
@@ -153,7 +181,10 @@ pub struct Learn {
     pub send: Callback<Message>,
     pub entries: Option<Result<Vec<Entry>, String>>,
     pub glossary: Option<Result<Glossary, String>>,
+    pub plan: Option<Rc<OpenPlan>>,
     pub place: Place,
+    /// The id of the figure that is shown in place of its lesson.
+    pub alone: Option<String>,
     /// The sheet that is shown in place of the lesson, to be printed.
     pub sheet: Option<Sheet>,
     pub reading: Reading,
@@ -172,11 +203,14 @@ impl Component for Learn {
         let send = context.link().callback(|message| message);
         let hears = send.clone();
         yew::platform::spawn_local(async move { hears.emit(Message::Listed(read_entries().await)) });
+        context.link().send_future(async { Message::PlanRead(plan::followed().await) });
         let mut page = Learn {
             send,
             entries: None,
             glossary: None,
+            plan: None,
             place: Place::Way,
+            alone: None,
             sheet: None,
             reading: Reading::Nothing,
             card: None,
@@ -214,6 +248,7 @@ impl Component for Learn {
     fn update(&mut self, _: &Context<Self>, message: Message) -> bool {
         match message {
             Message::Listed(entries) => self.entries = Some(entries),
+            Message::PlanRead(plan) => self.plan = plan,
             Message::GlossaryRead(glossary) => self.glossary = Some(glossary),
             Message::LessonRead { name, text } => self.lesson_read(&name, text),
             Message::Explain(explained, anchor) => self.card = Some((explained, anchor)),
@@ -225,6 +260,7 @@ impl Component for Learn {
             Message::AskToForget(asks) => self.asks_to_forget = asks,
             Message::ForgetAll => {
                 progress::forget_all();
+                self.plan = None;
                 self.asks_to_forget = false;
                 self.once_drawn.focus = Some(TITLE.to_string());
             }
@@ -270,9 +306,8 @@ fn update(open: &mut Open, message: Message, send: &Callback<Message>, once_draw
             open.answer(&id);
             once_drawn.focus = Some(format!("{id}-outcome"));
         }
-        Message::Save => open.plan(send),
-        Message::Planned(jobs) => open.begin_reruns(jobs, send),
-        Message::Rerun(said) => return open.hear_rerun(said),
+        Message::Save => open.save(send),
+        Message::Replayed(name, replayed) if name == open.name => open.replayed(*replayed),
         Message::TakeSeed => open.take_seed(seed_of(&open.hand_in.student)),
         _ => return false,
     }
@@ -285,7 +320,8 @@ impl Learn {
         self.asks_to_forget = false;
         self.reading = Reading::Nothing;
         let (path, sheet) = Sheet::split(path);
-        self.sheet = sheet;
+        let (path, alone) = path.split_once(FIGURE).map_or((path, None), |(lesson, id)| (lesson, Some(id)));
+        (self.sheet, self.alone) = (sheet, alone.map(str::to_string));
         self.place = match path {
             "" => Place::Way,
             "glossary" => Place::Glossary,
@@ -321,7 +357,8 @@ impl Learn {
                 if let Some(tag) = lesson.language.clone() {
                     yew::platform::spawn_local(crate::language::follow_lesson(tag));
                 }
-                gallery::set_title(&lesson.title);
+                gallery::set_title(lesson.heading());
+                progress::keep_last_lesson(name);
                 self.read_cards(name, &lesson);
                 Reading::Open(Box::new(Open::new(name, lesson, &self.send)))
             }
@@ -382,7 +419,7 @@ pub async fn read_entries() -> Result<Vec<Entry>, String> {
     read_index(FOLDER).await
 }
 
-/// The list of a folder of lessons or walkthroughs.
+/// The list of a folder of content.
 pub async fn read_index(folder: &str) -> Result<Vec<Entry>, String> {
     let name = format!("{folder}/index.json");
     let tree =
@@ -390,7 +427,8 @@ pub async fn read_index(folder: &str) -> Result<Vec<Entry>, String> {
     read(&tree).map_err(|error| format!("{name}: {error}"))
 }
 
-async fn read_lesson(name: &str) -> Result<String, String> {
+/// The text of a lesson, in the reader's language if the site has it.
+pub async fn read_lesson(name: &str) -> Result<String, String> {
     if !gallery::is_name(name) {
         return Err(text!("learn.no_lesson", name));
     }

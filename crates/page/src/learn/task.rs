@@ -11,10 +11,8 @@ use crate::later::later;
 use crate::number;
 use faultline_learn::lesson::Block;
 use faultline_learn::notation::Notation;
-use faultline_learn::task::Task;
+use faultline_learn::task::{ChecklistRow, Task};
 use faultline_learn::text::{Inline, change_claims};
-use faultline_report::expression::Expression;
-use faultline_report::expression::condition::{Asked, Condition, Relation};
 use faultline_texts::text;
 use yew::prelude::*;
 
@@ -58,14 +56,11 @@ pub fn task_in_sight(open: &Open, figure: &str, send: &Callback<Message>) -> Opt
         })?;
     let (live, is_reached) =
         (open.live(figure).filter(|_| !open.waits(figure))?, open.progress.reached(task).is_some());
-    let conditions =
-        live.run.as_ref().and_then(|run| Expression::parse(&task.reached).ok()?.conditions(&run.report).ok());
-    let state = match conditions {
+    let rows = live.run.as_ref().map(|run| task.checklist_of(&run.report)).unwrap_or_default();
+    let state = match rows.len() {
         _ if is_reached => text!("learn.task-done").to_string(),
-        Some(all) => {
-            text!("learn.task-state", met = all.iter().filter(|one| one.holds).count(), all = all.len())
-        }
-        None => String::new(),
+        0 => String::new(),
+        all => text!("learn.task-state", met = rows.iter().filter(|row| row.holds).count(), all),
     };
     // The task itself follows, with its conditions, and is read out there.
     Some(html! {
@@ -115,47 +110,28 @@ fn standing(run: Option<&RunSoFar>) -> String {
     }
 }
 
-/// Every condition, with what the run has of it.
+/// The author's checklist. A run with traffic adds its number to each row.
 fn so_far(task: &Task, run: &RunSoFar, is_by_hand: bool, notation: Notation) -> Html {
-    let conditions = Expression::parse(&task.reached).and_then(|reached| reached.conditions(&run.report));
-    // A lesson that was checked has none that cannot be asked.
-    let Ok(conditions) = conditions else { return Html::default() };
+    let rows = task.checklist_of(&run.report);
     let seconds = number::seconds((run.time_ms * 1e6) as u64);
+    let row = |row: &ChecklistRow| {
+        html! {
+            <li class={if row.holds { "holds" } else { "missing" }}>
+                { icon(if row.holds { "ok" } else { "open" }) }
+                <span class="hidden">{ if row.holds { text!("learn.holds") } else { text!("learn.is_missing") } }</span>
+                <span class="what">{ row.sentence.to_string() }</span>
+                if let Some((number, unit)) = row.measured.filter(|_| !is_by_hand) {
+                    <b>{ text!("learn.now", number = measured(number, unit, notation)) }</b>
+                }
+            </li>
+        }
+    };
     html! {
-        <div class="so-far">
-            if !is_by_hand { <p>{ text!("learn.so_far", seconds) }</p> }
-            <ul>{ for conditions.iter().map(|one| condition(one, notation)) }</ul>
-        </div>
-    }
-}
-
-fn condition(condition: &Condition, notation: Notation) -> Html {
-    let Condition { what, unit, measured: number, asked, holds } = condition;
-    let sign = if *holds { text!("learn.holds") } else { text!("learn.is_missing") };
-    html! {
-        <li class={if *holds { "holds" } else { "missing" }}>
-            { icon(if *holds { "ok" } else { "open" }) }
-            <span class="hidden">{ sign }</span>
-            <span class="what">{ what.clone() }</span>
-            if let Some(asked) = asked {
-                <b>{ number.map_or_else(|| text!("learn.nothing").to_string(), |number| measured(number, unit, notation)) }</b>
-                <span class="needed">{ needed(asked, unit, notation) }</span>
-            }
-        </li>
-    }
-}
-
-fn needed(asked: &Asked, unit: &str, notation: Notation) -> String {
-    let number = asked
-        .number
-        .map_or_else(|| text!("learn.nothing").to_string(), |number| measured(number, unit, notation));
-    let number = if asked.what.is_empty() { number } else { format!("{number} ({})", asked.what) };
-    match asked.relation {
-        Relation::Below => text!("learn.below", number),
-        Relation::AtMost => text!("learn.at_most", number),
-        Relation::Above => text!("learn.above", number),
-        Relation::AtLeast => text!("learn.at_least", number),
-        Relation::Equal => text!("learn.equal", number),
-        Relation::Different => text!("learn.different", number),
+        if !rows.is_empty() {
+            <div class="so-far">
+                if !is_by_hand { <p>{ text!("learn.so_far", seconds) }</p> }
+                <ul>{ for rows.iter().map(row) }</ul>
+            </div>
+        }
     }
 }

@@ -1,20 +1,30 @@
-//! The map of the lessons: a fault line to walk along, with what each answers, how long it takes, and what is done.
+//! The front page of *Learn*: the chapters with their lessons, the reader's progress, and the way on.
 
-use super::progress::Progress;
-use super::state::{Entry, Learn, Message, TITLE};
+use super::progress::{Progress, last_lesson};
+use super::state::{Entry, Learn, Message, TITLE, chapters};
+use crate::exercise;
 use crate::icon::icon;
 use crate::progress_file::ProgressFile;
 use faultline_texts::text;
 use yew::prelude::*;
 
-/// Where the line passes the lessons, in % of its width, over and over. The style sheet puts their marks there.
-const BENDS: [u32; 4] = [26, 66, 38, 78];
-
 impl Learn {
     pub fn way(&self, entries: &[Entry]) -> Html {
         let walked: Vec<Progress> = entries.iter().map(|entry| Progress::of(entry.name())).collect();
-        let next = walked.iter().position(|progress| !progress.is_done());
-        let stops = entries.iter().zip(&walked).enumerate();
+        // From the lesson that was opened last, onward and then around.
+        let last = last_lesson().and_then(|last| entries.iter().position(|entry| entry.name() == last));
+        let next = (last.unwrap_or(0)..entries.len())
+            .chain(0..entries.len())
+            .find(|index| !walked[*index].is_done());
+        let next = next.map(|index| &entries[index]);
+        let chapter = |(index, (title, lessons)): (usize, (&str, Vec<&Entry>))| {
+            html! {
+                <section class="chapter">
+                    <h2><span>{ index + 1 }</span>{ title.to_string() }</h2>
+                    <ol class="stops">{ for lessons.into_iter().map(|entry| stop(entry, self.plan.is_none() && next == Some(entry))) }</ol>
+                </section>
+            }
+        };
         html! {
             <main class="gallery learn">
                 <div class="gallery-head">
@@ -23,9 +33,7 @@ impl Learn {
                 </div>
                 <div class="way">
                     { self.walked(entries, &walked, next) }
-                    <ol class="stops">
-                        { for stops.map(|(place, (entry, progress))| stop(place, entry, progress, next == Some(place))) }
-                    </ol>
+                    <div class="chapters">{ for chapters(entries).into_iter().enumerate().map(chapter) }</div>
                 </div>
                 <section class="group"><h2>{ text!("learn.practise") }</h2>{ crate::practise::ways() }</section>
             </main>
@@ -33,28 +41,40 @@ impl Learn {
     }
 
     /// How far one has come, the way on, and what is kept of it.
-    fn walked(&self, entries: &[Entry], walked: &[Progress], next: Option<usize>) -> Html {
+    fn walked(&self, entries: &[Entry], walked: &[Progress], next: Option<&Entry>) -> Html {
         let done = walked.iter().filter(|progress| progress.is_done()).count();
         let is_begun = walked.iter().any(Progress::is_begun);
         let left = entries.iter().zip(walked).filter(|(_, progress)| !progress.is_done());
         let minutes: u32 = left.map(|(entry, _)| entry.minutes).sum();
         let (done_words, of) = (done.to_string(), entries.len().to_string());
+        let has_progress = is_begun || self.plan.is_some() || exercise::is_begun();
         html! {
             <aside class="walked" aria-label={text!("learn.progress")}>
-                <p class="so-many"><b>{ done_words }</b>{ text!("learn.done_of", lessons = of) }</p>
-                <progress max={of} value={done.to_string()} aria-label={text!("learn.progress")}></progress>
-                if let Some(next) = next.and_then(|next| entries.get(next)) {
-                    <p>{ text!("learn.left", time = duration(minutes)) }</p>
-                    <a class="button primary" href={format!("#/learn/{}", next.name())}>
-                        { if is_begun { text!("learn.go_on", lesson = next.title) } else { text!("learn.begin").to_string() } }
-                    </a>
-                } else if !entries.is_empty() { <p>{ text!("learn.all_done") }</p> }
-                <p><a href="#/challenges">{ text!("learn.challenges") }</a></p>
-                <p><a href="#/isolation">{ text!("anomalies.title") }</a></p>
-                <p><a href="#/learn/for-teachers">{ text!("teach.link") }</a></p>
-                <p><a href="#/learn/glossary">{ text!("learn.glossary") }</a></p>
-                if is_begun { { self.kept() } }
-                <ProgressFile {is_begun} />
+                if let Some(plan) = &self.plan {
+                    <h2><a href={plan.address()}>{ plan.plan.title.clone() }</a></h2>
+                    { plan.standing() }
+                    <p><a href="#/plan">{ text!("plan.choose-another") }</a></p>
+                } else {
+                    <p class="so-many"><b>{ done_words }</b>{ text!("learn.done_of", lessons = of) }</p>
+                    <progress max={of} value={done.to_string()} aria-label={text!("learn.progress")}></progress>
+                    if let Some(next) = next {
+                        <p>{ text!("learn.left", time = duration(minutes)) }</p>
+                        <a class="button primary" href={format!("#/learn/{}", next.name())}>
+                            { if is_begun || last_lesson().is_some() { text!("learn.go_on", lesson = next.heading()) } else { text!("learn.begin").to_string() } }
+                        </a>
+                    } else if !entries.is_empty() { <p>{ text!("learn.all_done") }</p> }
+                    <a class="button" href="#/plan">{ text!("plan.choose") }</a>
+                }
+                { exercise::repeats_due() }
+                <ul class="ways-out">
+                    <li><a href="#/exercise">{ text!("exercises.title") }</a></li>
+                    <li><a href="#/challenges">{ text!("learn.challenges") }</a></li>
+                    <li><a href="#/isolation">{ text!("anomalies.title") }</a></li>
+                    <li><a href="#/learn/for-teachers">{ text!("teach.link") }</a></li>
+                    <li><a href="#/learn/glossary">{ text!("learn.glossary") }</a></li>
+                </ul>
+                if has_progress { { self.kept() } }
+                <ProgressFile is_begun={has_progress} />
             </aside>
         }
     }
@@ -76,43 +96,26 @@ impl Learn {
     }
 }
 
-fn stop(place: usize, entry: &Entry, progress: &Progress, is_next: bool) -> Html {
+fn stop(entry: &Entry, is_next: bool) -> Html {
+    let progress = Progress::of(entry.name());
     let state = match (progress.is_done(), progress.is_begun()) {
         (true, _) => text!("learn.done").to_string(),
         (false, true) => text!("learn.parts", done = progress.done(), parts = progress.parts),
-        (false, false) => String::new(),
+        (false, false) => text!("learn.minutes", minutes = entry.minutes),
     };
     let class = classes!("stop", progress.is_done().then_some("done"), is_next.then_some("next"));
-    let number = (place + 1).to_string();
     html! {
         <li key={entry.name().to_string()} {class}>
-            { stretch(place) }
-            <span class="mark" aria-hidden="true">{ if progress.is_done() { icon("ok") } else { html! { number } } }</span>
-            <div class="stop-words">
-                <h2><a href={format!("#/learn/{}", entry.name())}>{ entry.title.clone() }</a></h2>
-                <p>{ entry.about.clone() }</p>
-                <p class="stop-foot">
-                    <span>{ text!("learn.minutes", minutes = entry.minutes) }</span>
-                    if !state.is_empty() { <span class="state">{ state }</span> }
-                </p>
-            </div>
+            <span class="mark" aria-hidden="true">if progress.is_done() { { icon("ok") } }</span>
+            <h3><a href={format!("#/learn/{}", entry.name())}>{ entry.heading().to_string() }</a></h3>
+            <p>{ if entry.topic.is_empty() { entry.about.clone() } else { entry.title.clone() } }</p>
+            <span class="state">{ state }</span>
         </li>
     }
 }
 
-/// The line from this lesson to the next: it breaks on the way.
-fn stretch(place: usize) -> Html {
-    let (from, to) = (BENDS[place % BENDS.len()], BENDS[(place + 1) % BENDS.len()]);
-    // Beyond where it leads, and back.
-    let (out, back) = if to > from { (to + 10, from + 4) } else { (to.saturating_sub(10), from - 4) };
-    let path = format!("M{from} 0L{out} 46L{back} 58L{to} 100");
-    html! {
-        <svg class="stretch" viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true"><path d={path} /></svg>
-    }
-}
-
 /// `45 minutes`, `2 h 10 min`.
-fn duration(minutes: u32) -> String {
+pub fn duration(minutes: u32) -> String {
     if minutes < 60 {
         text!("learn.minutes", minutes)
     } else {

@@ -3,6 +3,7 @@
 //! What a file is, [`file_kind`](faultline_file_kind) finds out from its content. Here it is brought to where it belongs:
 //!
 //! ```text
+//! plan ────────────────▶ an address that holds it
 //! scenario, saved run ─▶ an address that holds it (session::link)
 //! address ─────────────▶ that address
 //! lesson, interview ───▶ kept for this tab (site::bring), then its page
@@ -34,6 +35,8 @@ use faultline_file_kind::{Kind, Opened, Other, recognise};
 use faultline_guided as guided;
 use faultline_interview::question::{Question, is_guided};
 use faultline_learn::files::name_of;
+use faultline_learn::plan::Plan;
+use faultline_learn::plan::submission::is_submission;
 use faultline_scenario::{self as scenario, Scenario, document};
 use faultline_session::link::ShareLink;
 use faultline_texts::text;
@@ -194,6 +197,19 @@ async fn bring(file: &str, opened: Opened, send: &Callback<Message>) -> Result<M
             history: text.into(),
             send: send.clone(),
         })),
+        Kind::Plan => {
+            let kind = text!("open.a-plan");
+            let link =
+                Plan::parse(&text).and_then(|plan| plan.to_link()).map_err(|error| broken(kind, &error))?;
+            let is_editing = matches!(Route::current(), Route::Study(path) if path == "plan/new" || path.ends_with("/edit"));
+            Message::GoTo {
+                hash: format!("/plan/{link}{}", if is_editing { "/edit" } else { "" }),
+                said: text!("open.opened", file, kind),
+            }
+        }
+        Kind::HandIn if is_submission(&text) => {
+            Message::GoTo { hash: format!("/learn/{}", teach::PATH), said: text!("teach.read", files = 1) }
+        }
         Kind::HandIn => {
             let panel = hand_in_panel(&text, send).await;
             Message::ShowPanel(panel.map_err(|why| broken(text!("open.a-hand-in"), &why))?)

@@ -8,6 +8,8 @@ use yew::prelude::*;
 
 #[derive(PartialEq)]
 pub struct Shortcuts {
+    /// Whether the playground is open. Other pages have only the keys of figures.
+    pub has_run: bool,
     pub send: Callback<Message>,
 }
 
@@ -31,11 +33,19 @@ impl View for Shortcuts {
             (text!("keys.home-end"), text!("keys.timeline")),
             (text!("keys.escape"), text!("keys.close")),
         ];
+        let of_figures = [
+            ("P", text!("keys.present-figure")),
+            (text!("keys.forward-keys"), text!("keys.forward")),
+            (text!("keys.backward-keys"), text!("keys.backward")),
+            ("/", text!("keys.find")),
+            (text!("keys.escape"), text!("keys.close")),
+        ];
+        let shortcuts = if self.has_run { &shortcuts[..] } else { &of_figures };
         let shortcut = |(keys, words): (&'static str, &'static str)| html! { <><dt><kbd>{ keys }</kbd></dt><dd>{ words }</dd></> };
         html! {
             <Dialog title={text!("keys.title")} on_close={self.send.reform(|()| Message::ClosePopup)}>
-                <dl class="shortcuts">{ for shortcuts.into_iter().map(shortcut) }</dl>
-                <p class="hint">{ text!("keys.draw") }</p>
+                <dl class="shortcuts">{ for shortcuts.iter().copied().map(shortcut) }</dl>
+                if self.has_run { <p class="hint">{ text!("keys.draw") }</p> }
             </Dialog>
         }
     }

@@ -50,7 +50,7 @@ fn part(part: &Part, mark_field: Html) -> Html {
             { expected(part) }
             if is_only_tried { <p>{ text!("teach.tried") }</p> }
             { verdict }
-            if let Some(link) = &part.link { <a class="button" href={link.clone()}>{ icon("play") }{ text!("hand-in.open-run") }</a> }
+            if let Some(link) = &part.link { <a class="button" href={link.clone()}>{ icon("play") }{ if part.kind == PartKind::Exercise { text!("teach.open-exercise") } else { text!("hand-in.open-run") } }</a> }
         </li>
     }
 }

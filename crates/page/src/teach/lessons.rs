@@ -4,6 +4,7 @@ use super::pile::Pile;
 use super::state::{Message, Teach};
 use crate::icon::icon;
 use faultline_learn::grades::shelf::Source;
+use faultline_learn::plan::Plan;
 use faultline_learn::review::Review;
 use faultline_learn::scorm;
 use faultline_texts::text;
@@ -41,7 +42,7 @@ impl Teach {
 
     pub fn lessons(&self, pile: &Pile) -> Html {
         let given = self
-            .plan
+            .materials
             .lessons
             .iter()
             .filter(|lesson| lesson.is_given && pile.files.contains_key(&lesson.file));
@@ -52,14 +53,20 @@ impl Teach {
         let option = |students: u64| {
             html! { <option value={students.to_string()} selected={students == pile.students}>{ text!("teach.students", students) }</option> }
         };
-        let listed = self.plan.listed.iter().map(|entry| html! {
+        let listed = self.materials.listed.iter().map(|entry| html! {
             <li key={entry.name().to_string()} >
-                <div class="in-a-row"><h3>{ entry.title.clone() }</h3>{ self.actions(entry.name(), entry.name(), "") }</div>
+                <div class="in-a-row"><h3>{ entry.heading().to_string() }</h3>{ self.actions(entry.name(), entry.name(), "") }</div>
                 { self.packed(entry.name(), "") }
             </li>
         });
         html! {
             <>
+                if !self.materials.plans.is_empty() {
+                    <section>
+                        <h2>{ text!("teach.own-plans") }</h2>
+                        <ul class="reviews">{ for self.materials.plans.iter().map(|plan| self.given_plan(plan, pile)) }</ul>
+                    </section>
+                }
                 if !given.is_empty() {
                     <section>
                         <h2>{ text!("teach.own-lessons") }</h2>
@@ -68,7 +75,7 @@ impl Teach {
                         <ul class="reviews">{ for given }</ul>
                     </section>
                 }
-                if !self.plan.listed.is_empty() {
+                if !self.materials.listed.is_empty() {
                     <section><h2>{ text!("teach.site-lessons") }</h2>{ self.pass_mark_field() }<ul class="listed">{ for listed }</ul></section>
                 }
             </>
@@ -94,6 +101,24 @@ impl Teach {
         }
     }
 
+    fn given_plan(&self, plan: &Source, pile: &Pile) -> Html {
+        let path = plan.file.clone();
+        let remove = self.send.reform(move |_| Message::Remove(path.clone()));
+        let files = pile.sheets.values().filter(|sheet| sheet.graded_by == plan.file).count();
+        html! {
+            <li key={plan.file.clone()}>
+                <div class="in-a-row">
+                    <h3>{ plan.file.clone() }</h3>
+                    if let Ok(link) = Plan::parse(&plan.text).and_then(|plan| plan.to_link()) {
+                        <a class="button" href={format!("#/plan/{link}/edit")}>{ icon("learn") }{ text!("teach.open") }</a>
+                    }
+                    <button onclick={remove}>{ icon("close") }{ text!("teach.remove") }</button>
+                </div>
+                <p class="hint">{ text!("teach.grades-files", files) }</p>
+            </li>
+        }
+    }
+
     fn given(&self, lesson: &Source, pile: &Pile) -> Html {
         let path = lesson.file.clone();
         let remove = self.send.reform(move |_| Message::Remove(path.clone()));
@@ -102,7 +127,7 @@ impl Teach {
             <li key={lesson.file.clone()}>
                 <div class="in-a-row">
                     <h3>{ lesson.file.clone() }</h3>
-                    if let Some(name) = self.plan.shown_as.get(&lesson.file) { { self.actions(name, &lesson.name, &lesson.file) } }
+                    if let Some(name) = self.materials.shown_as.get(&lesson.file) { { self.actions(name, &lesson.name, &lesson.file) } }
                     <button onclick={remove}>{ icon("close") }{ text!("teach.remove") }</button>
                 </div>
                 { self.packed(&lesson.name, &lesson.file) }

@@ -1,16 +1,16 @@
 //! The teacher's page (`#/learn/for-teachers`): it grades hand-ins and checks lessons, by the code of the command line.
 //!
-//! [`folders`] finds the files of a drop, and the [`pile`] keeps them with their results while the page is loaded. A [`plan`]
-//! says which lessons and scenarios they need. [`state`] gives the jobs to workers. [`view`] draws the page, out of
+//! [`folders`] finds the files of a drop, and the [`pile`] keeps them with their results while the page is loaded. The [`materials`]
+//! are the lessons and scenarios that they need. [`state`] gives the jobs to workers. [`view`] draws the page, out of
 //! [`tables`], [`answers`] and [`lessons`]. A lesson can be saved as a [`package`].
 
 mod answers;
 pub mod folders;
 mod lessons;
 mod marks;
-mod package;
+mod materials;
+pub mod package;
 pub mod pile;
-mod plan;
 mod state;
 mod tables;
 mod view;

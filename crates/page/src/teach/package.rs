@@ -1,8 +1,9 @@
-//! A lesson saved as a SCORM package, made of the host's files and those that the teacher gave.
+//! A lesson or a plan saved as a SCORM package, made of the host's files and those that the teacher gave.
 
 use crate::download::download_bytes;
 use crate::site;
 use faultline_learn::lesson::Lesson;
+use faultline_learn::plan::Plan;
 use faultline_learn::scorm::{self, Files};
 use faultline_texts::text;
 
@@ -14,12 +15,39 @@ pub async fn save(name: &str, mut own: Files, pass_mark: Option<u8>) -> Result<(
     let lesson = Lesson::parse(&String::from_utf8_lossy(content(&path)?))
         .map_err(|mistakes| mistakes[0].to_string())?;
     let mut paths = scorm::site_files(content(scorm::LIST)?).map_err(|error| error.to_string())?;
-    let named = lesson.files();
-    paths.extend(named.images.into_iter().map(scorm::image_path));
-    paths.extend(named.scenarios.into_iter().map(scorm::scenario_path));
+    paths.extend(paths_of(&lesson));
     fetch(&mut own, paths).await?;
     let zip = scorm::pack_with_pass_mark(name, &lesson, own, pass_mark).map_err(|error| error.to_string())?;
     download_bytes(&scorm::file_name(name), &zip).ok_or_else(|| text!("learn.not_saved").to_string())
+}
+
+/// Packs a plan with the host's files. The error is for users.
+pub async fn save_plan(plan: &Plan, pass_mark: Option<u8>) -> Result<(), String> {
+    let mut files = Files::new();
+    fetch(
+        &mut files,
+        scorm::item_files(plan).map(|(_, path)| path).chain([scorm::LIST.to_string()]).collect(),
+    )
+    .await?;
+    let list = files.get(scorm::LIST).ok_or_else(|| text!("page.file-failed", name = scorm::LIST))?;
+    let mut paths = scorm::site_files(list).map_err(|error| error.to_string())?;
+    for content in plan.lessons().into_iter().filter_map(|name| files.get(&scorm::lesson_path(name))) {
+        paths.extend(Lesson::parse(&String::from_utf8_lossy(content)).iter().flat_map(paths_of));
+    }
+    fetch(&mut files, paths).await?;
+    let zip = scorm::pack_plan(plan, files, pass_mark).map_err(|error| error.to_string())?;
+    download_bytes(&scorm::file_name(&plan.name), &zip).ok_or_else(|| text!("learn.not_saved").to_string())
+}
+
+/// The paths of a lesson's images and scenarios.
+fn paths_of(lesson: &Lesson) -> Vec<String> {
+    let named = lesson.files();
+    named
+        .images
+        .into_iter()
+        .map(scorm::image_path)
+        .chain(named.scenarios.into_iter().map(scorm::scenario_path))
+        .collect()
 }
 
 /// Adds the host's files that are not there yet. Packing names those that the host lacks.

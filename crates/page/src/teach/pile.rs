@@ -7,6 +7,7 @@ use faultline_learn::files::IMAGE_ENDINGS;
 use faultline_learn::grades::sheet::Sheet;
 use faultline_learn::grades::{FILES_MAX, is_hand_in};
 use faultline_learn::hand_in::HAND_IN_BYTES_MAX;
+use faultline_learn::plan::Plan;
 use faultline_learn::review::Review;
 use faultline_texts::text;
 use std::cell::RefCell;
@@ -42,6 +43,7 @@ pub(super) struct Pile {
 pub(super) enum Given {
     HandIn(String),
     Lesson(String),
+    Plan(String),
     Scenario(String),
     Image(Vec<u8>),
     /// Anything else, with a sentence that says why it is not used.
@@ -83,6 +85,13 @@ async fn read(path: &str, file: Option<File>) -> Given {
     match opened.kind {
         Kind::Lesson => Given::Lesson(opened.text),
         _ if is_hand_in(&opened.text) => Given::HandIn(opened.text),
+        Kind::Plan => match Plan::parse(&opened.text) {
+            Ok(_) => Given::Plan(opened.text),
+            Err(why) => {
+                let kind = text!("open.a-plan");
+                Given::Other(text!("open.broken", file = path, kind, why))
+            }
+        },
         Kind::Scenario => Given::Scenario(opened.text),
         Kind::Other(Other::Packed) => Given::Other(text!("teach.packed", file = path)),
         Kind::Other(Other::Empty) => Given::Other(text!("open.is-empty", file = path)),
@@ -96,9 +105,11 @@ async fn read(path: &str, file: Option<File>) -> Given {
 impl Given {
     fn bytes(&self) -> usize {
         match self {
-            Given::HandIn(text) | Given::Lesson(text) | Given::Scenario(text) | Given::Other(text) => {
-                text.len()
-            }
+            Given::HandIn(text)
+            | Given::Lesson(text)
+            | Given::Plan(text)
+            | Given::Scenario(text)
+            | Given::Other(text) => text.len(),
             Given::Image(bytes) => bytes.len(),
         }
     }
@@ -147,7 +158,7 @@ impl Pile {
     /// Forgets the results that can depend on a file.
     fn forget_results_of(&mut self, given: &Given) {
         self.round += 1;
-        if matches!(given, Given::Lesson(_) | Given::Scenario(_)) {
+        if matches!(given, Given::Lesson(_) | Given::Plan(_) | Given::Scenario(_)) {
             self.sheets.clear();
         }
         if !matches!(given, Given::HandIn(_)) {

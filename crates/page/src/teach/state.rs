@@ -1,7 +1,7 @@
 //! What the teacher's page knows, and the workers that go through the pile.
 
+use super::materials::{Materials, split};
 use super::pile::{self, Given, PILE};
-use super::plan::{Plan, split};
 use crate::download::download;
 use crate::worker_pool::{Heard, WorkerPool, cores};
 use crate::{gallery, language};
@@ -22,8 +22,8 @@ const WORKERS_MAX: usize = 6;
 pub enum Message {
     Chosen(Vec<File>),
     Added(Result<usize, String>),
-    /// The plan for the pile as it was in this round.
-    Planned(u32, Box<Plan>),
+    /// The materials of the pile as it was in this round.
+    Gathered(u32, Box<Materials>),
     Heard(Heard),
     Remove(String),
     Clear,
@@ -58,7 +58,7 @@ pub struct Packing {
 
 pub struct Teach {
     pub send: Callback<Message>,
-    pub plan: Plan,
+    pub materials: Materials,
     /// The grades, once every hand-in has its sheet.
     pub book: Option<Book>,
     pub style: Style,
@@ -85,7 +85,7 @@ impl Component for Teach {
         gallery::set_title(text!("teach.title"));
         let mut page = Teach {
             send: context.link().callback(|message| message),
-            plan: Plan::default(),
+            materials: Materials::default(),
             book: None,
             style: if language::decimal_mark() == ',' { Style::Semicolon } else { Style::Comma },
             looked_at: None,
@@ -111,8 +111,8 @@ impl Component for Teach {
             }
             Message::Added(Ok(_)) => self.change(|_| {}),
             Message::Added(Err(why)) => (self.is_reading, self.refusal) = (false, Some(why)),
-            Message::Planned(round, plan) if round == self.round => self.begin(*plan),
-            Message::Planned(..) => return false,
+            Message::Gathered(round, materials) if round == self.round => self.begin(*materials),
+            Message::Gathered(..) => return false,
             Message::Heard(heard) => self.hear(heard),
             Message::Remove(path) => self.change(|pile| pile.remove(&path)),
             Message::Clear => self.change(pile::Pile::clear),
@@ -144,7 +144,8 @@ impl Component for Teach {
                 self.save(split(&path).1, mended);
             }
             Message::Pack { name, file } => {
-                let (send, own, pass_mark) = (self.send.clone(), self.plan.files_of(&file), self.pass_mark);
+                let (send, own, pass_mark) =
+                    (self.send.clone(), self.materials.files_of(&file), self.pass_mark);
                 self.packing = Some(Packing { name: name.clone(), file, outcome: None });
                 yew::platform::spawn_local(async move {
                     send.emit(Message::Packed(super::package::save(&name, own, pass_mark).await))
@@ -183,20 +184,21 @@ impl Teach {
         self.close_book();
         let (send, round) = (self.send.clone(), self.round);
         yew::platform::spawn_local(async move {
-            send.emit(Message::Planned(round, Box::new(Plan::of_pile().await)))
+            send.emit(Message::Gathered(round, Box::new(Materials::of_pile().await)))
         });
     }
 
-    fn begin(&mut self, plan: Plan) {
+    fn begin(&mut self, materials: Materials) {
         self.waiting = PILE.with_borrow(|pile| {
-            let lessons = plan.lessons.iter().filter(|lesson| lesson.is_given).map(|lesson| &lesson.file);
+            let lessons =
+                materials.lessons.iter().filter(|lesson| lesson.is_given).map(|lesson| &lesson.file);
             let all = pile.hand_ins().map(|(path, _)| path).chain(lessons);
             all.filter(|path| !pile.sheets.contains_key(*path) && !pile.reviews.contains_key(*path))
                 .cloned()
                 .collect()
         });
         self.waiting.reverse();
-        (self.plan, self.is_reading) = (plan, false);
+        (self.materials, self.is_reading) = (materials, false);
         self.start_workers();
     }
 
@@ -216,15 +218,17 @@ impl Teach {
 
     fn give(&mut self, path: String) {
         let (given, students) = PILE.with_borrow(|pile| (pile.files.get(&path).cloned(), pile.students));
-        let lessons = &self.plan.lessons;
+        let lessons = &self.materials.lessons;
         let job = match (given, lessons.iter().find(|lesson| lesson.file == path)) {
-            (Some(Given::HandIn(text)), _) => {
-                Job::Grade { file: path.clone(), text, lessons: lessons.clone() }
-            }
+            (Some(Given::HandIn(text)), _) => Job::Grade {
+                file: path.clone(),
+                text,
+                lessons: [&lessons[..], &self.materials.plans].concat(),
+            },
             (_, Some(lesson)) => Job::Check {
                 lesson: lesson.clone(),
-                beside: self.plan.beside(&path),
-                glossary: self.plan.glossary.clone(),
+                beside: self.materials.beside(&path),
+                glossary: self.materials.glossary.clone(),
                 students,
             },
             _ => return self.workers.stop_where(|path| path.is_none()),

@@ -14,17 +14,27 @@ use yew::prelude::*;
 
 impl Teach {
     pub fn grades(&self, book: &Book) -> Html {
-        let scores = [text!("teach.points"), text!("teach.predictions"), text!("teach.tasks")];
+        let has_exercises = book.has_exercises();
+        let mut scores = vec![text!("teach.points"), text!("teach.predictions"), text!("teach.tasks")];
+        scores.extend(has_exercises.then_some(text!("exercises.title")));
         let lessons: Vec<&str> = book.lessons.iter().map(String::as_str).collect();
         let (student, notes) = (text!("teach.student"), text!("teach.notes"));
         let marked: &[&str] =
             if book.has_marks() { &[text!("teach.written"), text!("teach.all-points")] } else { &[] };
+        let headings: Vec<&str> = book.sections().into_iter().map(|(_, heading)| heading).collect();
         let of_students =
-            [&[student, text!("teach.student-id")][..], &scores, marked, &lessons, &[notes]].concat();
+            [&[student, text!("teach.student-id")][..], &scores, marked, &lessons, &headings, &[notes]]
+                .concat();
         let of_files =
             [&[student, text!("teach.lesson")][..], &scores, &[text!("teach.file"), notes]].concat();
-        let students = book.students.iter().map(|student| self.student(student, book)).collect();
-        let files = book.sheets.iter().enumerate().map(|(place, sheet)| self.file(place, sheet)).collect();
+        let students =
+            book.students.iter().map(|student| self.student(student, book, has_exercises)).collect();
+        let files = book
+            .sheets
+            .iter()
+            .enumerate()
+            .map(|(place, sheet)| self.file(place, sheet, has_exercises))
+            .collect();
         html! {
             <>
                 { self.saving() }
@@ -55,33 +65,38 @@ impl Teach {
         }
     }
 
-    fn student(&self, student: &Student, book: &Book) -> Html {
+    fn student(&self, student: &Student, book: &Book, has_exercises: bool) -> Html {
         let lesson = |place: &Option<usize>| match *place {
             Some(place) => html! { <td>{ self.look(place, points(book.sheets[place].scores())) }</td> },
             None => html! { <td>{ "–" }</td> },
+        };
+        let section = |section| {
+            let score = book.score_in(student, section);
+            html! { <td>{ score.map_or("–".to_string(), |score| text!("teach.of", some = score.points, all = score.points_max)) }</td> }
         };
         html! {
             <tr>
                 <th scope="row"><bdi>{ student.name.clone() }</bdi></th>
                 <td>{ student.id.clone() }</td>
-                { counts(student.scores) }
+                { counts(student.scores, has_exercises) }
                 if book.has_marks() { { marks(book.marks_of(student), student.scores) } }
                 { for student.counted.iter().map(lesson) }
+                { for book.sections().into_iter().map(section) }
                 <td class="noted">{ notes(&student.notes) }</td>
             </tr>
         }
     }
 
-    fn file(&self, place: usize, sheet: &Sheet) -> Html {
+    fn file(&self, place: usize, sheet: &Sheet, has_exercises: bool) -> Html {
         html! {
             <tr>
                 <th scope="row"><bdi>{ or_unknown(&sheet.student) }</bdi></th>
                 <td>{ or_unknown(&sheet.lesson) }</td>
                 if sheet.is_graded() {
-                    { counts(sheet.scores()) }
+                    { counts(sheet.scores(), has_exercises) }
                     <td class="path">{ self.look(place, sheet.file.clone()) }</td>
                 } else {
-                    <td colspan="3" class="refusal">{ text!("teach.not-graded") }</td>
+                    <td colspan={if has_exercises { "4" } else { "3" }} class="refusal">{ text!("teach.not-graded") }</td>
                     <td class="path">{ sheet.file.clone() }</td>
                 }
                 <td class="noted">
@@ -114,13 +129,15 @@ fn table(title: &'static str, about: &'static str, head: &[&str], rows: Html) ->
     }
 }
 
-fn counts(scores: Scores) -> Html {
-    let right =
-        [scores.predictions, scores.tasks].map(|score| text!("teach.of", some = score.right, all = score.of));
+fn counts(scores: Scores, has_exercises: bool) -> Html {
+    let right = [scores.predictions, scores.tasks]
+        .into_iter()
+        .chain(has_exercises.then_some(scores.exercises))
+        .map(|score| text!("teach.of", some = score.right, all = score.of));
     html! {
         <>
             <td><b>{ points(scores) }</b></td>
-            { for right.into_iter().map(|right| html! { <td>{ right }</td> }) }
+            { for right.map(|right| html! { <td>{ right }</td> }) }
         </>
     }
 }

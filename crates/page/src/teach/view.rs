@@ -16,6 +16,7 @@ impl Teach {
                     <p class="where"><a href="#/learn">{ text!("learn.all") }</a></p>
                     <h1>{ text!("teach.title") }</h1>
                     <p>{ text!("teach.about") }</p>
+                    <p><a class="button" href="#/plan/new">{ icon("add") }{ text!("plan.make") }</a></p>
                 </div>
                 { self.intake(pile) }
                 { self.standing(pile) }
@@ -92,7 +93,7 @@ impl Teach {
     /// The files that nothing uses. Among them may be all that some student handed in.
     fn left_out(&self, pile: &Pile) -> Html {
         let unused =
-            pile.files.iter().filter(|(path, _)| !self.is_reading && !self.plan.used.contains(*path));
+            pile.files.iter().filter(|(path, _)| !self.is_reading && !self.materials.used.contains(*path));
         let reasons = unused.filter_map(|(file, given)| match given {
             Given::Other(why) => Some(why.clone()),
             Given::Image(_) => Some(text!("teach.unused-image", file)),

@@ -9,8 +9,8 @@ use crate::dialog::{Anchor, Dialog};
 use crate::gallery::{is_name, set_title};
 use crate::later::later;
 use crate::learn::{self, Entry, Explained, GLOSSARY, meaning, read_index};
-use crate::site;
 use crate::view::View;
+use crate::{site, storage};
 use faultline_learn::claim::Claim;
 use faultline_learn::glossary::Glossary;
 use faultline_learn::lesson::Lesson;
@@ -23,6 +23,8 @@ use web_sys::HtmlElement;
 use yew::prelude::*;
 
 const FOLDER: &str = "static/walkthroughs";
+/// The beginning of the browser's entry for a walkthrough that was read.
+const READ: &str = "faultline-walkthrough-";
 /// What stands in place of a step in the address of the summary.
 const PRINT: &str = "print";
 
@@ -42,6 +44,11 @@ impl View for WalkthroughPage {
     fn view(&self) -> Html {
         html! { <Reader key={self.name_and_step().0.to_string()} ..self.clone() /> }
     }
+}
+
+/// Whether the reader has been at the last step of a walkthrough.
+pub fn is_read(name: &str) -> bool {
+    storage::read_text(&format!("{READ}{name}")).is_some()
 }
 
 /// The walkthroughs of the site. A site need not have any.
@@ -125,7 +132,12 @@ impl Component for Reader {
         true
     }
 
-    fn rendered(&mut self, _: &Context<Self>, _: bool) {
+    fn rendered(&mut self, context: &Context<Self>, _: bool) {
+        let (name, step) = context.props().name_and_step();
+        if matches!(&self.loaded, Some(Loaded::Open(lesson)) if steps(lesson).last().is_some_and(|last| last.id == step))
+        {
+            storage::write_text(&format!("{READ}{name}"), "read");
+        }
         // A new step is read from its top, by eye and by keyboard.
         if std::mem::take(&mut self.has_moved)
             && let Some((heading, window)) = self.heading.cast::<HtmlElement>().zip(web_sys::window())

@@ -51,6 +51,14 @@ impl Expression {
         Ok(conditions)
     }
 
+    /// The number of [`Expression::conditions`].
+    pub fn condition_count(&self) -> usize {
+        fn count(node: &Node) -> usize {
+            if let Node::Both(Operator::And, sides) = node { sides.iter().map(count).sum() } else { 1 }
+        }
+        count(&self.root)
+    }
+
     /// The English names of its figures, for translators.
     pub fn figure_names(&self) -> Vec<String> {
         let (mut names, mut left) = (Vec::new(), vec![&self.root]);

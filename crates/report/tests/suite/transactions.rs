@@ -330,6 +330,29 @@ fn conflicts_of_single_statements_are_counted() {
 }
 
 #[test]
+fn textbook_two_phase_commit_keeps_the_total_when_the_coordinator_or_a_shard_dies() {
+    let transactions = json!({"across_shards": "textbook_two_phase", "resolve_after_ms": 200});
+    let database =
+        json!({"hash_shards": 2, "query_proxies": 1, "start_ms": 200, "transactions": transactions});
+    for (fault, node) in
+        [("kill", "db-query-proxy-1"), ("crash", "db-query-proxy-1"), ("crash", "db-mysql-1-1")]
+    {
+        let mut tree = bank(json!({"database": database}), TRANSFER);
+        merge(&mut tree["workload"], &json!({"rate_per_s": 2_000, "keys": 5_000}));
+        tree["duration_ms"] = json!(6_000);
+        tree["faults"] =
+            json!([{"at_ms": 300, "for_ms": 1_500, "do": {fault: {"nodes": {"nodes": [node]}}}}]);
+        let report = report(&tree);
+        assert!(count(&report, "in_doubt") > 0 && count(&report, "committed") > 2_000, "{fault} {node}");
+        assert_eq!(
+            (count(&report, "total_change"), &report["lost_acknowledged_writes"]),
+            (0, &json!(0)),
+            "{fault} {node}"
+        );
+    }
+}
+
+#[test]
 fn a_shard_is_counted_as_in_doubt_long_before_it_asks() {
     let transactions = json!({"across_shards": "two_phase", "resolve_after_ms": 30_000});
     let mut tree = bank(

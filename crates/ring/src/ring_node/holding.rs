@@ -140,7 +140,8 @@ fn show_row(node: &RingNode, row: KeyId, at: &mut Inspection) {
     let durable = disk.map(|disk| disk.row(row, &node.settings().keys)).unwrap_or_default();
     let shown = if is_up { node.row(row) } else { durable.clone() };
     show_state(at, node, &shown, if durable.lacks(&shown) { Keeping::InMemory } else { Keeping::Durable });
-    if let Some(accepted) = node.accepted(row).filter(|accepted| {
+    let on_disk = disk.and_then(|disk| disk.acceptors.get(row)).map(|acceptor| &acceptor.accepted);
+    if let Some(accepted) = (if is_up { node.accepted(row) } else { on_disk }).filter(|accepted| {
         accepted.shown().content.value != shown.shown().content.value && shown.lacks(accepted)
     }) {
         show_state(at, node, accepted, Keeping::Proposed);

@@ -117,7 +117,7 @@ fn writes<'e>(
 fn in_doubt(reading: Reading, purpose: Purpose, shard: &MySql, id: TransactionId) -> Option<Cargo> {
     let part = shard.prepared().iter().find(|part| part.id == id)?;
     let (key, _) = part.rows.iter().find(|(key, _)| reading.watch.focus.has_key(*key))?;
-    Some(Cargo { purpose, key: *key, operation: Some(OperationId(id.0)), values: Vec::new() })
+    Some(Cargo { purpose, key: *key, operation: Some(OperationId(id.0)), values: Vec::new(), ballot: None })
 }
 
 /// A Raft message that carries no watched write.
@@ -134,5 +134,5 @@ fn consensus(
     let says = says(message, (receiver.raft(), place), read.map(|(since, _)| since), reading.watch)?;
     let read = read.filter(|_| matches!(says, Says::Confirm | Says::Confirmed)).map(|(_, read)| read);
     let (key, operation) = (read.map_or(key, |read| read.key), read.map(|read| read.id));
-    Some(Cargo { purpose: Purpose::Raft(says), key, operation, values: Vec::new() })
+    Some(Cargo { purpose: Purpose::Raft(says), key, operation, values: Vec::new(), ballot: None })
 }

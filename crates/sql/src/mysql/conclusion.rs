@@ -5,8 +5,8 @@
 //!    └───── prepare ► binlog ► in doubt ── commit, abort ► binlog ► visible or undone, unlocked
 //! ```
 //!
-//! A prepared transaction keeps its locks, also on a new primary. If no decision comes, the primary asks the deciding shard until
-//! that answers. The deciding shard rolls a transaction back if it is asked before it has decided.
+//! A prepared transaction keeps its locks, also on a new primary. If no decision comes, the primary asks the deciding shard or
+//! proxy until that answers. The deciding shard rolls a transaction back if it is asked before it has decided.
 
 use super::MySql;
 use super::consensus::Answer;
@@ -209,7 +209,7 @@ impl MySql {
         }
     }
 
-    /// Asks every server of the deciding shard, because it does not know which is the primary now.
+    /// Asks the coordinator for the decision, or every server of the deciding shard, since any of them may be the primary now.
     pub(super) fn inquire<P: SqlHost>(&mut self, id: TransactionId, ctx: &mut Context<P>) {
         let part = self.prepared().iter().find(|part| part.id == id).map(|part| part.stage);
         let (Some(Stage::Prepare(decider)), Some(State::Prepared { .. })) = (part, self.state_of(id)) else {
@@ -217,6 +217,9 @@ impl MySql {
         };
         self.note_overdue(id, ctx);
         self.inquire_later(id, ctx);
+        if let Some(proxy) = decider.proxy() {
+            return ctx.send(proxy, SqlMessage::Inquire { transaction: id, epoch: 0 });
+        }
         for node in &self.settings.first_map.shards[usize::from(decider.shard)].nodes {
             ctx.send(*node, SqlMessage::Inquire { transaction: id, epoch: decider.epoch });
         }

@@ -592,6 +592,9 @@ impl MySql {
 
     pub fn on_token<P: SqlHost>(&mut self, token: SqlToken, ctx: &mut Context<P>) {
         match token {
+            SqlToken::DecisionLogged { .. } | SqlToken::DecisionsRecovered => {
+                unreachable!("only a query proxy logs decisions")
+            }
             SqlToken::RedoSynced { sequence } => self.redo_synced(sequence, ctx),
             SqlToken::BinlogSynced { sequence } => self.binlog_synced(sequence, ctx),
             SqlToken::Applied { sequence } => self.applied(sequence, ctx),

@@ -3,11 +3,14 @@
 //! ```text
 //! best effort:  commit on one shard after the other; a failure in between leaves a part committed
 //! two phases:   prepare on all shards but one ► that one commits and records the decision ► commit on the others
+//! textbook:     prepare on all shards ► the proxy logs the decision ► commit on all shards
 //! ```
 //!
-//! The proxy keeps nothing on disk. If it dies, prepared shards ask the deciding one, as Vitess's participants have their
-//! transaction resolved from its metadata shard.
+//! In the first two modes the proxy keeps nothing on disk. If it dies, prepared shards ask the deciding one, as Vitess's
+//! participants have their transaction resolved from its metadata shard. In the third they can only ask the proxy: see
+//! [`super::decisions`].
 
+use super::decisions::Decisions;
 use super::gather::{Gathered, answer_with_rows};
 use super::{QueryProxy, Sent};
 use crate::event::{Part, SqlEvent, SqlHost, SqlTimer};
@@ -64,6 +67,10 @@ impl Coordinated {
         self.participants.iter().copied().filter(|other| other.shard != self.decider().shard).collect()
     }
 
+    fn writers(&self) -> Vec<Participant> {
+        self.participants.iter().copied().filter(|participant| participant.has_written).collect()
+    }
+
     fn other_writers(&self) -> Vec<Participant> {
         self.others().into_iter().filter(|other| other.has_written).collect()
     }
@@ -110,6 +117,9 @@ impl QueryProxy {
             OperationKind::Abort => self.ask_shards(id, OperationKind::Abort, &all, ctx),
             _ if all.len() > 1 && mode == AcrossShards::TwoPhase => {
                 self.ask_shards(id, OperationKind::Prepare, &self.transactions[&id].others(), ctx);
+            }
+            _ if all.len() > 1 && mode == AcrossShards::TextbookTwoPhase => {
+                self.ask_shards(id, OperationKind::Prepare, &all, ctx);
             }
             kind => self.ask_shards(id, kind, &all[..1], ctx),
         }
@@ -210,9 +220,13 @@ impl QueryProxy {
         ctx: &mut Context<P>,
     ) {
         let Participant { shard, epoch, .. } = self.coordinated(id).decider();
+        let decider = match self.across_shards() {
+            AcrossShards::TextbookTwoPhase => Decider::of_proxy(ctx.id()),
+            _ => Decider { shard, epoch },
+        };
         let round = self.round(id);
         (round.sent, round.awaited) = (kind, shards.len());
-        let request = Request { kind, after: Decider { shard, epoch }.to_word(), ..round.request };
+        let request = Request { kind, after: decider.to_word(), ..round.request };
         for participant in shards {
             self.call(*participant, Request { key: participant.key, ..request }, true, ctx);
         }
@@ -310,6 +324,12 @@ impl QueryProxy {
                 self.fail(id, if is_sure { Outcome::Unknown(Cause::PartialCommit) } else { outcome }, ctx);
             }
             (_, Some(outcome)) => self.fail(id, outcome, ctx),
+            (Prepare, None) if self.across_shards() == AcrossShards::TextbookTwoPhase => {
+                match transaction.writers().is_empty() {
+                    true => self.finish(id, Outcome::Ok, ctx),
+                    false => Decisions::log_commit(id, ctx),
+                }
+            }
             (Prepare, None) => {
                 self.ask_shards(id, if writers.is_empty() { Commit } else { Decide }, &[decider], ctx)
             }
@@ -332,6 +352,11 @@ impl QueryProxy {
                 }
             }
         }
+    }
+
+    /// The second phase of textbook two-phase commit.
+    pub(super) fn announce_commit<P: SqlHost>(&mut self, id: TransactionId, ctx: &mut Context<P>) {
+        self.ask_shards(id, OperationKind::CommitPrepared, &self.transactions[&id].writers(), ctx);
     }
 
     /// Ends a transaction, and tells its client.

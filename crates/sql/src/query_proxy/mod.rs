@@ -16,7 +16,8 @@
 //!
 //! A transaction that needs several shards is refused, committed on one shard after the other (best effort), or committed in
 //! two phases. Two-phase commit makes it all or nothing. It does not isolate it: others can see one shard's part before the
-//! other's. No shard sees a deadlock across shards, so that ends with a time-out.
+//! other's. No shard sees a deadlock across shards, so that ends with a time-out. In textbook two-phase commit the
+//! proxy is the coordinator: it logs each decision on its own disk, and prepared shards block while it is down.
 //!
 //! Simplified: statements of a transaction are neither buffered nor sent again. A query takes its core time when it arrives, and more for each row that is merged. A join is a nested loop
 //! over one row. If a shard has several shard proxies, they are used in turn, and one that did not answer is avoided for a
@@ -28,6 +29,7 @@ mod buffer;
 mod buffering;
 mod connection;
 mod coordinator;
+mod decisions;
 pub mod gather;
 mod routing;
 
@@ -39,6 +41,7 @@ use super::settings::SqlSettings;
 use super::shard_map::ShardMap;
 use buffer::ShardBuffer;
 use coordinator::Coordinated;
+use decisions::Decisions;
 use faultline_call::breaker::{CircuitBreaker, Passage};
 use faultline_call::retry::{RetryBudget, Verdict, backoff, judge};
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, SimTime, Stream, Ticket};
@@ -95,6 +98,7 @@ pub struct QueryProxy {
     queries: PendingTable<Query>,
     sent: PendingTable<Sent>,
     transactions: BTreeMap<TransactionId, Coordinated>,
+    decisions: Decisions,
     abandoned: Abandoned,
     budget: RetryBudget,
     breakers: Vec<CircuitBreaker>,
@@ -120,6 +124,7 @@ impl QueryProxy {
             queries: PendingTable::new(settings.proxy_timeout, settings.proxy_in_flight_max),
             sent: PendingTable::new(attempt_timeout, settings.proxy_in_flight_max * calls_per_query),
             transactions: BTreeMap::new(),
+            decisions: Decisions::default(),
             abandoned: Abandoned::default(),
             budget: RetryBudget::default(),
             breakers: vec![CircuitBreaker::default(); shards],
@@ -563,6 +568,7 @@ impl QueryProxy {
             SqlTimer::AttemptTimeOut => self.attempt_time_out(ctx),
             SqlTimer::Retry { part } => self.retry(part, ctx),
             SqlTimer::Sweep => self.sweep(ctx),
+            SqlTimer::Announce { transaction } => self.announce_commit(transaction, ctx),
             SqlTimer::Buffer => self.look_at_buffers(ctx),
             _ => {}
         }

@@ -50,7 +50,13 @@ impl DescribeMessage for RingMessage {
             let known =
                 ticket.and_then(|(series, ticket)| reading.questions.ticket(ends.from, series, ticket)?.1);
             let operation = known.or_else(|| ends.sender?.operation_of(ticket?.1));
-            Some(Cargo { purpose, key: (reading.client_key)(key)?, operation, values: values(row) })
+            Some(Cargo {
+                purpose,
+                key: (reading.client_key)(key)?,
+                operation,
+                values: values(row),
+                ballot: None,
+            })
         };
         let answer = |purpose, series, ticket: &Ticket, row: Option<&Row>| {
             reading.answer(purpose, (ends.to, series, *ticket), values(row))
@@ -64,6 +70,7 @@ impl DescribeMessage for RingMessage {
                 watched.flat_map(|(key, row)| values(Some(row)).into_iter().map(move |value| (key, value))),
             )
         };
+        let in_ballot = |ballot: &u64, cargo: Option<Cargo>| Some(Cargo { ballot: Some(*ballot), ..cargo? });
         let settings = ends.receiver?.settings();
         match self {
             RingMessage::Write { key, row, owner, .. } => {
@@ -80,8 +87,10 @@ impl DescribeMessage for RingMessage {
             }
             RingMessage::Repair { key, row, .. } => ask(Purpose::ReadRepair, *key, Some(row)),
             RingMessage::Hint { key, row } => ask(Purpose::Hint, *key, Some(row)),
-            RingMessage::Prepare { key, .. } => ask(Purpose::Prepare, *key, None),
-            RingMessage::Propose { key, row, .. } => ask(Purpose::Propose, *key, Some(row)),
+            RingMessage::Prepare { key, ballot, .. } => in_ballot(ballot, ask(Purpose::Prepare, *key, None)),
+            RingMessage::Propose { key, ballot, row, .. } => {
+                in_ballot(ballot, ask(Purpose::Propose, *key, Some(row)))
+            }
             RingMessage::Forward { request, .. } => reading.request(request),
             RingMessage::StoreBatch { batch } => reading.batch(batch, Purpose::StoreBatch),
             RingMessage::BatchStored { batch } => {
@@ -91,6 +100,7 @@ impl DescribeMessage for RingMessage {
                     key,
                     operation: Some(*batch),
                     values: Vec::new(),
+                    ballot: None,
                 })
             }
             RingMessage::WriteAcknowledged { ticket } | RingMessage::RepairAcknowledged { ticket } => {
@@ -104,10 +114,12 @@ impl DescribeMessage for RingMessage {
                 answer(Purpose::ReplicaReply { is_digest: rows.is_none() }, Series::Quorum, ticket, first)
             }
             RingMessage::Promise { ticket, ballot, promised, row, .. } => {
-                answer(Purpose::Promise { is_granted: ballot == promised }, Series::Paxos, ticket, Some(row))
+                let purpose = Purpose::Promise { is_granted: ballot == promised };
+                in_ballot(promised, answer(purpose, Series::Paxos, ticket, Some(row)))
             }
             RingMessage::Accepted { ticket, ballot, promised } => {
-                answer(Purpose::Accept { is_granted: ballot == promised }, Series::Paxos, ticket, None)
+                let purpose = Purpose::Accept { is_granted: ballot == promised };
+                in_ballot(promised, answer(purpose, Series::Paxos, ticket, None))
             }
             RingMessage::RepairSlice { rows, .. } => several(Purpose::ReadRepair, rows),
             RingMessage::Sync { rows, .. } | RingMessage::StreamChunk { rows, .. } => {

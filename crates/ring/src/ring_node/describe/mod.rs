@@ -13,6 +13,7 @@ use faultline_describe::fact::{Count, Fact, PeerBelief, Rumour, hit_share};
 use faultline_describe::faults::Faults;
 use faultline_describe::status::{Belief, Gauges, Profile, StorageStatus, Time, Work, WorkKind};
 use faultline_engine::{NodeId, SimTime};
+use faultline_workload::operation::KeyId;
 
 /// Maximum number of peers that the facts of a node list.
 const PEERS_LISTED_MAX: usize = 64;
@@ -20,6 +21,11 @@ const PEERS_LISTED_MAX: usize = 64;
 impl Describe for RingNode {
     fn profile(&self) -> Profile {
         Profile { is_database: true, has_peers: true, ..Profile::default() }
+    }
+
+    fn ballots(&self, key: KeyId) -> Option<(u64, u64)> {
+        let acceptor = self.acceptors.get(key).filter(|acceptor| acceptor.promised > 0)?;
+        Some((acceptor.promised, acceptor.accepted.shown().content.version))
     }
 
     fn activity(&self, _time: Time) -> Option<Activity> {

@@ -9,12 +9,15 @@ use faultline_learn::files::name_of;
 use faultline_learn::grades::shelf::Source;
 use faultline_learn::hand_in::field_in;
 use faultline_learn::lesson::Lesson;
+use faultline_learn::plan::Plan;
+use faultline_learn::plan::submission::{Submission, is_submission};
 use faultline_learn::scorm::{self, Files};
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Default)]
-pub struct Plan {
+pub struct Materials {
     pub lessons: Vec<Source>,
+    pub plans: Vec<Source>,
     /// For each given lesson that can be read, by its path: the name under which this tab shows it.
     pub shown_as: BTreeMap<String, String>,
     /// The paths of the given files that a lesson uses.
@@ -25,42 +28,51 @@ pub struct Plan {
     pub glossary: Option<String>,
 }
 
-impl Plan {
-    pub async fn of_pile() -> Plan {
-        let (mut given, mut named) = (Vec::new(), BTreeSet::new());
+impl Materials {
+    pub async fn of_pile() -> Materials {
+        let (mut given, mut plans, mut named) = (Vec::new(), Vec::new(), BTreeSet::new());
         PILE.with_borrow_mut(|pile| {
             pile.take_back();
             for (path, file) in &pile.files {
                 match file {
                     Given::Lesson(text) => given.push((path.clone(), text.clone())),
+                    Given::Plan(text) => {
+                        named.extend(Plan::parse(text).iter().flat_map(Plan::lessons).map(String::from));
+                        plans.push(Source { file: path.clone(), text: text.clone(), ..Source::default() });
+                    }
+                    Given::HandIn(text) if is_submission(text) => {
+                        let submission = Submission::parse(text);
+                        named.extend(submission.iter().flat_map(|one| one.plan.lessons()).map(String::from));
+                    }
                     Given::HandIn(text) => named.extend(field_in(text, "lesson")),
                     _ => {}
                 }
             }
         });
-        let mut plan = Plan { listed: read_entries().await.unwrap_or_default(), ..Plan::default() };
+        let mut materials =
+            Materials { plans, listed: read_entries().await.unwrap_or_default(), ..Materials::default() };
         if !given.is_empty() {
-            plan.glossary = site::read("static/glossary.json").await.ok();
+            materials.glossary = site::read("static/glossary.json").await.ok();
         }
         let mut readable = Vec::new();
         for (file, text) in given {
             let name = name_of(split(&file).1);
-            if !plan.is_listed(&name) {
+            if !materials.is_listed(&name) {
                 named.remove(&name);
             }
-            if plan.add(Source { file, name, text, is_given: true, ..Source::default() }).await {
-                readable.push(plan.lessons.len() - 1);
+            if materials.add(Source { file, name, text, is_given: true, ..Source::default() }).await {
+                readable.push(materials.lessons.len() - 1);
             }
         }
         for name in named.into_iter().filter(|name| gallery::is_name(name)) {
             let file = format!("{LESSONS}/{name}.md");
             if let Ok(text) = site::read(&file).await {
-                plan.add(Source { file, name, text, ..Source::default() }).await;
+                materials.add(Source { file, name, text, ..Source::default() }).await;
             }
         }
         // This comes last, so that the site's lessons were read with the site's scenarios.
-        readable.into_iter().for_each(|place| plan.show(place));
-        plan
+        readable.into_iter().for_each(|place| materials.show(place));
+        materials
     }
 
     /// The files that a lesson can name, as paths from its folder: those that were given, and the site's lessons.

@@ -1,0 +1,233 @@
+//! The fields of an exercise, and how an answer to one is judged.
+
+use crate::notation::{list, number, vector};
+use faultline_quantity::typed::{self, Reading};
+use faultline_texts::text;
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The longest answer that is read, in bytes.
+pub const ANSWER_BYTES_MAX: usize = 200;
+
+/// A reader's answers by field id, as they are stored in a submission: the id of an option, several ids with commas between
+/// them, or typed text.
+pub type Answers = BTreeMap<String, String>;
+
+/// One thing to answer.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Field {
+    /// Its key in [`Answers`] and in JSON. It is the same in every language.
+    pub id: String,
+    /// Its label. It is empty if the question already says all.
+    pub label: String,
+    pub input: Input,
+}
+
+/// How a field is answered, with the right answer.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Input {
+    /// Exactly one option.
+    One { options: Vec<Choice>, right: String },
+    /// Any number of options, or none.
+    Many { options: Vec<Choice>, right: Vec<String> },
+    /// A number. `tolerance` is the largest error that still counts, in `unit`.
+    Number { right: f64, tolerance: f64, unit: String },
+    /// Whole numbers in order, such as a vector timestamp.
+    Vector { right: Vec<i64> },
+}
+
+/// An option of a field.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Choice {
+    /// It is the same in every language, and has no comma.
+    pub id: String,
+    pub label: String,
+}
+
+impl Field {
+    /// Whether the answer to this field is right. No answer to [`Input::Many`] means that no option was chosen.
+    ///
+    /// # Errors
+    /// If the answer is missing or cannot be read. The message tells the reader what to enter.
+    pub fn judge(&self, answers: &Answers) -> Result<bool, String> {
+        let answer = answers.get(&self.id).map_or("", |answer| answer.trim());
+        if answer.len() > ANSWER_BYTES_MAX {
+            return Err(text!("exercise.answer.too-long").into());
+        }
+        match &self.input {
+            Input::One { options, right } => match find(options, answer) {
+                Some(option) => Ok(option.id == *right),
+                None if answer.is_empty() => Err(text!("exercise.answer.choose").into()),
+                None => Err(text!("exercise.answer.choose-one", options = ids(options))),
+            },
+            Input::Many { options, right } => {
+                let chosen: Option<BTreeSet<&String>> =
+                    split(answer).map(|id| Some(&find(options, id)?.id)).collect();
+                let chosen =
+                    chosen.ok_or_else(|| text!("exercise.answer.choose-many", options = ids(options)))?;
+                Ok(chosen == right.iter().collect())
+            }
+            // The margin absorbs the rounding errors of floating-point numbers.
+            Input::Number { right, tolerance, unit } => {
+                Ok((read_number(answer, unit)? - right).abs() <= tolerance + 1e-9)
+            }
+            Input::Vector { right } => match read_vector(answer) {
+                Some(entries) if entries.len() == right.len() => Ok(entries == *right),
+                _ => Err(text!(
+                    "exercise.answer.vector",
+                    count = right.len(),
+                    example = vector(&vec![0; right.len()])
+                )),
+            },
+        }
+    }
+
+    /// The right answer in the form of [`Answers`].
+    pub fn solution(&self) -> String {
+        match &self.input {
+            Input::One { right, .. } => right.clone(),
+            Input::Many { right, .. } => right.join(","),
+            Input::Number { right, .. } => {
+                let digits = format!("{right:.4}");
+                let short = digits.trim_end_matches('0').trim_end_matches('.');
+                // Exactly three decimals could be read as a group of thousands.
+                if short.len() + 1 == digits.len() { digits } else { short.into() }
+            }
+            Input::Vector { right } => vector(right),
+        }
+    }
+
+    /// An answer as people read it: the labels of its options, or the number with its unit.
+    pub fn describe(&self, answer: &str) -> String {
+        let answer: String = answer.trim().chars().take(ANSWER_BYTES_MAX).collect();
+        match &self.input {
+            Input::One { .. } if answer.is_empty() => answer,
+            Input::One { options, .. } | Input::Many { options, .. } => {
+                list(split(&answer).map(|id| find(options, id).map_or(id, |option| &option.label)))
+            }
+            Input::Number { unit, .. } => match read_number(&answer, unit) {
+                Ok(value) => format!("{} {unit}", number(value)).trim_end().into(),
+                Err(_) => answer,
+            },
+            Input::Vector { .. } => read_vector(&answer).map_or(answer, |entries| vector(&entries)),
+        }
+    }
+
+    /// The right answer for programs: an id, a list of ids, a number or a list of numbers.
+    pub fn solution_json(&self) -> Value {
+        match &self.input {
+            Input::One { right, .. } => json!(right),
+            Input::Many { right, .. } => json!(right),
+            Input::Number { right, .. } if right.fract() == 0.0 => json!(*right as i64),
+            Input::Number { right, .. } => json!(right),
+            Input::Vector { right } => json!(right),
+        }
+    }
+
+    pub(crate) fn one(
+        id: &str,
+        label: impl Into<String>,
+        options: Vec<Choice>,
+        right: impl ToString,
+    ) -> Field {
+        Field { id: id.into(), label: label.into(), input: Input::One { options, right: right.to_string() } }
+    }
+
+    pub(crate) fn yes_no(id: &str, label: impl Into<String>, is_yes: bool) -> Field {
+        let options = vec![
+            Choice::new("yes", text!("exercise.answer.yes")),
+            Choice::new("no", text!("exercise.answer.no")),
+        ];
+        Field::one(id, label, options, if is_yes { "yes" } else { "no" })
+    }
+
+    /// The right ids are stored in the order of the options.
+    pub(crate) fn many(
+        id: &str,
+        label: impl Into<String>,
+        options: Vec<Choice>,
+        right: impl IntoIterator<Item: ToString>,
+    ) -> Field {
+        let right: Vec<String> = right.into_iter().map(|id| id.to_string()).collect();
+        let right = options.iter().map(|option| option.id.clone()).filter(|id| right.contains(id)).collect();
+        Field { id: id.into(), label: label.into(), input: Input::Many { options, right } }
+    }
+
+    /// A number that is kept with four decimals.
+    pub(crate) fn number(
+        id: &str,
+        label: impl Into<String>,
+        right: f64,
+        tolerance: f64,
+        unit: &str,
+    ) -> Field {
+        let right = (right * 1e4).round() / 1e4;
+        Field {
+            id: id.into(),
+            label: label.into(),
+            input: Input::Number { right, tolerance, unit: unit.into() },
+        }
+    }
+
+    /// A number that may be off by 2%. That allows three significant digits in every step, and refuses binary units.
+    pub(crate) fn estimate(id: &str, label: impl Into<String>, right: f64, unit: &str) -> Field {
+        Field::number(id, label, right, right * 0.02, unit)
+    }
+
+    /// A whole number that has to be exact.
+    pub(crate) fn whole(id: &str, label: impl Into<String>, right: impl Into<f64>) -> Field {
+        Field::number(id, label, right.into(), 0.0, "")
+    }
+
+    pub(crate) fn vector(id: &str, label: impl Into<String>, right: Vec<i64>) -> Field {
+        Field { id: id.into(), label: label.into(), input: Input::Vector { right } }
+    }
+}
+
+impl Choice {
+    pub(crate) fn new(id: impl Into<String>, label: impl Into<String>) -> Choice {
+        Choice { id: id.into(), label: label.into() }
+    }
+
+    /// Options whose labels are their ids, such as the names of servers.
+    pub(crate) fn named(names: impl IntoIterator<Item: ToString>) -> Vec<Choice> {
+        names.into_iter().map(|name| Choice::new(name.to_string(), name.to_string())).collect()
+    }
+}
+
+fn find<'o>(options: &'o [Choice], id: &str) -> Option<&'o Choice> {
+    options.iter().find(|option| option.id.eq_ignore_ascii_case(id))
+}
+
+fn ids(options: &[Choice]) -> String {
+    list(options.iter().map(|option| &option.id))
+}
+
+fn split(answer: &str) -> impl Iterator<Item = &str> {
+    answer.split(',').map(str::trim).filter(|id| !id.is_empty())
+}
+
+/// Reads a number in `unit`. The result does not depend on the reader's language, so neither does a grade.
+fn read_number(answer: &str, unit: &str) -> Result<f64, String> {
+    let mut reading = typed::Field::called(unit).whole(false).read(answer);
+    if let (Reading::Either(values), "%") = (&reading, unit) {
+        // 99.975% is never meant as 99,975%.
+        if let [value] = values.iter().copied().filter(|value| *value < 1000.0).collect::<Vec<_>>()[..] {
+            reading = Reading::Number(value);
+        }
+    }
+    match reading {
+        Reading::Number(value) => Ok(value),
+        Reading::Either(_) => Err(text!("exercise.answer.ambiguous").into()),
+        _ if unit.is_empty() => Err(text!("exercise.answer.number").into()),
+        _ => Err(text!("exercise.answer.number-in", unit)),
+    }
+}
+
+fn read_vector(answer: &str) -> Option<Vec<i64>> {
+    let inner = answer.trim_start_matches(['[', '(', '<', '（']).trim_end_matches([']', ')', '>', '）']);
+    let entries = inner.split(|letter: char| letter.is_whitespace() || [',', ';', '，'].contains(&letter));
+    let entries: Vec<i64> =
+        entries.filter(|entry| !entry.is_empty()).map(|entry| entry.parse().ok()).collect::<Option<_>>()?;
+    (!entries.is_empty()).then_some(entries)
+}

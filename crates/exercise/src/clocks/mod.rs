@@ -1,0 +1,16 @@
+//! Logical clocks, and merging replicated state.
+
+pub mod concurrent_events;
+mod execution;
+pub mod lamport_timestamps;
+pub mod merge_counters;
+pub mod merge_siblings;
+mod space_time;
+pub mod vector_timestamps;
+
+use faultline_workload::version_vector::VersionVector;
+
+/// The entries of the first `servers` actors.
+fn entries(vector: &VersionVector, servers: usize) -> Vec<i64> {
+    (0..servers).map(|server| vector.seen(server as u64).into()).collect()
+}

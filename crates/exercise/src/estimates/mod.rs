@@ -1,0 +1,13 @@
+//! Estimates of load, size and availability.
+
+pub mod availability;
+pub mod littles_law;
+pub mod storage_bandwidth;
+
+use crate::{Exercise, Field};
+use serde_json::Value;
+
+/// An exercise without a diagram and without a run.
+fn word_problem(question: String, fields: Vec<Field>, explanation: Vec<String>, case: Value) -> Exercise {
+    Exercise { question, diagram: None, fields, explanation, solved: None, case, run: None }
+}

@@ -1,0 +1,117 @@
+//! Exam exercises that are generated from a seed, with their answers and worked explanations.
+//!
+//! A [`Kind`] is a question type, such as "Is this history linearizable?". [`Kind::draw`] makes one [`Exercise`] of it. The
+//! answers come from the simulator's own checkers and protocols. The tests compare them with brute-force solvers.
+//!
+//! An exercise is plain data: a question, a [`Diagram`], and [`Field`]s to fill in. The page, the printed sheet and the
+//! command line show any kind without knowing it.
+//!
+//! Homework is graded by drawing its exercises again. So a released kind has to draw the same case from the same level and
+//! seed in every later version, and a test pins this. Wording and layout may change.
+
+pub mod answer;
+mod clocks;
+mod consensus;
+mod consistency;
+pub mod diagram;
+mod dice;
+mod estimates;
+mod graph;
+mod kinds;
+mod notation;
+mod replication;
+mod script;
+mod transactions;
+
+pub use answer::{Answers, Field};
+pub use diagram::Diagram;
+use dice::Dice;
+pub use kinds::KINDS;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+/// The difficulty of an exercise, from 1 to 3.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(try_from = "u8", into = "u8")]
+pub enum Level {
+    Easy = 1,
+    Exam = 2,
+    Hard = 3,
+}
+
+impl Level {
+    pub const ALL: [Level; 3] = [Level::Easy, Level::Exam, Level::Hard];
+
+    /// The value for this level, from the values for levels 1 to 3.
+    fn select<T: Copy>(self, values: [T; 3]) -> T {
+        values[self as usize - 1]
+    }
+}
+
+impl TryFrom<u8> for Level {
+    type Error = String;
+
+    fn try_from(number: u8) -> Result<Level, String> {
+        let level = Level::ALL.into_iter().find(|level| *level as u8 == number);
+        level.ok_or_else(|| format!("there is no level {number}; the levels are 1, 2 and 3"))
+    }
+}
+
+impl From<Level> for u8 {
+    fn from(level: Level) -> u8 {
+        level as u8
+    }
+}
+
+/// A type of exercise.
+#[derive(Debug)]
+pub struct Kind {
+    /// Its name in addresses, plans and commands, such as `raft-election`.
+    pub name: &'static str,
+    /// The name of the lesson that teaches it.
+    pub lesson: &'static str,
+    /// The time that one exercise takes.
+    pub minutes: u32,
+    /// Its title, in the reader's language.
+    pub title: fn() -> &'static str,
+    /// The rule that solves it, in a few sentences.
+    pub rule: fn() -> &'static str,
+    generate: fn(Level, &mut Dice) -> Exercise,
+}
+
+impl Kind {
+    pub fn find(name: &str) -> Option<&'static Kind> {
+        KINDS.iter().find(|kind| kind.name == name)
+    }
+
+    /// Generates an exercise. The same level and seed give the same case on every platform and in every language.
+    pub fn draw(&self, level: Level, seed: u64) -> Exercise {
+        (self.generate)(level, &mut Dice::new(self.name, level, seed))
+    }
+}
+
+/// One exercise with its solution. Its texts are in the reader's language.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Exercise {
+    /// The situation with its assumptions, a blank line, and the question.
+    pub question: String,
+    /// The case as a picture. Some estimates have none.
+    pub diagram: Option<Diagram>,
+    /// What the reader has to answer, with the right answers.
+    pub fields: Vec<Field>,
+    /// The worked solution of this case, in short paragraphs.
+    pub explanation: Vec<String>,
+    /// The diagram with the reason for the answer drawn in. It has the same size.
+    pub solved: Option<Diagram>,
+    /// The case as data, for programs. It is the same in every language.
+    pub case: Value,
+    /// A scenario whose script shows this case on simulated nodes, if one can.
+    pub run: Option<Value>,
+}
+
+impl Exercise {
+    /// Whether every field has its right answer.
+    pub fn is_solved_by(&self, answers: &Answers) -> bool {
+        self.fields.iter().all(|field| field.judge(answers) == Ok(true))
+    }
+}

@@ -1,0 +1,9 @@
+//! Tests of generated exercises.
+
+mod answers;
+mod guessing;
+mod invariants;
+mod layout;
+mod pinned;
+mod samples;
+mod solvers;

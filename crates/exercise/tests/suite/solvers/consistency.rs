@@ -1,0 +1,89 @@
+//! Solvers for consistency models.
+
+use super::{has_order, int, items, text, yes_no};
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+
+struct Operation<'c> {
+    client: &'c str,
+    key: &'c str,
+    is_write: bool,
+    value: i64,
+    start: i64,
+    end: i64,
+}
+
+/// Whether a total order explains all reads, and keeps the pairs for which `precedes` holds.
+fn is_explained(case: &Value, precedes: fn(&Operation, &Operation) -> bool) -> bool {
+    let all: Vec<Operation> = items(&case["operations"])
+        .iter()
+        .map(|one| Operation {
+            client: text(&one["client"]),
+            key: text(&one["key"]),
+            is_write: one["kind"] == "write",
+            value: int(&one["value"]),
+            start: int(&one["start"]),
+            end: int(&one["end"]),
+        })
+        .collect();
+    has_order(all.len(), &mut Vec::new(), &|done, next| {
+        let one = &all[next];
+        let latest =
+            done.iter().map(|index| &all[*index]).rfind(|write| write.is_write && write.key == one.key);
+        (one.is_write || one.value == latest.map_or(0, |write| write.value))
+            && (0..all.len()).all(|other| done.contains(&other) || !precedes(&all[other], one))
+    })
+}
+
+/// The wrong rule orders operations by their starts.
+pub fn linearizability(case: &Value, errs: bool) -> Value {
+    let is_valid = is_explained(
+        case,
+        if errs { |one, other| one.start < other.start } else { |one, other| one.end < other.start },
+    );
+    json!({"linearizable": yes_no(is_valid)})
+}
+
+/// The wrong rule keeps real time.
+pub fn sequential_consistency(case: &Value, errs: bool) -> Value {
+    let is_valid = is_explained(
+        case,
+        if errs {
+            |one, other| one.end < other.start
+        } else {
+            |one, other| one.client == other.client && one.end < other.start
+        },
+    );
+    json!({"consistent": yes_no(is_valid)})
+}
+
+/// Compares sets of writes, as Terry et al. do. The wrong rule blames "read your writes" for any stale read.
+pub fn session_guarantees(case: &Value, errs: bool) -> Value {
+    let steps = items(&case["steps"]);
+    let writes = |step: &Value| -> BTreeSet<(String, i64)> {
+        step["values"]
+            .as_object()
+            .unwrap()
+            .iter()
+            .flat_map(|(key, value)| (1..=int(value)).map(|version| (key.clone(), version)))
+            .collect()
+    };
+    let sets: Vec<_> = steps.iter().map(writes).collect();
+    let mut broken = BTreeSet::new();
+    for read in (0..steps.len()).filter(|read| steps[*read]["kind"] == "read") {
+        for earlier in (0..read).filter(|earlier| !sets[*earlier].is_subset(&sets[read])) {
+            let (client, is_write) = (&steps[earlier]["client"], steps[earlier]["kind"] == "write");
+            if steps[read]["client"] == *client || errs && is_write {
+                broken.insert(if is_write { "read-your-writes" } else { "monotonic-reads" });
+            }
+            if (earlier + 1..read).any(|later| {
+                steps[later]["kind"] == "write"
+                    && steps[later]["client"] == *client
+                    && sets[later].is_subset(&sets[read])
+            }) {
+                broken.insert(if is_write { "monotonic-writes" } else { "writes-follow-reads" });
+            }
+        }
+    }
+    json!({"broken": broken})
+}

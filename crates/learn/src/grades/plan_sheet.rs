@@ -1,0 +1,173 @@
+//! Grades the submission of a whole plan. Its lessons and exercises become the parts of one sheet.
+
+use super::sheet::{Sheet, Traits};
+use super::shelf::Shelf;
+use crate::grading::{Given, Part, PartKind, Refusal};
+use crate::hand_in::{HandIn, STUDENT_CHARS_MAX, printable, seed_of};
+use crate::plan::submission::Submission;
+use crate::plan::{Assigned, Plan, Work};
+use crate::score::Score;
+use faultline_exercise::{Answers, Field};
+
+/// The longest answer to an exercise that a sheet quotes.
+const QUOTED_CHARS_MAX: usize = 300;
+/// The most other names of a student that get a note.
+const NAMES_MAX: usize = 5;
+
+/// A plan that the teacher gave decides what is asked. Otherwise the plan inside the file does.
+pub(super) fn grade(file: &str, submission: &Submission, shelf: &Shelf) -> Sheet {
+    let given = shelf.plan(&submission.plan);
+    let plan = given.map_or(&submission.plan, |(_, plan)| plan);
+    let seed_of_name = seed_of(&submission.student);
+    let mut traits = Traits {
+        checksum: submission.checksum(),
+        seed: if plan.is_homework { submission.seed } else { seed_of_name },
+        seed_of_name,
+        moves: Vec::new(),
+        written: Vec::new(),
+        plan_asks: given.is_none().then(|| plan.asks()),
+    };
+    let mut sheet = Sheet {
+        file: printable(file),
+        student: printable(&submission.student),
+        student_id: printable(&submission.student_id),
+        lesson: plan.name.clone(),
+        graded_by: given
+            .map_or_else(|| format!("the plan {} inside the file", plan.name), |(file, _)| file.to_string()),
+        is_proven: true,
+        ..Sheet::default()
+    };
+    if traits.seed != seed_of_name {
+        sheet.problem = Some(Refusal::Seed.to_string());
+    }
+    for name in plan.lessons() {
+        if sheet.is_graded() {
+            add_lesson(&mut sheet, &mut traits, name, lesson_sheet(name, submission, shelf));
+        }
+    }
+    if sheet.is_graded() {
+        let assigned = plan.exercises(submission.seed);
+        sheet.parts.extend(assigned.iter().map(|one| exercise_part(one, submission.exercises.get(&one.id))));
+        sheet.sections = sections(plan, &assigned, &sheet.parts);
+        sheet.notes.extend(notes(submission, plan));
+    } else {
+        sheet.parts.clear();
+    }
+    Sheet { traits: Some(traits), ..sheet }
+}
+
+/// What the teacher should know beside the points.
+fn notes(submission: &Submission, plan: &Plan) -> impl Iterator<Item = String> {
+    let graded = plan.graded_names();
+    let uncounted = submission.exercises.keys().filter(|id| !graded.contains(*id)).count();
+    let version = match uncounted {
+        _ if submission.plan.asks() == plan.asks() => None,
+        0 => Some(
+            "made with another version of the plan; what that version lacks counts as not answered"
+                .to_string(),
+        ),
+        _ => Some(format!(
+            "made with another version of the plan, and {uncounted} of its answered exercises are not in yours; add that version's file to count them"
+        )),
+    };
+    let names = submission.other_names.iter().take(NAMES_MAX).map(|name| {
+        format!(
+            "exercises were also answered under the name {:.STUDENT_CHARS_MAX$}, with other numbers",
+            printable(name)
+        )
+    });
+    version.into_iter().chain(names)
+}
+
+/// The score in each section that has points. A plan with only one such section needs none.
+fn sections(plan: &Plan, assigned: &[Assigned], parts: &[Part]) -> Vec<(String, Score)> {
+    let item_of = |part: &Part| match part.id.split_once('/') {
+        Some((lesson, _)) => {
+            plan.items().position(|item| matches!(&item.work, Work::Lesson(name) if name == lesson))
+        }
+        None => assigned.iter().find(|one| one.id == part.id).map(|one| one.item),
+    };
+    let judged: Vec<_> = parts
+        .iter()
+        .filter_map(|part| Some((item_of(part)?, Score::of_part(part.weight, part.is_right?))))
+        .collect();
+    let (mut first, mut sections) = (0, Vec::new());
+    for (number, section) in (1..).zip(&plan.sections) {
+        let items = first..first + section.items.len();
+        first = items.end;
+        let score: Score =
+            judged.iter().filter(|(item, _)| items.contains(item)).map(|(_, score)| *score).sum();
+        let heading = printable(&section.heading);
+        let is_unique = !heading.is_empty()
+            && plan.sections.iter().filter(|other| other.heading == section.heading).count() == 1;
+        if score.of > 0 {
+            sections.push((
+                if is_unique { heading } else { format!("{number}. {heading}").trim().to_string() },
+                score,
+            ));
+        }
+    }
+    if sections.len() > 1 { sections } else { Vec::new() }
+}
+
+/// A lesson that the file lacks counts with no answers.
+fn lesson_sheet(name: &str, submission: &Submission, shelf: &Shelf) -> Sheet {
+    let refused = |problem: String| Sheet { problem: Some(problem), ..Sheet::default() };
+    let hand_in = match (submission.lesson(name), shelf.latest(name)) {
+        (Some(Ok(hand_in)), _) => hand_in,
+        (Some(Err(error)), _) => return refused(error.to_string()),
+        (None, Some(lesson)) => HandIn::new(name, lesson, &submission.student),
+        (None, None) => {
+            return Sheet { lacks_lesson: true, ..refused(Refusal::NoLesson(name.to_string()).to_string()) };
+        }
+    };
+    if seed_of(&hand_in.student) != seed_of(&submission.student) {
+        return refused(format!("forged: this is the work of {}", hand_in.student));
+    }
+    // Otherwise a short lesson could stand in for a long one.
+    let has_other_tasks = !shelf.asks_as(name, &hand_in);
+    match Sheet::of_hand_in("", &hand_in, shelf) {
+        sheet if sheet.is_graded() && has_other_tasks => {
+            Sheet { lacks_lesson: true, ..refused(Refusal::OtherLesson(hand_in.lesson_hash).to_string()) }
+        }
+        sheet => sheet,
+    }
+}
+
+fn add_lesson(sheet: &mut Sheet, traits: &mut Traits, name: &str, lesson: Sheet) {
+    sheet.problem = lesson.problem.map(|problem| printable(&format!("lesson {name}: {problem}")));
+    sheet.lacks_lesson = lesson.lacks_lesson;
+    sheet.is_proven &= lesson.is_proven;
+    sheet.notes.extend(lesson.notes.iter().map(|note| format!("{name}: {note}")));
+    sheet
+        .parts
+        .extend(lesson.parts.into_iter().map(|part| Part { id: format!("{name}/{}", part.id), ..part }));
+    if let Some(of_lesson) = lesson.traits {
+        traits.moves.extend(of_lesson.moves);
+        traits.written.extend(of_lesson.written);
+    }
+}
+
+/// An exercise is worth one point, and earns it if all its fields are right.
+fn exercise_part(assigned: &Assigned, answers: Option<&Answers>) -> Part {
+    let exercise = assigned.draw.exercise();
+    let quoted = |answer: &dyn Fn(&Field) -> String| {
+        let field = |field: &Field| match (field.label.as_str(), field.describe(&answer(field))) {
+            ("", answer) => answer,
+            (label, answer) => format!("{}: {answer}", label.trim_end_matches(':')),
+        };
+        let all = exercise.fields.iter().map(field).collect::<Vec<String>>().join("; ");
+        Given::Text(printable(&all).chars().take(QUOTED_CHARS_MAX).collect())
+    };
+    Part {
+        id: assigned.id.clone(),
+        kind: PartKind::Exercise,
+        asked: exercise.question.clone(),
+        weight: 1.0,
+        is_right: Some(answers.is_some_and(|answers| exercise.is_solved_by(answers))),
+        answer: answers.map(|answers| quoted(&|field| answers.get(&field.id).cloned().unwrap_or_default())),
+        expected: Some(quoted(&Field::solution)),
+        unit: String::new(),
+        link: Some(format!("#/exercise/{}", assigned.draw.path())),
+    }
+}

@@ -1,0 +1,113 @@
+//! A student's work on a whole plan, as one file: a hand-in for each lesson, and the answers to the exercises.
+//!
+//! The file states no verdict. Grading replays the lessons' runs, and draws the exercises again from the student's seed.
+
+use super::Plan;
+use crate::hand_in::{HAND_IN_BYTES_MAX, HandIn, HandInError, STUDENT_CHARS_MAX, file_name};
+use faultline_engine::random::bytes_hash;
+use faultline_exercise::Answers;
+use faultline_report::run_report::hash_digits;
+use faultline_scenario::document::{parse_tree, read};
+use faultline_scenario::parse::reworded;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+
+/// The version of the format that this program writes and reads.
+pub const SUBMISSION_VERSION: u32 = 1;
+/// The field of the file that holds the submission.
+const FIELD: &str = "plan_hand_in";
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Submission {
+    pub version: u32,
+    pub student: String,
+    #[serde(default)]
+    pub student_id: String,
+    /// The seed of the exercises. In homework it has to be [`seed_of`](crate::hand_in::seed_of) the student.
+    pub seed: u64,
+    /// In homework: the other names under which this browser has answered exercises of the plan.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub other_names: Vec<String>,
+    /// The plan as the student had it.
+    pub plan: Plan,
+    /// By [`Assigned::id`](super::Assigned::id).
+    pub exercises: BTreeMap<String, Answers>,
+    /// By the lesson's name: the content of a hand-in's file, with its own checksum.
+    lessons: BTreeMap<String, Value>,
+}
+
+/// Whether a text was meant as a plan's submission, however damaged it is.
+pub fn is_submission(text: &str) -> bool {
+    text.contains(&format!("\"{FIELD}\""))
+}
+
+impl Submission {
+    /// A submission without any work.
+    pub fn new(plan: &Plan, student: &str, student_id: &str, seed: u64) -> Submission {
+        Submission {
+            version: SUBMISSION_VERSION,
+            student: student.trim().to_string(),
+            student_id: student_id.trim().to_string(),
+            seed,
+            other_names: Vec::new(),
+            plan: plan.clone(),
+            exercises: BTreeMap::new(),
+            lessons: BTreeMap::new(),
+        }
+    }
+
+    pub fn add_lesson(&mut self, hand_in: &HandIn) -> Result<(), HandInError> {
+        let sealed =
+            parse_tree(&hand_in.to_text()?).map_err(|error| HandInError::Unreadable(error.to_string()))?;
+        self.lessons.insert(hand_in.lesson.clone(), sealed);
+        Ok(())
+    }
+
+    /// The hand-in for a lesson, if it has one.
+    pub fn lesson(&self, name: &str) -> Option<Result<HandIn, HandInError>> {
+        Some(HandIn::parse(&self.lessons.get(name)?.to_string()))
+    }
+
+    pub fn file_name(&self) -> String {
+        file_name(&self.plan.name, &self.student, &self.student_id)
+    }
+
+    /// The text of the file.
+    pub fn to_text(&self) -> Result<String, HandInError> {
+        self.check()?;
+        let text = json!({ FIELD: self, "checksum": self.checksum() }).to_string();
+        if text.len() > HAND_IN_BYTES_MAX { Err(HandInError::TooLarge(text.len())) } else { Ok(text) }
+    }
+
+    pub fn parse(text: &str) -> Result<Submission, HandInError> {
+        if text.len() > HAND_IN_BYTES_MAX {
+            return Err(HandInError::TooLarge(text.len()));
+        }
+        let unreadable = |problem: &dyn ToString| HandInError::Unreadable(problem.to_string());
+        let tree = parse_tree(text.trim_start_matches('\u{feff}')).map_err(|error| unreadable(&error))?;
+        let inner = &tree[FIELD];
+        if inner["version"] != SUBMISSION_VERSION {
+            return Err(HandInError::Version(inner["version"].to_string()));
+        }
+        let submission: Submission =
+            read(inner).map_err(|error| unreadable(&reworded(&error, None, inner)))?;
+        submission.check()?;
+        if tree["checksum"] == submission.checksum() { Ok(submission) } else { Err(HandInError::Changed) }
+    }
+
+    fn check(&self) -> Result<(), HandInError> {
+        self.plan.check().map_err(|error| HandInError::Unreadable(format!("its plan: {error}")))?;
+        match (self.student.trim().chars().count(), self.student_id.chars().count()) {
+            (1..=STUDENT_CHARS_MAX, ..=STUDENT_CHARS_MAX) => Ok(()),
+            (1..=STUDENT_CHARS_MAX, _) => Err(HandInError::StudentId),
+            _ => Err(HandInError::Student),
+        }
+    }
+
+    /// It shows that a file was edited or damaged. Anybody can compute it, so it proves nothing else.
+    pub(crate) fn checksum(&self) -> String {
+        hash_digits(bytes_hash(json!(self).to_string().as_bytes()))
+    }
+}

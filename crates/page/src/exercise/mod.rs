@@ -1,0 +1,49 @@
+//! Generated exercises on the page. The kinds are in [`faultline_exercise`]; nothing here knows any of them.
+//!
+//! A [`card`] shows one exercise with its [`diagram`] and its [`fields`]. [`endless`] draws one card after the other, [`pages`]
+//! has the pages below `#/exercise`, and [`sheet`] prints. This file keeps the student's results.
+
+mod card;
+mod diagram;
+mod endless;
+mod fields;
+mod pages;
+mod sheet;
+
+pub use card::{Card, Mode, WorkedExample};
+pub use endless::{LessonExercises, level_name};
+pub use pages::{KindPage, KindsPage, RepeatPage};
+pub use sheet::ExerciseSheet;
+
+use crate::storage;
+use faultline_learn::practice::{Draw, PracticeLog};
+use faultline_texts::text;
+use yew::prelude::*;
+
+/// The browser's entry with the [`PracticeLog`].
+pub const LOG: &str = "faultline-exercises";
+
+fn log() -> PracticeLog {
+    storage::read(LOG).unwrap_or_default()
+}
+
+fn now_s() -> u64 {
+    (js_sys::Date::now() / 1e3) as u64
+}
+
+/// Keeps the result of an exercise.
+pub fn note(draw: Draw, is_right: bool) {
+    let mut log = log();
+    log.note(draw, is_right, now_s());
+    storage::write(LOG, &log);
+}
+
+pub fn is_begun() -> bool {
+    storage::read_text(LOG).is_some()
+}
+
+/// A link to the missed kinds whose time has come, if there are any.
+pub fn repeats_due() -> Html {
+    let count = log().repeats().iter().filter(|(_, repeat)| repeat.due_s <= now_s()).count();
+    html! { if count > 0 { <a class="button repeat" href="#/exercise/repeat">{ text!("exercises.repeat-due", count) }</a> } }
+}

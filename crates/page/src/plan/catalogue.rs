@@ -1,0 +1,69 @@
+//! The site's lists of everything that a plan can name.
+
+use crate::learn::{Entry, read_index};
+use faultline_exercise::Kind;
+use faultline_learn::plan::{Item, Work};
+use faultline_texts::text;
+
+#[derive(PartialEq)]
+pub struct Catalogue {
+    pub lessons: Vec<Entry>,
+    pub walkthroughs: Vec<Entry>,
+    pub challenges: Vec<Entry>,
+    pub interviews: Vec<Entry>,
+}
+
+impl Catalogue {
+    /// A list that the site lacks is empty.
+    pub async fn load() -> Catalogue {
+        let list = async |folder: &str| read_index(&format!("static/{folder}")).await.unwrap_or_default();
+        Catalogue {
+            lessons: list("lessons").await,
+            walkthroughs: list("walkthroughs").await,
+            challenges: list("challenges").await,
+            interviews: list("interviews").await,
+        }
+    }
+
+    fn entry(&self, work: &Work) -> Option<&Entry> {
+        let (list, name) = match work {
+            Work::Lesson(name) => (&self.lessons, name),
+            Work::Walkthrough(name) => (&self.walkthroughs, name),
+            Work::Challenge(name) => (&self.challenges, name),
+            Work::Interview(name) => (&self.interviews, name),
+            Work::Exercises { .. } | Work::MockExam(_) => return None,
+        };
+        list.iter().find(|entry| entry.name() == name)
+    }
+
+    /// Whether an item names a file that the site does not list.
+    pub fn lacks(&self, work: &Work) -> bool {
+        work.file().is_some() && self.entry(work).is_none()
+    }
+
+    pub fn title(&self, work: &Work) -> String {
+        match work {
+            Work::Exercises { kind, .. } => Kind::find(kind).map_or("", |kind| (kind.title)()),
+            Work::MockExam(_) => text!("plan.exam"),
+            _ => {
+                self.entry(work).map(Entry::heading).or(work.file().map(|(_, name)| name)).unwrap_or_default()
+            }
+        }
+        .to_string()
+    }
+
+    pub fn minutes(&self, item: &Item) -> u32 {
+        item.minutes(self.entry(&item.work).map(|entry| entry.minutes).filter(|minutes| *minutes > 0))
+    }
+}
+
+/// What an item is, in a word or two.
+pub fn kind_of(work: &Work) -> String {
+    match work {
+        Work::Lesson(_) => text!("plan.lesson").to_string(),
+        Work::Exercises { count, .. } | Work::MockExam(count) => text!("plan.exercises", count),
+        Work::Walkthrough(_) => text!("plan.walkthrough").to_string(),
+        Work::Challenge(_) => text!("plan.challenge").to_string(),
+        Work::Interview(_) => text!("plan.interview").to_string(),
+    }
+}

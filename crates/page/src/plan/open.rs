@@ -1,0 +1,113 @@
+//! A plan that is open, and the ways through it.
+
+use super::FOLLOWING;
+use super::catalogue::{Catalogue, kind_of};
+use super::progress::PlanProgress;
+use crate::learn::{duration, read_lesson};
+use crate::{gallery, site, storage};
+use faultline_learn::lesson::Lesson;
+use faultline_learn::plan::{Item, Plan, Work};
+use faultline_texts::text;
+use std::rc::Rc;
+use yew::prelude::*;
+
+#[derive(PartialEq)]
+pub struct OpenPlan {
+    /// Its name on the site, or its link.
+    pub id: String,
+    pub plan: Plan,
+    pub catalogue: Rc<Catalogue>,
+}
+
+impl OpenPlan {
+    /// The error is for users.
+    pub async fn load(id: String) -> Result<Rc<OpenPlan>, String> {
+        let plan = if gallery::is_name(&id) {
+            let text = site::read(&format!("static/plans/{id}.json")).await;
+            Plan::parse(&text.map_err(|why| text!("plan.not-found", name = id, why))?)
+        } else {
+            Plan::from_link(&id)
+        };
+        let plan = plan.map_err(|why| text!("plan.unreadable", why))?;
+        // A teacher's new link to the same plan replaces the old one.
+        let followed = storage::read_text(FOLLOWING).and_then(|followed| Plan::from_link(&followed).ok());
+        if followed.is_some_and(|followed| followed.name == plan.name) && !gallery::is_name(&id) {
+            storage::write_text(FOLLOWING, &id);
+        }
+        Ok(Rc::new(OpenPlan { id, plan, catalogue: Rc::new(Catalogue::load().await) }))
+    }
+
+    /// Its lessons with their names. The error is for users.
+    pub async fn lessons(&self) -> Result<Vec<(String, Lesson)>, String> {
+        let mut lessons = Vec::new();
+        for name in self.plan.lessons() {
+            let lesson = Lesson::parse(&read_lesson(name).await?);
+            lessons
+                .push((name.to_string(), lesson.map_err(|mistakes| format!("{name}.md: {}", mistakes[0]))?));
+        }
+        Ok(lessons)
+    }
+
+    pub fn address(&self) -> String {
+        format!("#/plan/{}", self.id)
+    }
+
+    pub fn address_of(&self, index: usize, item: &Item) -> String {
+        match &item.work {
+            Work::Lesson(name) => format!("#/learn/{name}"),
+            Work::Walkthrough(name) => format!("#/walkthrough/{name}"),
+            Work::Challenge(name) => format!("#/challenge/{name}"),
+            Work::Interview(name) => format!("#/interview/{name}"),
+            Work::Exercises { .. } | Work::MockExam(_) => format!("{}/{}", self.address(), index + 1),
+        }
+    }
+
+    /// Makes it the plan that *Go on* follows.
+    pub fn follow(&self) -> Callback<MouseEvent> {
+        let id = self.id.clone();
+        Callback::from(move |_| _ = storage::write_text(FOLLOWING, &id))
+    }
+
+    pub fn is_followed(&self) -> bool {
+        storage::read_text(FOLLOWING).as_ref() == Some(&self.id)
+    }
+
+    /// The items that are not done, with their indexes.
+    fn left(&self) -> Vec<(usize, &Item)> {
+        let states = PlanProgress::of(&self.plan).states(&self.plan);
+        self.plan.items().enumerate().filter(|(index, _)| !states[*index].is_done()).collect()
+    }
+
+    /// How far the student is, and the button that leads on.
+    pub fn standing(&self) -> Html {
+        let (left, all) = (self.left(), self.plan.items().count());
+        let minutes = left.iter().map(|(_, item)| self.catalogue.minutes(item)).sum();
+        let done = all - left.len();
+        html! {
+            <>
+                <p class="so-many"><b>{ done }</b>{ text!("plan.done-of", all) }</p>
+                <progress max={all.to_string()} value={done.to_string()} aria-label={text!("learn.progress")}></progress>
+                if let Some((index, item)) = left.first() {
+                    <p>{ text!("learn.left", time = duration(minutes)) }</p>
+                    <a class="button primary" href={self.address_of(*index, item)} onclick={self.follow()}>
+                        { if done > 0 || self.is_followed() || PlanProgress::of(&self.plan).responses.values().any(|one| one.is_right.is_some()) { text!("learn.go_on", lesson = self.catalogue.title(&item.work)) } else { text!("plan.start").to_string() } }
+                    </a>
+                } else { <p>{ text!("plan.all-done") }</p> }
+            </>
+        }
+    }
+
+    /// The link below an item: to the next one that is not done, or else to the overview.
+    pub fn way_on(&self, after: usize) -> Html {
+        match self.left().into_iter().find(|(index, _)| *index > after) {
+            Some((index, item)) => html! {
+                <a class="after" href={self.address_of(index, item)} onclick={self.follow()}>
+                    <small>{ text!("plan.next") }</small><b>{ self.catalogue.title(&item.work) }</b><span>{ kind_of(&item.work) }</span>
+                </a>
+            },
+            None => html! {
+                <a class="after" href={self.address()}><small>{ text!("plan.back") }</small><b>{ self.plan.title.clone() }</b></a>
+            },
+        }
+    }
+}

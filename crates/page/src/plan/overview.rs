@@ -1,0 +1,124 @@
+//! The list of the site's plans, and the page of one plan.
+
+use super::catalogue::kind_of;
+use super::progress::{ItemState, PlanProgress};
+use super::submit::Submit;
+use super::{FOLLOWING, OpenPlan, followed, to_plans};
+use crate::learn::{Entry, duration, read_index};
+use crate::study::{Head, use_loaded, waiting};
+use crate::{exercise, storage};
+use faultline_learn::plan::{Item, Section};
+use faultline_texts::text;
+use std::rc::Rc;
+use yew::prelude::*;
+
+#[component]
+pub fn PlansPage() -> Html {
+    let loaded = use_loaded(|| async {
+        Rc::new((read_index("static/plans").await.unwrap_or_default(), followed().await))
+    });
+    let Some((plans, followed)) = loaded.as_deref() else { return waiting() };
+    let card = |href: String, title: &str, about: &str| {
+        html! { <li class="card"><h2><a {href}>{ title.to_string() }</a></h2><p>{ about.to_string() }</p></li> }
+    };
+    let listed = |entry: &Entry| card(format!("#/plan/{}", entry.name()), &entry.title, &entry.about);
+    let own = followed.as_ref().filter(|open| plans.iter().all(|entry| entry.name() != open.id));
+    html! {
+        <main class="gallery learn">
+            <Head title={text!("plan.came-for")} back={(AttrValue::from(text!("learn.all")), AttrValue::from("#/learn"))}>
+                <p>{ text!("plan.about") }</p>
+            </Head>
+            <ul class="cards">
+                { for own.map(|open| card(open.address(), &open.plan.title, &open.plan.about)) }
+                { for plans.iter().map(listed) }
+                { card("#/plan/new".to_string(), text!("plan.make"), text!("plan.make-about")) }
+            </ul>
+        </main>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub open: Rc<OpenPlan>,
+}
+
+#[component]
+pub fn Overview(Props { open }: &Props) -> Html {
+    let redraw = use_force_update();
+    let (plan, progress) = (&open.plan, PlanProgress::of(&open.plan));
+    let tick = {
+        let (open, redraw) = (open.clone(), redraw.clone());
+        Callback::from(move |key: String| {
+            let mut progress = PlanProgress::of(&open.plan);
+            if !progress.ticked.remove(&key) {
+                progress.ticked.insert(key);
+            }
+            progress.keep(&open.plan);
+            redraw.force_update();
+        })
+    };
+    let leave = move |_| {
+        storage::remove(FOLLOWING);
+        redraw.force_update();
+    };
+    let mut states = progress.states(plan).into_iter().enumerate();
+    let section = |section: &Section| {
+        let minutes = section.items.iter().map(|item| open.catalogue.minutes(item)).sum();
+        let rows: Html = section
+            .items
+            .iter()
+            .zip(&mut states)
+            .map(|(item, (index, state))| row(open, index, item, state, &tick))
+            .collect();
+        html! {
+            <section class="chapter">
+                if !section.heading.is_empty() { <h2><bdi>{ section.heading.clone() }</bdi><small>{ duration(minutes) }</small></h2> }
+                <ol class="stops">{ rows }</ol>
+            </section>
+        }
+    };
+    let has_exercises = !plan.exercises(0).is_empty();
+    html! {
+        <main class="gallery learn plan">
+            <Head title={plan.title.clone()} back={to_plans()}>
+                if !plan.about.is_empty() { <p class="plan-about">{ plan.about.clone() }</p> }
+                if plan.is_homework { <p>{ text!("plan.homework-about") }</p> }
+            </Head>
+            <div class="way">
+                <aside class="walked" aria-label={text!("learn.progress")}>
+                    { open.standing() }
+                    { exercise::repeats_due() }
+                    <ul class="ways-out">
+                        if !plan.kinds().is_empty() { <li><a href={format!("{}/exam", open.address())}>{ text!("plan.take-exam") }</a></li> }
+                        if has_exercises { <li><a href={format!("{}/worksheet", open.address())}>{ text!("plan.print") }</a></li> }
+                        // The editor leads to the solutions.
+                        if !plan.is_homework { <li class="not-framed"><a href={format!("{}/edit", open.address())}>{ text!("plan.change") }</a></li> }
+                        if open.is_followed() { <li class="not-framed"><button class="plain" onclick={leave}>{ text!("plan.leave") }</button></li> }
+                    </ul>
+                </aside>
+                <div class="plan-sections">
+                    { for plan.sections.iter().filter(|section| !section.items.is_empty()).map(section) }
+                    if has_exercises || !plan.lessons().is_empty() { <Submit open={open.clone()} /> }
+                </div>
+            </div>
+        </main>
+    }
+}
+
+fn row(open: &OpenPlan, index: usize, item: &Item, state: ItemState, tick: &Callback<String>) -> Html {
+    let (title, key) = (open.catalogue.title(&item.work), state.key.clone());
+    let said = match state.right_of {
+        Some((right, tried)) if state.is_finished => text!("exercises.so-far", right, tried),
+        Some((right, tried)) => text!("plan.unfinished", right, tried),
+        None => duration(open.catalogue.minutes(item)),
+    };
+    html! {
+        <li class={classes!("stop", state.is_done().then_some("done"))}>
+            <input type="checkbox" aria-label={text!("plan.tick", title, kind = kind_of(&item.work))} checked={state.is_done()} disabled={state.is_finished}
+                onchange={tick.reform(move |_| key.clone())} />
+            <h3><a href={open.address_of(index, item)} onclick={open.follow()}>{ title }</a></h3>
+            <p>{ kind_of(&item.work) }if open.catalogue.lacks(&item.work) { <b class="refusal">{ " · " }{ text!("plan.not-on-site") }</b> }</p>
+            <span class="state">{ said }</span>
+        </li>
+    }
+}

@@ -1,0 +1,170 @@
+//! What the browser keeps of a student's work on a plan. Lessons, challenges and interviews keep their own progress.
+
+use super::{FOLLOWING, OpenPlan};
+use crate::learn::framed;
+use crate::learn::progress::{Achieved, Progress};
+use crate::study::random_seed;
+use crate::{challenge, storage, walkthrough};
+use faultline_learn::hand_in::seed_of;
+use faultline_learn::lesson::Lesson;
+use faultline_learn::plan::{Assigned, Plan, Work};
+use faultline_learn::practice::Response;
+use faultline_learn::score::Score;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+/// The beginning of a plan's entry. The plan's name follows.
+pub const PROGRESS: &str = "faultline-plan-";
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PlanProgress {
+    /// The seed of the exercises, unless the plan is homework.
+    pub seed: u64,
+    /// In homework: the name that the exercises follow from.
+    pub student: String,
+    /// In homework: every name that was used.
+    pub names: BTreeSet<String>,
+    /// By [`Draw::path`](faultline_learn::practice::Draw::path), so that answers under another name are kept too.
+    pub responses: BTreeMap<String, Response>,
+    /// The seed and the responses of the latest mock exam.
+    pub exam_seed: u64,
+    pub exam: BTreeMap<String, Response>,
+    pub has_finished_exam: bool,
+    /// The [`ItemState::key`]s of the items that the student has ticked off.
+    pub ticked: BTreeSet<String>,
+}
+
+/// How far one item is.
+pub struct ItemState {
+    pub key: String,
+    /// Whether all its work is done.
+    pub is_finished: bool,
+    pub is_ticked: bool,
+    /// Of exercises that were begun: how many are right, and how many were answered.
+    pub right_of: Option<(usize, usize)>,
+}
+
+impl ItemState {
+    pub fn is_done(&self) -> bool {
+        self.is_finished || self.is_ticked
+    }
+}
+
+impl PlanProgress {
+    pub fn of(plan: &Plan) -> PlanProgress {
+        let kept = storage::read(&format!("{PROGRESS}{}", plan.name));
+        kept.unwrap_or_else(|| PlanProgress {
+            seed: random_seed(),
+            exam_seed: random_seed(),
+            ..PlanProgress::default()
+        })
+    }
+
+    /// False if the browser refuses.
+    pub fn keep(&self, plan: &Plan) -> bool {
+        let is_kept = storage::write(&format!("{PROGRESS}{}", plan.name), self);
+        report_progress();
+        is_kept
+    }
+
+    pub fn seed(&self, plan: &Plan) -> u64 {
+        if plan.is_homework { seed_of(&self.student) } else { self.seed }
+    }
+
+    pub fn lacks_name(&self, plan: &Plan) -> bool {
+        plan.is_homework && self.student.is_empty()
+    }
+
+    /// The names besides the present one under which exercises were checked.
+    pub fn other_names(&self, plan: &Plan) -> Vec<String> {
+        let has_answers = |seed: u64| {
+            seed != self.seed(plan) && plan.exercises(seed).iter().any(|one| self.verdict(one).is_some())
+        };
+        self.names.iter().filter(|name| plan.is_homework && has_answers(seed_of(name))).cloned().collect()
+    }
+
+    fn verdict(&self, assigned: &Assigned) -> Option<bool> {
+        self.responses.get(&assigned.draw.path())?.is_right
+    }
+
+    /// One for each of the plan's items.
+    pub fn states(&self, plan: &Plan) -> Vec<ItemState> {
+        let assigned = plan.exercises(self.seed(plan));
+        let state = |(index, work): (usize, &Work)| {
+            let own: Vec<&Assigned> = assigned.iter().filter(|one| one.item == index).collect();
+            let verdicts: Vec<bool> = own.iter().filter_map(|one| self.verdict(one)).collect();
+            let key = match (work.file(), own.first()) {
+                (Some((folder, name)), _) => format!("{folder}/{name}"),
+                (None, Some(first)) => first.id.clone(),
+                (None, None) => "exam".to_string(),
+            };
+            let is_finished = match work {
+                Work::Lesson(name) => Progress::of(name).is_done(),
+                Work::Exercises { .. } => verdicts.len() == own.len(),
+                Work::MockExam(_) => self.has_finished_exam,
+                Work::Walkthrough(name) => walkthrough::is_read(name),
+                Work::Challenge(name) => challenge::won::is_won(name),
+                Work::Interview(name) => storage::read::<Value>(&format!("faultline-interview-{name}"))
+                    .is_some_and(|kept| kept["phase"] == "verdict"),
+            };
+            let right_of = (!verdicts.is_empty())
+                .then(|| (verdicts.iter().filter(|is_right| **is_right).count(), verdicts.len()));
+            ItemState { is_ticked: self.ticked.contains(&key), key, is_finished, right_of }
+        };
+        plan.items().map(|item| &item.work).enumerate().map(state).collect()
+    }
+
+    /// The progress and the score in all lessons and exercises.
+    fn achieved(&self, plan: &Plan, lessons: &[(String, Lesson)]) -> Achieved {
+        let lessons = lessons.iter().map(|(name, lesson)| Progress::in_lesson(name, lesson).achieved(lesson));
+        let exercises =
+            plan.exercises(self.seed(plan)).into_iter().map(|one| self.verdict(&one)).map(|verdict| {
+                Achieved {
+                    done: verdict.is_some().into(),
+                    parts: 1,
+                    score: Score::of_part(1.0, verdict == Some(true)),
+                }
+            });
+        let all: Vec<Achieved> = lessons.chain(exercises).collect();
+        Achieved {
+            done: all.iter().map(|one| one.done).sum(),
+            parts: all.iter().map(|one| one.parts).sum(),
+            score: all.iter().map(|one| one.score).sum(),
+        }
+    }
+}
+
+/// A plan with its lessons, which state the points.
+type Scored = (Rc<OpenPlan>, Vec<(String, Lesson)>);
+
+thread_local! {
+    /// The plan of a frame, once it is loaded.
+    static FRAMED: RefCell<Option<Scored>> = const { RefCell::new(None) };
+}
+
+/// Loads the plan of a frame, and from then on reports the progress in it.
+pub fn report_to_frame(id: String) {
+    storage::write_text(FOLLOWING, &id);
+    yew::platform::spawn_local(async move {
+        // The plan's own page says what cannot be read.
+        let Ok(open) = OpenPlan::load(id).await else { return };
+        FRAMED.set(open.lessons().await.ok().map(|lessons| (open, lessons)));
+        report_progress();
+    });
+}
+
+pub fn report_progress() {
+    FRAMED.with_borrow(|framed| {
+        if let Some((open, lessons)) = framed {
+            framed::report(
+                "plan",
+                &open.plan.name,
+                PlanProgress::of(&open.plan).achieved(&open.plan, lessons),
+            );
+        }
+    });
+}

@@ -1,0 +1,170 @@
+//! `faultline plan`: ordered lists of lessons, exercises, walkthroughs, challenges and interviews.
+
+use super::listing::ListOptions;
+use super::output::{print, print_json};
+use super::pack::PackageOptions;
+use super::questions::QUESTIONS;
+use super::unusable::Unusable;
+use super::{input, pack, site};
+use clap::Subcommand;
+use faultline::challenge::bundled::CHALLENGES;
+use faultline::learn::hand_in::printable;
+use faultline::learn::lesson::{LESSON_BYTES_MAX, Lesson};
+use faultline::learn::lessons::LESSONS;
+use faultline::learn::plan::{Item, PLAN_BYTES_MAX, PLANS, Plan, Work};
+use faultline::learn::scorm;
+use faultline::learn::walkthroughs::WALKTHROUGHS;
+use faultline::scenario::error::UnknownName;
+use faultline_exercise::Kind;
+use serde_json::json;
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+
+/// What stands before a plan in an address.
+const ADDRESS: &str = "#/plan/";
+
+#[derive(Subcommand)]
+pub enum PlanCommand {
+    /// Lists the plans that come with the program.
+    List(ListOptions),
+    /// Checks a plan, and prints its items with their times, and its link.
+    Show {
+        /// A name from `list`, a file, or a plan's link; `-` is standard input. Lessons of your own stand beside the file.
+        #[arg(value_name = "NAME|FILE|LINK")]
+        plan: PathBuf,
+        /// Prints the plan's file, to be saved and changed.
+        #[arg(long)]
+        json: bool,
+    },
+    /// Makes one package of a whole plan, for Moodle, Canvas and their like.
+    Pack {
+        /// A name from `list`, a file, or a plan's link; `-` is standard input. Lessons of your own stand beside the file.
+        #[arg(value_name = "NAME|FILE|LINK")]
+        plan: PathBuf,
+        #[command(flatten)]
+        package: PackageOptions,
+    },
+}
+
+pub fn carry_out(command: &PlanCommand) -> Result<ExitCode, Unusable> {
+    match command {
+        PlanCommand::List(options) => {
+            let plans = PLANS
+                .iter()
+                .map(|bundled| Plan::parse(bundled.text).expect("every bundled plan can be read"));
+            let entries =
+                plans.map(|plan| json!({"name": plan.name, "title": plan.title, "about": plan.about}));
+            return options.print(&Vec::from_iter(entries), "title", "about");
+        }
+        PlanCommand::Show { plan: path, json } => {
+            let plan = read(path)?;
+            let outline = outline(&plan, path)?;
+            if *json { print_json(&plan)? } else { print(&outline)? }
+        }
+        PlanCommand::Pack { plan: path, package } => pack(path, package)?,
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Reads a plan from a file, a link or the program.
+pub fn read(path: &Path) -> Result<Plan, Unusable> {
+    let given = path.to_string_lossy();
+    let wrong = |name: &str, error: &dyn ToString| Unusable::StudyPlan {
+        name: name.to_string(),
+        problem: error.to_string(),
+    };
+    if path.exists() || input::is_standard(path) {
+        return Plan::parse(&input::text_up_to(path, PLAN_BYTES_MAX)?).map_err(|error| wrong(&given, &error));
+    }
+    let name =
+        given.split_once(ADDRESS).map_or(&*given, |(_, rest)| rest.split('/').next().unwrap_or_default());
+    match PLANS.iter().find(|bundled| bundled.name == name) {
+        Some(bundled) => Ok(Plan::parse(bundled.text).expect("every bundled plan can be read")),
+        None if name.starts_with("1.") => Plan::from_link(name).map_err(|error| wrong("the link", &error)),
+        None => {
+            let names = PLANS.iter().map(|bundled| bundled.name.to_string()).collect();
+            Err(Unusable::NoSuchNameOrFile { unknown: Box::new(UnknownName::new("plan", name, names)) })
+        }
+    }
+}
+
+/// A lesson of the teacher's own: beside the plan's file, or in `lessons` beside its folder, as a site has them.
+fn lesson_near(plan: &Path, name: &str) -> Result<Option<(PathBuf, String, Lesson)>, Unusable> {
+    let places = ["", "../lessons/"].map(|folder| plan.with_file_name(format!("{folder}{name}.md")));
+    let Some(path) = places.into_iter().find(|place| plan.is_file() && place.is_file()) else {
+        return Ok(None);
+    };
+    let text = input::text_up_to(&path, LESSON_BYTES_MAX)?;
+    let lesson = pack::parsed(&path, &text)?;
+    Ok(Some((path, text, lesson)))
+}
+
+fn outline(plan: &Plan, path: &Path) -> Result<String, Unusable> {
+    let (mut text, mut total) = (format!("{}\n", printable(&plan.title)), 0);
+    for section in &plan.sections {
+        text += &format!("\n{}\n", printable(&section.heading));
+        for item in &section.items {
+            let (title, minutes) = describe(item, path)?;
+            text += &format!("  {minutes:3} min  {title}\n");
+            total += minutes;
+        }
+    }
+    let link = plan
+        .to_link()
+        .map_err(|error| Unusable::StudyPlan { name: plan.name.clone(), problem: error.to_string() })?;
+    Ok(text
+        + &format!(
+            "\n{} h {} min in all. Put this after the address of your site:\n{ADDRESS}{link}\n",
+            total / 60,
+            total % 60
+        ))
+}
+
+/// An item's line and its time. It is an error if the item does not exist.
+fn describe(item: &Item, plan: &Path) -> Result<(String, u32), Unusable> {
+    let unknown = |what, name: &str, names: Vec<&str>| Unusable::StudyPlan {
+        name: plan.display().to_string(),
+        problem: UnknownName::new(what, name, names.into_iter().map(String::from).collect()).to_string(),
+    };
+    let listed = |what, name: &str, names: Vec<&str>| match names.contains(&name) {
+        true => Ok((format!("{what}: {name}"), item.minutes(None))),
+        false => Err(unknown(what, name, names)),
+    };
+    let (what, name, bundled) = match &item.work {
+        Work::Lesson(name) => ("lesson", name, LESSONS),
+        Work::Walkthrough(name) => ("walkthrough", name, WALKTHROUGHS),
+        Work::Exercises { kind, level, count } => {
+            let title = Kind::find(kind).map_or("", |kind| (kind.title)());
+            return Ok((
+                format!("exercises: {title} ({count} at level {})", u8::from(*level)),
+                item.minutes(None),
+            ));
+        }
+        Work::MockExam(count) => return Ok((format!("mock exam: {count} exercises"), item.minutes(None))),
+        Work::Challenge(name) => {
+            return listed("challenge", name, CHALLENGES.iter().map(|one| one.name).collect());
+        }
+        Work::Interview(name) => {
+            return listed("interview", name, QUESTIONS.iter().map(|(name, _)| *name).collect());
+        }
+    };
+    let own = lesson_near(plan, name)?.map(|(.., lesson)| lesson);
+    let lesson = own.or_else(|| bundled.iter().find(|one| one.name == name)?.lesson().ok());
+    let lesson = lesson.ok_or_else(|| unknown(what, name, bundled.iter().map(|one| one.name).collect()))?;
+    Ok((format!("{what}: {}", printable(lesson.heading())), item.minutes(Some(lesson.minutes))))
+}
+
+fn pack(path: &Path, options: &PackageOptions) -> Result<(), Unusable> {
+    let plan = read(path)?;
+    let out = options.out(&plan.name)?;
+    let mut site = site::files(options.site.as_deref())?;
+    for name in plan.lessons() {
+        if let Some((path, text, lesson)) = lesson_near(path, name)? {
+            site.append(&mut pack::files_near(&path, &lesson)?);
+            site.insert(scorm::lesson_path(name), text.into_bytes());
+        }
+    }
+    let zip = scorm::pack_plan(&plan, site, options.pass_mark)
+        .map_err(|error| Unusable::StudyPlan { name: plan.name.clone(), problem: error.to_string() })?;
+    options.save(&out, &zip, json!({"plan": plan.name, "title": plan.title}))
+}

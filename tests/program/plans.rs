@@ -1,0 +1,248 @@
+//! Plans: their files and links, their exercises, and how a submission is graded.
+
+use crate::command_line::{Scratch, error, faultline, json_of, out, refused};
+use crate::sample_class::{LESSON, hand_in, with_task};
+use faultline::learn::grades::book::Book;
+use faultline::learn::grades::sheet::Sheet;
+use faultline::learn::grades::shelf::{Shelf, Source};
+use faultline::learn::hand_in::seed_of;
+use faultline::learn::lessons::LESSONS;
+use faultline::learn::plan::draft::{Draft, Edit};
+use faultline::learn::plan::submission::Submission;
+use faultline::learn::plan::{PLANS, Plan, Work};
+use faultline::learn::practice::Draw;
+use faultline_exercise::{Answers, KINDS, Level};
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+
+/// Homework with the lesson `weights`, which is worth 4.5 points, and three exercises.
+const PLAN: &str = include_str!("../released/4/plan.json");
+
+fn plan() -> Plan {
+    Plan::parse(PLAN).expect("the released plan can be read")
+}
+
+fn bundled(name: &str) -> Plan {
+    Plan::parse(PLANS.iter().find(|plan| plan.name == name).expect("it is bundled").text)
+        .expect("it can be read")
+}
+
+fn solution(draw: Draw) -> Answers {
+    draw.exercise().fields.iter().map(|field| (field.id.clone(), field.solution())).collect()
+}
+
+/// The lesson's 3.5 points, and the first two exercises.
+fn submission(plan: &Plan, student: &str) -> Submission {
+    let mut submission = Submission::new(plan, student, "", seed_of(student));
+    submission.add_lesson(&with_task(hand_in(LESSON, student, ""))).expect("it fits");
+    for assigned in plan.exercises(submission.seed).into_iter().take(2) {
+        submission.exercises.insert(assigned.id, solution(assigned.draw));
+    }
+    submission
+}
+
+fn graded(submission: &Submission, given: &[Plan]) -> Sheet {
+    let source = |file: &str, name: &str, text: String| Source {
+        file: file.to_string(),
+        name: name.to_string(),
+        text,
+        is_given: true,
+        ..Source::default()
+    };
+    let plans = given.iter().map(|plan| source("plan.json", "", plan.to_text()));
+    let shelf =
+        Shelf::new([source("weights.md", "weights", LESSON.to_string())].into_iter().chain(plans).collect());
+    Sheet::of(&submission.file_name(), &submission.to_text().expect("it can be written"), &shelf)
+}
+
+fn points(sheet: &Sheet) -> (f64, f64) {
+    (sheet.scores().total.points, sheet.scores().total.points_max)
+}
+
+#[test]
+fn every_bundled_plan_names_what_exists_and_the_course_has_every_lesson_and_kind() {
+    let index: Value =
+        serde_json::from_str(include_str!("../../static/plans/index.json")).expect("it is JSON");
+    assert_eq!(PLANS.len(), 4);
+    for (one, entry) in PLANS.iter().zip(index.as_array().expect("a list")) {
+        let plan = bundled(one.name);
+        assert_eq!(
+            *entry,
+            json!({"file": format!("{}.json", plan.name), "title": plan.title, "about": plan.about})
+        );
+        let shown = faultline(&["plan", "show", one.name]);
+        assert!(shown.status.success(), "{}", error(&shown));
+    }
+    let course = bundled("course-of-twelve-weeks");
+    let order = course.lessons();
+    assert_eq!(BTreeSet::from_iter(order.clone()), LESSONS.iter().map(|lesson| lesson.name).collect());
+    assert_eq!(
+        BTreeSet::from_iter(course.exercises(0).iter().map(|one| one.draw.kind.name)).len(),
+        KINDS.len()
+    );
+    for bundled in LESSONS {
+        let place = |name: &str| order.iter().position(|other| *other == name);
+        for earlier in bundled.lesson().expect("it can be read").builds_on {
+            assert!(place(&earlier) < place(bundled.name), "{} comes before {earlier}", bundled.name);
+        }
+    }
+}
+
+#[test]
+fn a_plan_is_the_same_as_a_file_and_as_a_link() {
+    let link = plan().to_link().expect("it fits");
+    assert_eq!(Plan::from_link(&link), Ok(plan()));
+    assert_eq!(Plan::from_link(include_str!("../released/4/plan-link.txt")), Ok(plan()));
+    assert_eq!(Plan::parse(&format!("\u{feff}{}", plan().to_text().replace('\n', "\r\n"))), Ok(plan()));
+    let course = bundled("course-of-twelve-weeks");
+    let address = format!("https://example.org/faultline/#/plan/{}/edit", course.to_link().expect("it fits"));
+    assert_eq!(json_of(&["plan", "show", &address, "--json"]), json!(course));
+}
+
+#[test]
+fn a_wrong_plan_is_refused_with_its_place_and_what_would_be_right() {
+    let scratch = Scratch::new("wrong-plan");
+    for (item, said) in [
+        (json!({"exercise": "raft-elction"}), &["sections[0].items[0]", "raft-election"][..]),
+        (json!({"exercise": "deadlock", "level": 4}), &["levels are 1, 2 and 3"]),
+        (json!({"exercise": "deadlock", "count": 0}), &["from 1 to 10"]),
+        (json!({"lesson": "quorums", "challenge": "two-of-three"}), &["exactly one of"]),
+        (json!({"lesson": "../secret"}), &["is no name"]),
+        (json!({"lesson": "quorum"}), &["quorums"]),
+        (json!({"leson": "quorums"}), &["lesson"]),
+    ] {
+        let plan = json!({"faultline_plan": 1, "name": "a", "title": "A", "sections": [{"items": [item]}]});
+        refused(&["plan", "show", &scratch.file("plan.json", plan.to_string())], said);
+    }
+    refused(&["plan", "show", &scratch.file("plan.json", r#"{"faultline_plan": 2}"#)], &["version 2"]);
+}
+
+#[test]
+fn students_have_their_own_numbers_and_keep_them_when_the_plan_grows() {
+    let cases = |plan: &Plan, student: &str| {
+        Vec::from_iter(plan.exercises(seed_of(student)).into_iter().map(|one| (one.id, one.draw)))
+    };
+    let before = cases(&plan(), "Ada");
+    assert!(before.iter().zip(cases(&plan(), "Bob")).all(|(own, other)| own.1 != other.1));
+    let mut grown = plan();
+    grown.sections[0]
+        .items
+        .insert(0, Work::Exercises { kind: "deadlock".into(), level: Level::Easy, count: 2 }.into());
+    assert_eq!(cases(&grown, "ada ")[2..], before);
+}
+
+#[test]
+fn a_mock_exam_mixes_the_kinds_of_its_plan() {
+    let course = bundled("course-of-twelve-weeks");
+    let kinds = |plan: &Plan, count, seed| {
+        BTreeSet::from_iter(plan.mock_exam(count, seed).iter().map(|draw| draw.kind.name))
+    };
+    assert_eq!(kinds(&course, 12, 1).len(), 12);
+    assert_ne!(kinds(&course, 12, 1), kinds(&course, 12, 2));
+    assert_eq!(kinds(&plan(), 8, 1), BTreeSet::from(["littles-law", "raft-election"]));
+}
+
+#[test]
+fn a_submission_is_graded_by_running_and_drawing_it_again() {
+    let sheet = graded(&submission(&plan(), "Ada"), &[]);
+    assert_eq!((points(&sheet), sheet.remarks().count()), ((5.5, 7.5), 0), "{sheet:?}");
+    assert_eq!((sheet.scores().exercises.right, sheet.scores().exercises.of), (2, 3));
+
+    let nothing = Submission::new(&plan(), "Cy", "", seed_of("Cy"));
+    assert_eq!(points(&graded(&nothing, &[])), (0.0, 7.5), "what is missing counts as not right");
+}
+
+#[test]
+fn the_work_of_another_student_earns_nothing() {
+    let ada = submission(&plan(), "Ada");
+    let mut copied = Submission::new(&plan(), "Bob", "", seed_of("Bob"));
+    copied.exercises = ada.exercises.clone();
+    assert_eq!(points(&graded(&copied, &[])).0, 0.0);
+    for seed in [ada.seed, seed_of("Bob")] {
+        let mut renamed = ada.clone();
+        (renamed.student, renamed.seed) = ("Bob".to_string(), seed);
+        assert!(graded(&renamed, &[]).problem.is_some_and(|problem| problem.contains("forged")));
+    }
+    let edited = ada.to_text().expect("it can be written").replacen("\"count\":2", "\"count\":1", 1);
+    assert!(
+        Sheet::of("a.json", &edited, &Shelf::new(Vec::new()))
+            .problem
+            .is_some_and(|problem| problem.contains("changed"))
+    );
+}
+
+#[test]
+fn a_shortened_plan_is_noticed_and_the_teachers_plan_decides() {
+    let mut short = plan();
+    short.sections[1].items.pop();
+    let all = [submission(&plan(), "Ada"), submission(&plan(), "Bob"), submission(&short, "Cy")];
+    let book = |given: &[Plan]| Book::new(all.iter().map(|one| graded(one, given)).collect());
+    let noted = |book: &Book| Vec::from_iter(book.sheets.iter().map(|sheet| sheet.notes.len()));
+    assert_eq!(noted(&book(&[])), [0, 0, 1]);
+    let book = book(&[plan()]);
+    assert_eq!((noted(&book), points(&book.sheets[2])), (vec![0, 0, 1], (5.5, 7.5)));
+}
+
+#[test]
+fn a_file_is_graded_by_the_version_that_it_was_made_with_or_gets_a_note() {
+    let mut harder = plan();
+    harder.sections[1].items[0].work =
+        Work::Exercises { kind: "littles-law".into(), level: Level::Hard, count: 2 };
+    let mut ada = submission(&plan(), "Ada");
+    for both in [[plan(), harder.clone()], [harder.clone(), plan()]] {
+        assert_eq!(points(&graded(&ada, &both)), (5.5, 7.5));
+    }
+    ada.other_names = vec!["Ada.".to_string()];
+    let sheet = graded(&ada, &[harder]);
+    assert!(
+        sheet.notes[0].contains("2 of its answered exercises") && sheet.notes[1].contains("name Ada."),
+        "{sheet:?}"
+    );
+}
+
+#[test]
+fn the_released_submission_keeps_its_grade() {
+    let path = |file: &str| format!("{}/tests/{file}", env!("CARGO_MANIFEST_DIR"));
+    let (file, lesson, plan) =
+        (path("released/4/plan-submission.json"), path("browser/weights.md"), path("released/4/plan.json"));
+    let arguments = ["grade", &file, "--lesson", &lesson, "--plan", &plan, "--students-csv", "-"];
+    let table = out(&faultline(&arguments));
+    assert!(
+        table.contains("exercises_right,exercises_of") && table.trim_end().ends_with(",5.5,2,3,3.5,2"),
+        "{table}"
+    );
+    assert!(out(&faultline(&["grade", &file])).contains("lesson weights: there is no lesson"));
+}
+
+#[test]
+fn items_move_across_sections_and_a_name_stays_once_the_plan_is_shared() {
+    let lesson = |name: &str| Work::Lesson(name.to_string());
+    let mut draft = Draft::default();
+    for edit in [
+        Edit::Title("Week 1: Basics".into()),
+        Edit::Tick(lesson("a")),
+        Edit::Tick(lesson("b")),
+        Edit::AddSection,
+        Edit::Tick(lesson("c")),
+        Edit::Move { place: (0, 1), is_up: false },
+        Edit::Move { place: (1, 1), is_up: true },
+        Edit::Move { place: (0, 0), is_up: true },
+        Edit::Move { place: (7, 7), is_up: true },
+        Edit::Tick(lesson("a")),
+    ] {
+        draft.edit(edit);
+    }
+    assert_eq!((draft.plan.name.as_str(), draft.plan.lessons()), ("week-1-basics", vec!["c", "b"]));
+    assert!(draft.plan.sections[0].items.is_empty());
+
+    let mut name_after = |edit| {
+        draft.edit(edit);
+        draft.plan.name.clone()
+    };
+    assert_eq!(name_after(Edit::Shared), name_after(Edit::Title("Week 2".into())));
+    assert_eq!(name_after(Edit::Detach), "week-2");
+    assert_ne!(name_after(Edit::Detach), "week-2");
+    let named = |title: &str| Draft::of(Plan::new("a", title), true).plan;
+    assert_ne!(named("第一周").name, named("第二周").name);
+    assert_eq!(named(&"long ".repeat(24)).check(), Ok(()));
+}
